@@ -7,9 +7,8 @@ import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecordEncoder;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.protocol.naming.SettingKey;
-import io.ternmq.protocol.request.ErrorCode;
-import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -20,7 +19,7 @@ import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.record.OffsetsCommitted;
 import io.ternmq.shard.state.Progress;
-import io.ternmq.shard.state.Settings;
+import io.ternmq.shard.state.StateWrite;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,56 +68,51 @@ public final class AtomicBatch {
         return bytes;
     }
 
-    /** Stores a row of the server's internal state. */
-    public void put(String name, String value) {
-        put(name, value, false);
+    /** Stores a row of the server's internal state. The value must be immutable. */
+    public <V> void put(StateKey<V> key, V value) {
+        put(key, value, false);
     }
 
     /** Stores a row whose existence or size a client controls. */
-    public void putForClient(String name, String value) {
-        put(name, value, true);
+    public <V> void putForClient(StateKey<V> key, V value) {
+        put(key, value, true);
     }
 
-    private void put(String name, String value, boolean isForClient) {
-        SettingKey key = StateStore.key(name);
-        change(
-                RECORD_BYTES + name.length() + 2L * value.length(),
-                decision -> store(decision, key, value, isForClient));
+    private <V> void put(StateKey<V> key, V value, boolean isForClient) {
+        // The shard encodes the value for its own level, where it may be text and therefore longer.
+        long valueBytes = 3L * key.type().encode(value, FeatureLevel.NEWEST).bytes().length;
+        change(recordBytes(key) + valueBytes, decision -> store(decision, key, value, isForClient));
     }
 
-    private static void store(Decision decision, SettingKey key, String value, boolean isForClient) {
-        Settings settings = decision.state().settings();
-        String problem = isForClient ? settings.clientStateProblem(key, value) : settings.problem(key, value);
-        if (problem != null) {
-            throw new RejectedException(ErrorCode.BUSY, problem);
-        }
-        settings.decidePut(key, value).ifPresent(decision::append);
+    private static long recordBytes(StateKey<?> key) {
+        return RECORD_BYTES
+                + key.id().names().stream().mapToLong(String::length).sum();
     }
 
-    /** Removes a row (a key-value entry of the MQTT state), if it exists. */
-    public void remove(String name) {
-        SettingKey key = StateStore.key(name);
-        change(
-                RECORD_BYTES + name.length(),
-                decision -> decision.state().settings().decideDelete(key).ifPresent(decision::append));
+    private static <V> void store(Decision decision, StateKey<V> key, V value, boolean isForClient) {
+        var write = new StateWrite(decision.state(), key, value);
+        write.requireCapacity(isForClient);
+        decision.put(write);
     }
 
-    void removeIfEqual(String name, String expected) {
-        SettingKey key = StateStore.key(name);
-        change(RECORD_BYTES + name.length(), decision -> {
-            Settings settings = decision.state().settings();
-            if (expected.equals(settings.get(key))) {
-                settings.decideDelete(key).ifPresent(decision::append);
+    /** Removes a row, if it exists. */
+    public void remove(StateKey<?> key) {
+        change(recordBytes(key), decision -> decision.delete(key));
+    }
+
+    <V> void removeIfEqual(StateKey<V> key, V expected) {
+        change(recordBytes(key), decision -> {
+            if (expected.equals(decision.state().table().get(key))) {
+                decision.delete(key);
             }
         });
     }
 
     /** Removes the rows with the numbers 0, 1, 2 and so on, up to the first that does not exist. */
-    public void removeWhilePresent(IntFunction<String> names) {
+    public void removeWhilePresent(IntFunction<StateKey<?>> keys) {
         change(RECORD_BYTES, decision -> {
-            Settings settings = decision.state().settings();
-            for (int i = 0; settings.get(StateStore.key(names.apply(i))) != null; i++) {
-                settings.decideDelete(StateStore.key(names.apply(i))).ifPresent(decision::append);
+            for (int i = 0; decision.state().table().contains(keys.apply(i)); i++) {
+                decision.delete(keys.apply(i));
             }
         });
     }
@@ -184,23 +178,23 @@ public final class AtomicBatch {
      *
      * @param value called on the shard thread; not called if the topic does not exist
      */
-    void putComputed(String name, String topicName, Function<Topic, String> value) {
-        change(RECORD_BYTES + name.length(), decision -> {
+    <V> void putComputed(StateKey<V> key, String topicName, Function<Topic, V> value) {
+        change(recordBytes(key), decision -> {
             Topic topic = decision.state().topics().get(topicName);
             if (topic != null) {
-                store(decision, StateStore.key(name), value.apply(topic), true);
+                store(decision, key, value.apply(topic), true);
             }
         });
     }
 
     /**
-     * Adds the changes of another batch conditionally. They are applied only if the named row's value passes the test
+     * Adds the changes of another batch conditionally. They are applied only if the row's value passes the test
      * at the time this batch is stored.
      */
-    void ifValue(String name, Predicate<@Nullable String> test, AtomicBatch conditional) {
+    <V> void ifValue(StateKey<V> key, Predicate<@Nullable V> test, AtomicBatch conditional) {
         hasMessages |= conditional.hasMessages;
         change(conditional.bytes, decision -> {
-            if (test.test(decision.state().settings().get(StateStore.key(name)))) {
+            if (test.test(decision.state().table().get(key))) {
                 conditional.decide(decision);
             }
         });

@@ -4,6 +4,9 @@ import io.ternmq.node.Cancellable;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
 import io.ternmq.shard.command.Decision;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -16,14 +19,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes the group of a shared subscription start at the current end of every shard.
  *
- * <p>For each shard other than the metadata shard, the start is first stored in the metadata shard as a log position,
- * in the key-value row {@code shared/SHARD/GROUP}. The position is later converted to offsets in the shard that it
+ * <p>For each shard other than the metadata shard, the start is first stored in the metadata shard as a log position.
+ * The position is later converted to offsets in the shard that it
  * refers to. Subscribing therefore does not depend on that shard's leader. Older releases kept a group's progress in
  * the same rows.
  */
 public final class GroupStarts {
     private static final Logger LOG = LoggerFactory.getLogger(GroupStarts.class);
-    private static final String PREFIX = "shared/";
+
+    /** By shard and group. */
+    private static final StateType<Long> POSITIONS = StateType.of(StateKind.MQTT_GROUP_START, Long.class);
+
     private static final long RETRY_MS = 1_000;
 
     private final PubSubContext context;
@@ -33,7 +39,7 @@ public final class GroupStarts {
     private final RateLimitedLog warnings;
 
     /** The keys of the stored start positions that are currently being converted to group offsets. */
-    private final Set<String> starting = new HashSet<>();
+    private final Set<StateKey<Long>> starting = new HashSet<>();
 
     GroupStarts(PubSubContext context, StateStore store, List<HomeLink> links) {
         this.context = context;
@@ -42,16 +48,14 @@ public final class GroupStarts {
         this.links = links;
         this.warnings = new RateLimitedLog(LOG, context::nowMs);
         AtomicBatch orphans = store.newBatch();
-        store.forEach(PREFIX, (key, position) -> {
-            if (context.catalog().group(key.substring(key.indexOf('/') + 1)) == null) {
-                orphans.remove(PREFIX + key);
-            }
-        });
+        store.table().keys(POSITIONS).stream()
+                .filter(key -> context.catalog().group(key.name(1)) == null)
+                .forEach(orphans::remove);
         store.store(orphans, new LoggingCallback<>("the cleanup of deleted groups"));
     }
 
-    private static String key(int shard, String group) {
-        return PREFIX + shard + "/" + group;
+    private static StateKey<Long> key(int shard, String group) {
+        return POSITIONS.key(Integer.toString(shard), group);
     }
 
     /** @param endPosition returns the end of another shard's log */
@@ -59,8 +63,8 @@ public final class GroupStarts {
         boolean isNew = context.catalog().group(group) == null;
         AtomicBatch positions = store.newBatch();
         for (int shard = 1; shard <= links.size(); shard++) {
-            if (isNew || store.get(key(shard, group)) == null) {
-                positions.put(key(shard, group), Long.toString(endPosition.applyAsLong(shard)));
+            if (isNew || store.table().get(key(shard, group)) == null) {
+                positions.put(key(shard, group), endPosition.applyAsLong(shard));
             }
         }
         // Store the end positions only for a new group. If an existing group has no offsets in a shard, that shard got
@@ -76,19 +80,19 @@ public final class GroupStarts {
     public BitSet pendingShards(String group, String topic) {
         BitSet pending = new BitSet();
         for (int shard = 1; shard <= links.size(); shard++) {
-            String key = key(shard, group);
-            String position = store.get(key);
+            StateKey<Long> key = key(shard, group);
+            Long position = store.table().get(key);
             if (position != null) {
                 pending.set(shard);
                 if (starting.add(key)) {
-                    start(shard, key, new StartGroup(group, topic, Long.parseLong(position)));
+                    start(shard, key, new StartGroup(group, topic, position));
                 }
             }
         }
         return pending;
     }
 
-    private void start(int number, String key, StartGroup request) {
+    private void start(int number, StateKey<Long> key, StartGroup request) {
         ShardHandle shard = context.shard().node().router().shard(number);
         Callback<AtomicBatch> removed = Callback.of(stored -> starting.remove(key), failure -> {
             warnings.warn(

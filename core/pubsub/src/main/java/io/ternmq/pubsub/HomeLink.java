@@ -8,14 +8,16 @@ import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.state.StateType;
+import io.ternmq.pubsub.legacy.HomeRowsText;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>The link is opened before the first write, after a leader change in the target shard, and after any unknown
  * outcome. Opening has three steps. First, a new epoch is stored in the metadata shard, which only the metadata
  * shard's leader can do. Second, the target shard begins to reject (fence) writes of older epochs. Third, the target
- * shard's key-value rows are loaded.
+ * shard's rows are loaded.
  *
  * <p>While the link is open, the sessions therefore know exactly which receipts and retained messages the target shard
  * has. While it is not open, writes are queued; their publishers have already charged them to the memory budget.
@@ -40,7 +42,7 @@ final class HomeLink {
      * The key prefix of the row that stores the link's latest epoch. If that row is missing, the target shard has
      * never been written to.
      */
-    private static final String EPOCH_PREFIX = "epoch/";
+    private static final StateType<Long> EPOCHS = StateType.of(StateKind.MQTT_LINK_EPOCH, Long.class);
 
     private static final int ATTEMPTS_MAX = 50;
     private static final long FENCED_RETRY_MS = 100;
@@ -61,7 +63,7 @@ final class HomeLink {
      */
     private final Set<String> interrupted = new HashSet<>();
 
-    private Publisher.RowListener listener = (number, rows) -> {};
+    private Publisher.RowListener listener = rows -> {};
     private Runnable onAcknowledged = () -> {};
     private State state = State.UNUSED;
     private boolean wasLoaded;
@@ -95,9 +97,9 @@ final class HomeLink {
 
     void start(Publisher.RowListener rowListener) {
         listener = rowListener;
-        String stored = store.get(EPOCH_PREFIX + shard.number());
+        Long stored = store.table().get(EPOCHS.key(Integer.toString(shard.number())));
         if (stored != null) {
-            epoch = Long.parseLong(stored);
+            epoch = stored;
 
             open();
         }
@@ -190,7 +192,7 @@ final class HomeLink {
     private void fence() {
         epoch++;
         AtomicBatch batch = store.newBatch();
-        batch.put(EPOCH_PREFIX + shard.number(), Long.toString(epoch));
+        batch.put(EPOCHS.key(Integer.toString(shard.number())), epoch);
         Opening opening = new Opening();
         store.store(batch, opening.after(stored -> call(new OpenHome(epoch), opening.after(opening::onFenced))));
     }
@@ -200,7 +202,7 @@ final class HomeLink {
     }
 
     private final class Opening implements Callback<ReadHomeRows.RowPage> {
-        private final Map<String, String> rows = new HashMap<>();
+        private final StateTable rows = new StateTable();
 
         void onFenced(Long current) {
             // A higher epoch in the target shard means that a forced recovery truncated the metadata shard's log.
@@ -215,14 +217,14 @@ final class HomeLink {
         @Override
         public void onSuccess(ReadHomeRows.RowPage page) {
             if (page.rows().isEmpty()) {
-                listener.onRows(shard.number(), rows);
+                listener.onRows(new HomeRows(shard.number(), rows));
                 epochFirstCount = sentCount;
                 state = State.OPEN;
                 wasLoaded = true;
                 hasFailed = false;
                 sendHeld();
             } else {
-                rows.putAll(page.rows());
+                HomeRowsText.parse(page.rows(), rows);
                 call(new ReadHomeRows(page.lastKey()), this);
             }
         }
@@ -243,7 +245,10 @@ final class HomeLink {
             }
             // The rows were never loaded, so serve retained messages from this node's replica instead.
             if (!wasLoaded) {
-                listener.onRows(shard.number(), StateStore.rows(shard.catalog(), RetainedRef.PREFIX));
+                StateTable replica = shard.catalog().table();
+                var retained = new StateTable();
+                replica.ids(StateKind.MQTT_RETAINED).forEach(id -> retained.apply(id, replica.value(id)));
+                listener.onRows(new HomeRows(shard.number(), retained));
             }
             state = State.FAILED;
             hasFailed = true;

@@ -14,6 +14,10 @@ import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceCallback;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
+import io.ternmq.pubsub.legacy.HomeRowsText;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Partitioning;
 import io.ternmq.shard.catalog.Permission;
@@ -44,7 +48,8 @@ final class HomeShard {
      */
     static final long UNFENCED = -1;
 
-    private static final String EPOCH = "epoch";
+    private static final StateKey<Long> EPOCH =
+            StateType.of(StateKind.MQTT_HOME_EPOCH, Long.class).key();
     private static final long NO_SEQUENCE = -1;
     private static final TopicConfig RETAINED = compacted(MqttRecords.RETAINED_TOPIC);
 
@@ -84,18 +89,14 @@ final class HomeShard {
         Function<Decision, Long> raise = decision -> {
             long highest = Math.max(storedEpoch(decision), requested);
             decision.requireSpace(Decision.RECORDS_BYTES);
-            decision.state()
-                    .settings()
-                    .decidePut(StateStore.key(EPOCH), Long.toString(highest))
-                    .ifPresent(decision::append);
+            decision.put(EPOCH, highest);
             return highest;
         };
         submit(client, StateCommand.write(new LoopCallback<>(client, opened), raise), callback);
     }
 
     private static long storedEpoch(Decision decision) {
-        String stored = decision.state().settings().get(StateStore.key(EPOCH));
-        return stored == null ? UNFENCED : Long.parseLong(stored);
+        return decision.state().table().getOrDefault(EPOCH, UNFENCED);
     }
 
     private synchronized void begin(long opened) {
@@ -155,23 +156,23 @@ final class HomeShard {
         }
         AtomicBatch batch = newBatch();
         if (change instanceof HomeChange.RemoveReceipts receipts) {
-            receipts.keys().forEach(batch::remove);
+            receipts.keys().forEach(key -> batch.remove(HomeRowsText.receipt(key)));
         } else if (change instanceof HomeChange.RemoveRetained retained) {
             AtomicBatch plain = newBatch();
             AtomicBatch paged = newBatch();
             retained.expected().forEach((name, ref) -> {
-                String row = RetainedRef.PREFIX + name;
-                plain.ifValue(row, ref.text()::equals, removal(name));
+                StateKey<RetainedRef.Stored> row = RetainedRef.ROWS.key(name);
+                plain.ifValue(row, ref.stored()::equals, removal(name));
                 AtomicBatch removal = newBatch();
                 EncodedMessage unused = appendTombstone(name, removal);
-                removal.put(row, ref.tombstone().text());
-                paged.ifValue(row, value -> value == null || value.equals(ref.text()), removal);
+                removal.put(row, ref.tombstone().stored());
+                paged.ifValue(row, value -> value == null || value.equals(ref.stored()), removal);
             });
             batch.ifValue(RetainedRef.PAGED_ROW, Objects::isNull, plain);
             batch.ifValue(RetainedRef.PAGED_ROW, Objects::nonNull, paged);
         } else if (change instanceof HomeChange.ForgetRetained forgotten) {
-            batch.put(RetainedRef.PAGED_ROW, "1");
-            forgotten.expected().forEach((name, ref) -> batch.removeIfEqual(RetainedRef.PREFIX + name, ref.text()));
+            batch.put(RetainedRef.PAGED_ROW, true);
+            forgotten.expected().forEach((name, ref) -> batch.removeIfEqual(RetainedRef.ROWS.key(name), ref.stored()));
         }
         StoreAtomicBatch.submit(
                 shard,
@@ -188,7 +189,7 @@ final class HomeShard {
         if (publication.retains() || publication.receipt() != null || writeEpoch != UNFENCED) {
             AtomicBatch batch = fenced(newBatch(), writeEpoch);
             if (publication.receipt() != null) {
-                batch.putForClient(publication.receipt(), "1");
+                batch.putForClient(HomeRowsText.receipt(publication.receipt()), true);
             }
             if (publication.retains()) {
                 try {
@@ -224,15 +225,15 @@ final class HomeShard {
         String name = publication.name();
         if (publication.payload().length == 0) {
             AtomicBatch plain = newBatch();
-            plain.ifValue(RetainedRef.PREFIX + name, Objects::nonNull, removal(name));
+            plain.ifValue(RetainedRef.ROWS.key(name), Objects::nonNull, removal(name));
             batch.ifValue(RetainedRef.PAGED_ROW, Objects::isNull, plain);
             AtomicBatch paged = newBatch();
             EncodedMessage tombstone = appendTombstone(name, paged);
-            paged.putComputed(RetainedRef.PREFIX + name, RETAINED.name(), topic -> {
+            paged.putComputed(RetainedRef.ROWS.key(name), RETAINED.name(), topic -> {
                 RetainedRef ref =
                         new RetainedRef(MessageLocation.of(shard.number(), tombstone.position()), 0).tombstone();
                 retained.set(ref);
-                return ref.text();
+                return ref.stored();
             });
             batch.ifValue(RetainedRef.PAGED_ROW, Objects::nonNull, paged);
             return;
@@ -242,12 +243,12 @@ final class HomeShard {
         properties.put(PropertyNames.KEYS, compactionKey(name));
         batch.createTopic(RETAINED);
         EncodedMessage copy = batch.append(RETAINED.name(), publication.payload(), properties);
-        batch.putComputed(RetainedRef.PREFIX + name, publication.topic(), topic -> {
+        batch.putComputed(RetainedRef.ROWS.key(name), publication.topic(), topic -> {
             RetainedRef ref = new RetainedRef(
                     MessageLocation.of(shard.number(), copy.position()),
                     shard.number() == 0 ? TopicDirectory.id(topic) : append.topicId());
             retained.set(ref);
-            return ref.text();
+            return ref.stored();
         });
     }
 
@@ -258,7 +259,7 @@ final class HomeShard {
     private AtomicBatch removal(String name) {
         AtomicBatch removal = newBatch();
         EncodedMessage unused = appendTombstone(name, removal);
-        removal.remove(RetainedRef.PREFIX + name);
+        removal.remove(RetainedRef.ROWS.key(name));
         return removal;
     }
 

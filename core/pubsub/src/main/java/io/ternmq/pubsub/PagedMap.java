@@ -6,6 +6,8 @@ import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
 import io.ternmq.shard.command.EncodedMessage;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -45,6 +47,9 @@ public final class PagedMap {
     private static final int REWRITE_BYTES_MAX = 512 * 1024;
     private static final byte[] EMPTY = {};
 
+    /** By the map's name and the page's id. */
+    private static final StateType<StoredPage> PAGES = StateType.of(StateKind.MQTT_PAGE, StoredPage.class);
+
     private final StateStore store;
     private final String name;
     private final RateLimitedLog warnings;
@@ -68,14 +73,17 @@ public final class PagedMap {
     public record Slice<V>(
             NavigableMap<String, V> entries, @Nullable String next) {}
 
+    /** Where a page is in {@link #TOPIC}, and what it holds. */
+    public record StoredPage(long offset, int count, String firstKey) {}
+
     PagedMap(StateStore store, String name, EpochClock clock) {
         this.store = store;
         this.name = name;
         this.warnings = new RateLimitedLog(LOG, clock);
-        store.forEach("page/" + name + "/", (id, text) -> {
-            String[] fields = text.split(" ", 3);
-            Leaf leaf = new Leaf(Long.parseLong(id), Long.parseLong(fields[0]), Integer.parseInt(fields[1]));
-            directory.put(fields[2], leaf);
+        store.table().keys(PAGES, name).forEach(key -> {
+            StoredPage page = Objects.requireNonNull(store.table().get(key));
+            Leaf leaf = new Leaf(Long.parseLong(key.name(1)), page.offset, page.count);
+            directory.put(page.firstKey, leaf);
             count += leaf.count;
             nextId = Math.max(nextId, leaf.id + 1);
         });
@@ -222,7 +230,7 @@ public final class PagedMap {
             if (entries.isEmpty()) {
                 if (old != null) {
                     EncodedMessage unused = batch.append(TOPIC, EMPTY, Map.of(PropertyNames.KEYS, key(old.id)));
-                    batch.remove("page/" + key(old.id));
+                    batch.remove(PAGES.key(name, Long.toString(old.id)));
                     updates.add(() -> replace(first, null));
                 }
                 return;
@@ -257,7 +265,10 @@ public final class PagedMap {
         private void writePart(
                 long id, String first, byte[] body, int entryCount, AtomicBatch batch, List<Runnable> updates) {
             EncodedMessage page = batch.append(TOPIC, body, Map.of(PropertyNames.KEYS, key(id)));
-            batch.putComputed("page/" + key(id), TOPIC, topic -> page.queueOffset() + " " + entryCount + " " + first);
+            batch.putComputed(
+                    PAGES.key(name, Long.toString(id)),
+                    TOPIC,
+                    topic -> new StoredPage(page.queueOffset(), entryCount, first));
             updates.add(() -> replace(first, new Leaf(id, page.queueOffset(), entryCount)));
         }
     }

@@ -6,6 +6,9 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
 import io.ternmq.shard.tail.LogTail;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -23,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerShardTailer<M extends TailedMessage> implements TailSource {
     private static final Logger LOG = LoggerFactory.getLogger(PeerShardTailer.class);
-    private static final String CHECKPOINT_PREFIX = "followed/";
+    private static final StateType<Long> CHECKPOINTS = StateType.of(StateKind.MQTT_FOLLOWED, Long.class);
     private static final long POLL_MS = 10;
 
     /** The poll interval for a shard that has no local replica. */
@@ -43,7 +46,7 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
     private final TailListener<M> listener;
     private final BooleanSupplier mayRead;
     private final LogTail tail;
-    private final String checkpointKey;
+    private final StateKey<Long> checkpointKey;
 
     /** All messages before this position have been processed. */
     private long processedTo = UNKNOWN;
@@ -81,7 +84,7 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
         this.listener = listener;
         this.mayRead = mayRead;
         this.tail = new LogTail(filters);
-        this.checkpointKey = CHECKPOINT_PREFIX + replica.number();
+        this.checkpointKey = CHECKPOINTS.key(Integer.toString(replica.number()));
         link.onAcknowledged(this::wake);
     }
 
@@ -125,12 +128,12 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
      * and is then read from its beginning.
      */
     void resume() {
-        String stored = context.catalog().setting(StateStore.key(checkpointKey));
+        Long stored = context.catalog().table().get(checkpointKey);
         if (stored == null && !context.catalog().isLaterShard(replica.number())) {
             start();
         } else if (!isRunning) {
             isRunning = true;
-            processedTo = stored == null ? 0 : Long.parseLong(stored);
+            processedTo = stored == null ? 0 : stored;
             checkpointedTo = processedTo;
             idle(POLL_MS); // Deferred until all subscriptions are restored.
         }
@@ -286,7 +289,7 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
 
     private void checkpoint(long position, AtomicBatch batch) {
         checkpointedTo = position;
-        batch.put(checkpointKey, Long.toString(position));
+        batch.put(checkpointKey, position);
     }
 
     /** Returns whether the position is past the checkpoint. */

@@ -32,12 +32,12 @@ public final class Publisher {
     private final List<HomeLink> links;
 
     /**
-     * Receives the key-value rows (receipts and retained message references) of a shard other than the metadata shard.
+     * Receives the rows (receipts and retained message references) of a shard other than the metadata shard.
      */
     @FunctionalInterface
     public interface RowListener {
         /** The given rows replace all previously known rows of the shard. */
-        void onRows(int shard, Map<String, String> rows);
+        void onRows(HomeRows rows);
     }
 
     /**

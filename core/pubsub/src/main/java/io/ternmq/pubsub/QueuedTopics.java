@@ -2,22 +2,26 @@ package io.ternmq.pubsub;
 
 import io.ternmq.node.messaging.MqttRecords;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.state.StateType;
+import io.ternmq.pubsub.legacy.QueuedTopicsText;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.retention.HeldTopics;
-import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The topics in which persistent sessions may have messages queued. Every shard keeps those messages beyond the
- * server's retention time. Stored in the row {@code queued} as {@code SINCE_MS TOPIC…}.
+ * server's retention time.
  *
  * @param sinceMs no queued message was stored before this time
  * @param names may contain {@link #ALL}
  */
 public record QueuedTopics(long sinceMs, Set<String> names) {
-    public static final String ROW = "queued";
+    public static final StateKey<QueuedTopics> ROW = StateType.of(
+                    StateKind.MQTT_QUEUED, QueuedTopics.class, new QueuedTopicsText())
+            .key();
     public static final String ALL = "*";
     public static final QueuedTopics NONE = new QueuedTopics(Long.MAX_VALUE, Set.of());
 
@@ -31,17 +35,8 @@ public record QueuedTopics(long sinceMs, Set<String> names) {
         names = names.size() > NAMES_MAX || names.contains(ALL) ? Set.of(ALL) : Set.copyOf(names);
     }
 
-    /** @param text null if the row does not exist */
-    public static QueuedTopics parse(@Nullable String text) {
-        if (text == null) {
-            return NONE;
-        }
-        List<String> words = List.of(text.split(" ", -1));
-        return new QueuedTopics(Long.parseLong(words.get(0)), Set.copyOf(words.subList(1, words.size())));
-    }
-
-    public String text() {
-        return sinceMs + " " + String.join(" ", new TreeSet<>(names));
+    public static QueuedTopics of(StateTable table) {
+        return table.getOrDefault(ROW, NONE);
     }
 
     /**
@@ -51,7 +46,7 @@ public record QueuedTopics(long sinceMs, Set<String> names) {
      * @param sinceMsMin messages from before this time are not kept
      */
     public static HeldTopics held(Catalog metadata, long sinceMsMin) {
-        QueuedTopics queued = parse(metadata.setting(StateStore.key(ROW)));
+        QueuedTopics queued = of(metadata.table());
         return new HeldTopics(Math.max(queued.sinceMs, sinceMsMin), queued::contains);
     }
 

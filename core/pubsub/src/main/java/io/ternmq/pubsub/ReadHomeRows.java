@@ -5,12 +5,13 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.pubsub.legacy.HomeRowsText;
 import io.ternmq.shard.catalog.Catalog;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 
-/** Reads a page of a shard's MQTT key-value rows, in key order. An empty page means that there are no more rows. */
+/** Reads a page of a shard's {@link HomeRows}, in key order. An empty page means that there are no more rows. */
 record ReadHomeRows(String afterKey) implements ShardRequest<ReadHomeRows.RowPage> {
     private static final int PAGE_CHARS = 512 * 1024;
 
@@ -37,12 +38,14 @@ record ReadHomeRows(String afterKey) implements ShardRequest<ReadHomeRows.RowPag
         Map<String, String> rows = new HashMap<>();
         String lastKey = afterKey;
         long chars = 0;
-        for (Map.Entry<String, String> row : new TreeMap<>(StateStore.rows(catalog, ""))
-                .tailMap(afterKey, false)
-                .entrySet()) {
+        for (var row :
+                HomeRowsText.format(catalog.table()).tailMap(afterKey, false).entrySet()) {
             lastKey = row.getKey();
-            rows.put(lastKey, row.getValue());
-            chars += lastKey.length() + row.getValue().length();
+            Optional<String> text = row.getValue().get();
+            if (text.isPresent()) {
+                rows.put(lastKey, text.get());
+                chars += lastKey.length() + text.get().length();
+            }
             if (chars >= PAGE_CHARS) {
                 break;
             }

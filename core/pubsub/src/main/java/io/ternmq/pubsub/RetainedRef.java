@@ -1,15 +1,22 @@
 package io.ternmq.pubsub;
 
+import io.ternmq.admin.WireName;
+import io.ternmq.protocol.legacy.LegacyFlag;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
+import io.ternmq.pubsub.legacy.RetainedRefText;
+
 /**
- * The location of a retained message. It is stored in the shard that holds the message, as the key-value row
- * {@code retained/NAME} with the value {@code POSITION TOPIC_ID}.
+ * The location of a retained message. It is stored in the shard that holds the message.
  *
  * @param location see {@link MessageLocation}
  * @param topicId see {@link TopicDirectory}
  */
 public record RetainedRef(long location, int topicId) {
-    /** The prefix of the row's key. */
-    public static final String PREFIX = "retained/";
+    /** By MQTT topic name. */
+    public static final StateType<Stored> ROWS =
+            StateType.of(StateKind.MQTT_RETAINED, Stored.class, new RetainedRefText());
 
     /** The topic id of data stored by a version without topic ids. */
     public static final int LEGACY_ID = -2;
@@ -22,14 +29,18 @@ public record RetainedRef(long location, int topicId) {
      * on-disk pages in the metadata shard. Such a shard writes a tombstone when it removes a retained message. The
      * tombstone hides the on-disk reference until that reference is removed too.
      */
-    public static final String PAGED_ROW = "retained-paged";
+    public static final StateKey<Boolean> PAGED_ROW = StateType.of(
+                    StateKind.MQTT_RETAINED_PAGED, Boolean.class, new LegacyFlag("1"))
+            .key();
 
-    public static RetainedRef parse(int shard, String text) {
-        int blank = text.indexOf(' ');
-        long position = Long.parseLong(blank < 0 ? text : text.substring(0, blank));
-        return new RetainedRef(
-                MessageLocation.of(shard, position),
-                blank < 0 ? LEGACY_ID : Integer.parseInt(text.substring(blank + 1)));
+    /** A reference within its shard. The stored names are short, because there may be very many. */
+    @WireName("Ref")
+    public record Stored(
+            @WireName("at") long position,
+            @WireName("topic") int topicId) {
+        RetainedRef in(int shard) {
+            return new RetainedRef(MessageLocation.of(shard, position), topicId);
+        }
     }
 
     public RetainedRef tombstone() {
@@ -44,8 +55,7 @@ public record RetainedRef(long location, int topicId) {
         return MessageLocation.shard(location);
     }
 
-    String text() {
-        long position = MessageLocation.position(location);
-        return topicId == LEGACY_ID ? Long.toString(position) : position + " " + topicId;
+    Stored stored() {
+        return new Stored(MessageLocation.position(location), topicId);
     }
 }

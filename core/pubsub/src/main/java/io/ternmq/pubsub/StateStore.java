@@ -2,23 +2,23 @@ package io.ternmq.pubsub;
 
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.RecordSink;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.receive.OffsetReadResult;
 import io.ternmq.protocol.receive.ResponseCollector;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ForwardingCallback;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateTable;
 import io.ternmq.shard.catalog.Catalog;
-import java.util.HashMap;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the state of MQTT sessions in the metadata shard. The state consists of rows, which are text key-value
- * entries kept as settings, and of queues of small entries.
+ * Stores the state of MQTT sessions in the metadata shard. The state consists of rows of its state table,
+ * and of queues of small entries.
  */
 public final class StateStore {
     private static final int READ_BYTES_MAX = 64 * 1024;
@@ -43,36 +43,18 @@ public final class StateStore {
         this.upgrade = new UpgradeGate(context, this, upgradeCheck);
     }
 
-    static SettingKey key(String name) {
-        return new SettingKey(SettingKey.MQTT, name);
-    }
-
     static boolean hasRows(Catalog catalog) {
-        return catalog.settings().keySet().stream()
-                .anyMatch(key -> key.namespace().equals(SettingKey.MQTT));
-    }
-
-    static Map<String, String> rows(Catalog catalog, String prefix) {
-        Map<String, String> rows = new HashMap<>();
-        catalog.settings().forEach((key, value) -> {
-            if (key.namespace().equals(SettingKey.MQTT) && key.key().startsWith(prefix)) {
-                rows.put(key.key(), value);
-            }
-        });
-        return rows;
+        return EnumSet.range(StateKind.MQTT_SESSION, StateKind.MQTT_LEGACY_TOPIC_ID).stream()
+                .anyMatch(kind -> !catalog.table().ids(kind).isEmpty());
     }
 
     public boolean isEmpty() {
         return !hasRows(context.catalog());
     }
 
-    public @Nullable String get(String key) {
-        return context.catalog().setting(key(key));
-    }
-
-    /** Visits all rows with the given key prefix, passing the rest of the key and the value. */
-    public void forEach(String prefix, BiConsumer<String, String> row) {
-        rows(context.catalog(), prefix).forEach((key, value) -> row.accept(key.substring(prefix.length()), value));
+    /** Returns the committed rows, for reading. */
+    public StateTable table() {
+        return context.catalog().table();
     }
 
     public LocalReads reads() {

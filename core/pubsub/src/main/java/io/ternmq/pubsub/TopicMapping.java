@@ -5,7 +5,11 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
 import io.ternmq.pubsub.TopicRules.MappingRule;
+import io.ternmq.pubsub.legacy.StoredRulesText;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.TopicConfig;
 import java.util.HashSet;
@@ -32,7 +36,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class TopicMapping {
     private static final Logger LOG = LoggerFactory.getLogger(TopicMapping.class);
-    private static final String ROW = "topic-map";
+    private static final StateKey<StoredRules> ROW = StateType.of(
+                    StateKind.MQTT_TOPIC_MAP, StoredRules.class, new StoredRulesText())
+            .key();
     private static final long IN_FORCE = Long.MAX_VALUE;
 
     /** The longest MQTT topic name that is also stored as the tag. The limit leaves room in the record's properties. */
@@ -49,27 +55,26 @@ public final class TopicMapping {
     private final Set<String> commonTopics = new HashSet<>(Set.of(Names.DEVICES_TOPIC));
     private final Set<String> applicationTopics = ConcurrentHashMap.newKeySet();
 
+    /** @param endsMs until when each rule applies, by its text in the settings */
+    public record StoredRules(Map<String, Long> endsMs) {}
+
     TopicMapping(PubSubContext context, StateStore store, TopicRules config) {
         this.catalog = context.catalog();
         this.config = config;
         this.createsTopics = context.shard().identity().creation().topics();
 
-        String stored = Objects.requireNonNullElse(store.get(ROW), "");
-        stored.lines().forEach(line -> {
-            int blank = line.indexOf(' ');
-            endsMs.put(
-                    Objects.requireNonNull(MappingRule.parse(line.substring(blank + 1)), line),
-                    Math.min(context.nowMs(), Long.parseLong(line.substring(0, blank))));
-        });
+        StoredRules stored = store.table().getOrDefault(ROW, new StoredRules(Map.of()));
+        stored.endsMs.forEach((rule, endMs) ->
+                endsMs.put(Objects.requireNonNull(MappingRule.parse(rule), rule), Math.min(context.nowMs(), endMs)));
         config.rules().forEach(rule -> endsMs.put(rule, IN_FORCE));
-        StringBuilder text = new StringBuilder();
+        var current = new StoredRules(new LinkedHashMap<>());
         endsMs.forEach((rule, endMs) -> {
             commonTopics.add(rule.topic());
-            text.append(endMs).append(' ').append(rule).append('\n');
+            current.endsMs.put(rule.toString(), endMs);
         });
-        if (!stored.contentEquals(text)) {
+        if (!stored.equals(current)) {
             AtomicBatch batch = store.newBatch();
-            batch.put(ROW, text.toString());
+            batch.put(ROW, current);
             store.store(batch, new LoggingCallback<>("the MQTT topic map"));
         }
         catalog.addTopicListener(this::count);

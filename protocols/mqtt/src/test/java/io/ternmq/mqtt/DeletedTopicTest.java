@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.node.messaging.MqttRecords;
+import io.ternmq.protocol.legacy.LegacyKeys;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.command.StateCommands;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ class DeletedTopicTest {
             try (var sender = TestClient.connect(server.uri(), "sender")) {
                 for (String topic : List.of("tenant/key", "other/key")) {
                     sender.client.publish(topic, "old".getBytes(UTF_8), 1, true);
-                    String row = server.broker().catalog().setting(key(topic));
+                    String row = server.row(key(topic).key());
                     String stored = isLegacy ? row.substring(0, row.indexOf(' ')) : row;
                     server.<String>commit(outcome -> StateCommands.putSetting(key(topic), stored, outcome));
                 }
@@ -40,7 +41,8 @@ class DeletedTopicTest {
                 sender.publish("tenant/again", "recreates the topic", 1);
             }
 
-            await().atMost(PATIENCE).until(() -> server.broker().catalog().setting(key("tenant/key")) == null);
+            await().atMost(PATIENCE)
+                    .until(() -> server.row("retained/tenant/key").isEmpty());
             assertThat(server.stored(MqttRecords.RETAINED_TOPIC))
                     .as("two messages and a tombstone")
                     .isEqualTo(3);
@@ -55,6 +57,6 @@ class DeletedTopicTest {
     }
 
     private static SettingKey key(String topic) {
-        return new SettingKey(SettingKey.MQTT, "retained/" + topic);
+        return new SettingKey(LegacyKeys.MQTT, "retained/" + topic);
     }
 }

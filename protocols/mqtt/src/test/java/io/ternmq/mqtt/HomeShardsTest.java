@@ -108,10 +108,7 @@ class HomeShardsTest {
     }
 
     private static List<String> rows(MqttFixture shard, String prefix) {
-        return shard.broker().catalog().settings().keySet().stream()
-                .map(SettingKey::key)
-                .filter(key -> key.startsWith(prefix))
-                .toList();
+        return shard.rows(prefix);
     }
 
     @ParameterizedTest
@@ -337,13 +334,11 @@ class HomeShardsTest {
     void aMessageWaitsUntilItsShardHasCopiedTheDeletionOfAnEarlierTopic() throws Exception {
         String name = nameIn(1, "jobs");
         MqttFixture home = shards.get(1);
-        var epoch = new SettingKey(SettingKey.MQTT, "epoch");
         try (var client = connected()) {
             assertThat(client.publish(name, 1, false).next()).isEqualTo(Packet.of(PUBREC, 1));
             server.<Boolean>commit(outcome -> StateCommands.deleteTopic("jobs", outcome));
             client.publish(name, 2, false);
-            await().atMost(PATIENCE)
-                    .until(() -> Long.parseLong(home.broker().catalog().setting(epoch)) > 2);
+            await().atMost(PATIENCE).until(() -> Long.parseLong(home.row("epoch")) > 2);
             assertThat(home.stored("jobs")).as("only the deleted message").isEqualTo(1);
 
             String deletedAt =

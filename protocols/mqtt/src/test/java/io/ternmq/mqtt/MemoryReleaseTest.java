@@ -7,7 +7,6 @@ import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.limit.MemoryUse;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.catalog.SystemTopics;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.StateCommand;
@@ -120,8 +119,7 @@ class MemoryReleaseTest {
     private static long awaitReleased(MqttFixture server, MemoryBudget budget) {
         await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
             server.clock.advance(2_000);
-            assertThat(server.broker().catalog().settings().keySet())
-                    .noneMatch(key -> key.namespace().equals(SettingKey.MQTT));
+            assertThat(server.rows("")).isEmpty();
             for (MemoryUse use :
                     List.of(MemoryUse.CONNECTIONS, MemoryUse.SUBSCRIPTIONS, MemoryUse.REQUESTS, MemoryUse.DELIVERIES)) {
                 assertThat(budget.usedBytes(use)).as("%s", use).isZero();

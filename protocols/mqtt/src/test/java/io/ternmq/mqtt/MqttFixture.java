@@ -18,7 +18,11 @@ import io.ternmq.log.LogSettings;
 import io.ternmq.log.TurnedClock;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
+import io.ternmq.mqtt.connection.StoredWill;
+import io.ternmq.mqtt.session.DelayedProgress;
+import io.ternmq.mqtt.session.MqttSessionStore;
 import io.ternmq.mqtt.session.SessionLimits;
+import io.ternmq.mqtt.session.StoredFlight;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
@@ -27,13 +31,21 @@ import io.ternmq.node.ShardRouter;
 import io.ternmq.node.admin.local.ShardMqtt;
 import io.ternmq.node.gateway.Tunnels;
 import io.ternmq.node.messaging.Messaging;
+import io.ternmq.protocol.legacy.LegacyKeys;
 import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageRecordEncoder;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.state.StateId;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
+import io.ternmq.protocol.state.StateValue;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.pubsub.PubSub;
+import io.ternmq.pubsub.RetainedRef;
 import io.ternmq.pubsub.TopicRules;
 import io.ternmq.pubsub.UpgradeCheck;
 import io.ternmq.shard.Shard;
@@ -56,6 +68,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -63,6 +76,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.awaitility.Awaitility;
 import org.eclipse.paho.mqttv5.common.MqttException;
@@ -401,15 +415,43 @@ final class MqttFixture implements AutoCloseable {
         return row("session/" + clientId);
     }
 
-    /** Returns a row of MQTT's state; empty if there is none. */
+    /** Returns a row of MQTT's state as the text of feature level 2; empty if there is none. */
     String row(String key) {
-        return Objects.requireNonNullElse(broker.catalog().setting(new SettingKey(SettingKey.MQTT, key)), "");
+        StateId id = LegacyKeys.idOf(new SettingKey(LegacyKeys.MQTT, key));
+        StateValue value = broker.catalog().table().value(id);
+        if (value == null) {
+            return "";
+        }
+        return Stream.<StateType<?>>of(
+                        MqttSessionStore.SESSION,
+                        StoredFlight.ROWS,
+                        StoredWill.ROWS,
+                        RetainedRef.ROWS,
+                        DelayedProgress.ROW.type())
+                .filter(type -> type.kind() == id.kind() && value.version() != StateValue.TEXT_VERSION)
+                .findFirst()
+                .map(type -> text(type, id, value))
+                .orElseGet(value::describe);
+    }
+
+    private static <V> String text(StateType<V> type, StateId id, StateValue value) {
+        return type.encode(value.decode(new StateKey<>(type, id)), FeatureLevel.V0_1)
+                .text();
+    }
+
+    /** Returns the keys that the rows of MQTT's state have at feature level 2. */
+    List<String> rows(String prefix) {
+        return EnumSet.range(StateKind.MQTT_SESSION, StateKind.MQTT_LEGACY_TOPIC_ID).stream()
+                .flatMap(kind -> broker.catalog().table().ids(kind).stream())
+                .map(id -> LegacyKeys.keyOf(id).key())
+                .filter(key -> key.startsWith(prefix))
+                .toList();
     }
 
     /** @return how many messages of a kept session its client has finished with, as far as that is stored */
     long finished(String clientId) {
-        String row = broker.catalog().setting(new SettingKey(SettingKey.MQTT, "flight/" + clientId));
-        return row == null ? 0 : Long.parseLong(row.substring(0, row.indexOf(' ')));
+        StoredFlight row = broker.catalog().table().get(StoredFlight.ROWS.key(clientId));
+        return row == null ? 0 : row.low();
     }
 
     void restart(SessionLimits newLimits, TopicRules newTopics) {
@@ -422,9 +464,7 @@ final class MqttFixture implements AutoCloseable {
     void awaitNoRows(String prefix) {
         await().atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(10))
-                .until(() -> broker.catalog().settings().keySet().stream()
-                        .noneMatch(key -> key.namespace().equals(SettingKey.MQTT)
-                                && key.key().startsWith(prefix)));
+                .until(() -> rows(prefix).isEmpty());
     }
 
     synchronized void restart() {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
+import io.ternmq.protocol.legacy.LegacyKeys;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Partitioner;
@@ -133,7 +134,7 @@ class OtherShardsTest {
     /** Earlier releases copied messages to the retry topic, and stored how far they had read the other shard's log. */
     @Test
     void aGroupOfAnEarlierReleaseResumesAtItsStoredPosition() throws Exception {
-        var position = new SettingKey(SettingKey.MQTT, "shared/1/" + GROUP);
+        var position = new SettingKey(LegacyKeys.MQTT, "shared/1/" + GROUP);
         publish("copied earlier");
         String copiedTo = Long.toString(peer.position());
         publish("not copied yet");
@@ -147,7 +148,7 @@ class OtherShardsTest {
             until(member, 2);
             assertThat(member.received).containsExactly("jobs/not copied yet=not copied yet", "jobs/new=new");
         }
-        assertThat(server.broker().catalog().setting(position)).isNull();
+        assertThat(server.row(position.key())).isEmpty();
         assertThat(server.stored("%RETRY%" + GROUP)).as("no copies").isLessThanOrEqualTo(0);
     }
 
@@ -168,11 +169,11 @@ class OtherShardsTest {
 
     @Test
     void aGroupWithoutMembersMissesNothingInAShardThatGetsTheTopicLater() throws Exception {
-        var position = new SettingKey(SettingKey.MQTT, "shared/1/" + GROUP);
+        var position = new SettingKey(LegacyKeys.MQTT, "shared/1/" + GROUP);
         try (var first = TestClient.connect(server.uri(), "first")) {
             first.publish(NAME_IN_FIRST_SHARD, "creates the topic", 1);
             first.client.subscribe("$share/workers/jobs/#", 1);
-            await().atMost(PATIENCE).until(() -> server.broker().catalog().setting(position) == null);
+            await().atMost(PATIENCE).until(() -> server.row(position.key()).isEmpty());
         }
         publish("1");
         try (var next = TestClient.connect(server.uri(), "next")) {

@@ -9,7 +9,6 @@ import io.ternmq.node.messaging.MqttRecords;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.pubsub.PagedMap;
-import io.ternmq.pubsub.RetainedRef;
 import io.ternmq.shard.command.StateCommands;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,8 +51,8 @@ class PagedRetainedTest {
             for (int round = 0; round < 2; round++) {
                 change(server, 300);
                 verify(server);
-                server.awaitNoRows(RetainedRef.PREFIX);
-                other.awaitNoRows(RetainedRef.PREFIX);
+                server.awaitNoRows("retained/");
+                other.awaitNoRows("retained/");
                 server.restart();
                 verify(server);
             }
@@ -66,7 +65,7 @@ class PagedRetainedTest {
     void pagesOutliveRetentionAndLoseTheMessagesOfADeletedTopic() throws Exception {
         try (var server = new MqttFixture(folder, MqttConnectionLimits.DEFAULT, MqttFixture.ON_DISK)) {
             change(server, 200);
-            server.awaitNoRows(RetainedRef.PREFIX);
+            server.awaitNoRows("retained/");
             server.deleteAll();
             server.restart();
             verify(server);
@@ -85,7 +84,7 @@ class PagedRetainedTest {
                 var from = TestClient.connect(server.uri(), "from")) {
             from.retain("a/1", "1");
             from.retain("a/2", "1");
-            server.awaitNoRows(RetainedRef.PREFIX);
+            server.awaitNoRows("retained/");
 
             var rejected = from.client.getTopic("a/3").publish(new byte[1], 1, true);
             rejected.waitForCompletion();

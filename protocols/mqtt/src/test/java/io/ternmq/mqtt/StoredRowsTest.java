@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.mqtt.session.SessionLimits;
+import io.ternmq.protocol.legacy.LegacyKeys;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.pubsub.TopicRules;
 import io.ternmq.shard.catalog.Permission;
@@ -54,10 +55,7 @@ class StoredRowsTest {
     }
 
     private SettingKey sessionKey() {
-        return server.broker().catalog().settings().keySet().stream()
-                .filter(key -> key.key().equals("session/c"))
-                .findFirst()
-                .orElseThrow();
+        return new SettingKey(LegacyKeys.MQTT, "session/c");
     }
 
     @Test
@@ -67,7 +65,7 @@ class StoredRowsTest {
             var unusedSuback = client.subscribe("$share/a\nb/jobs").next();
         }
 
-        assertThat(server.broker().catalog().settings().get(sessionKey())).doesNotContain("$share");
+        assertThat(server.row("session/c")).doesNotContain("$share");
     }
 
     @Test
@@ -75,9 +73,7 @@ class StoredRowsTest {
         try (var client = persistent()) {
             client.client.subscribe("jobs/#", 1);
         }
-        put(
-                sessionKey(),
-                server.broker().catalog().settings().get(sessionKey()) + "\nsub 1 false false 0 $share/a\nb/jobs");
+        put(sessionKey(), server.row("session/c") + "\nsub 1 false false 0 $share/a\nb/jobs");
 
         server.restart();
         publish("after");
@@ -104,9 +100,8 @@ class StoredRowsTest {
             client.client.publish("jobs/1", new byte[1], 1, true);
         }
 
-        assertThat(server.broker().catalog().settings().keySet())
-                .hasSizeGreaterThan(510)
-                .noneMatch(key -> key.key().startsWith("retained/"));
+        assertThat(server.broker().catalog().settings().keySet()).hasSizeGreaterThan(510);
+        assertThat(server.rows("retained/")).isEmpty();
         assertThat(server.stored("jobs")).isZero();
 
         put(new SettingKey("test", "user"), "fits");

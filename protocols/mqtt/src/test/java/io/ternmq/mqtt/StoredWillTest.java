@@ -16,13 +16,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.mqtt.WireClient.Packet;
 import io.ternmq.mqtt.WireClient.Props;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
+import io.ternmq.protocol.legacy.LegacyKeys;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.command.StateCommands;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -64,11 +64,11 @@ class StoredWillTest {
     }
 
     private static SettingKey key(String clientId) {
-        return new SettingKey(SettingKey.MQTT, "will/" + clientId);
+        return new SettingKey(LegacyKeys.MQTT, "will/" + clientId);
     }
 
     private static String row(String clientId) {
-        return Objects.requireNonNullElse(scene.server.broker().catalog().setting(key(clientId)), "");
+        return scene.server.row(key(clientId).key());
     }
 
     private void assertNoWillYet(WireClient watcher) throws IOException {

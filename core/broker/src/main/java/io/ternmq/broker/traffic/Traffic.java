@@ -1,7 +1,7 @@
 package io.ternmq.broker.traffic;
 
 import io.ternmq.protocol.attribute.MessageType;
-import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.naming.Names;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -114,7 +114,7 @@ public final class Traffic {
     }
 
     public void recordDelivered(String topic, String group, int messages, long bytes) {
-        if (topic.startsWith(SettingKey.MQTT)) {
+        if (topic.startsWith(Names.MQTT_GROUP)) {
             // Not counted: these topics hold only references to messages, and each message is counted in its own topic.
             return;
         }

@@ -13,12 +13,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The key-value entries in which feature level 2, and a database queue, store the server's own state. */
 public final class LegacyKeys {
+    /** The namespace of all MQTT state. */
+    public static final String MQTT = "TERN_MQTT";
+
     private static final Map<StateKind, Form> BY_KIND = new EnumMap<>(StateKind.class);
     private static final Map<String, List<Form>> BY_NAMESPACE = new HashMap<>();
 
     /** Version 0.1 treats every namespace that begins like this as its own. */
     private static final List<String> RESERVED_PREFIXES =
-            List.of("TERN_SCHEDULE", "TERN_ALERT", "TERN_ACCOUNT", "TERN_MQTT", "TERN_GROUP");
+            List.of("TERN_SCHEDULE", "TERN_ALERT", "TERN_ACCOUNT", MQTT, "TERN_GROUP");
 
     static {
         add(StateKind.ACCOUNT, "TERN_ACCOUNT", "", 1);
@@ -53,6 +56,25 @@ public final class LegacyKeys {
         add(StateKind.RESTORE_POINT, "TERN_BACKUP", "restore-point", 0);
         add(StateKind.RETENTION_HOLD, "TERN_BACKUP", "retention-hold", 0);
         add(StateKind.ADDED_SHARD, SettingKey.PARTITIONER, "added-shard", 0);
+        add(StateKind.MQTT_SESSION, MQTT, "session/", 1);
+        add(StateKind.MQTT_SUBSCRIPTIONS, MQTT, "more/", 2, "/");
+        add(StateKind.MQTT_FLIGHT, MQTT, "flight/", 1);
+        add(StateKind.MQTT_EXPIRY, MQTT, "expires/", 1);
+        add(StateKind.MQTT_DROPPED, MQTT, "dropped/", 1);
+        add(StateKind.MQTT_UNPARKED, MQTT, "unparked/", 1);
+        add(StateKind.MQTT_WILL, MQTT, "will/", 1);
+        add(StateKind.MQTT_RECEIPT, MQTT, "received/", 2, "/");
+        add(StateKind.MQTT_RETAINED, MQTT, "retained/", 1);
+        add(StateKind.MQTT_RETAINED_PAGED, MQTT, "retained-paged", 0);
+        add(StateKind.MQTT_PAGE, MQTT, "page/", 2, "/");
+        add(StateKind.MQTT_DELAYED, MQTT, "delayed", 0);
+        add(StateKind.MQTT_QUEUED, MQTT, "queued", 0);
+        add(StateKind.MQTT_TOPIC_MAP, MQTT, "topic-map", 0);
+        add(StateKind.MQTT_GROUP_START, MQTT, "shared/", 2, "/");
+        add(StateKind.MQTT_FOLLOWED, MQTT, "followed/", 1);
+        add(StateKind.MQTT_LINK_EPOCH, MQTT, "epoch/", 1);
+        add(StateKind.MQTT_HOME_EPOCH, MQTT, "epoch", 0);
+        add(StateKind.MQTT_LEGACY_TOPIC_ID, MQTT, "legacy-topic-id", 0);
         add(StateKind.APPLIED_VERSION, "TERN_SHARDS", "version", 0);
         add(StateKind.VERSION_BASE, "TERN_SHARDS", "version-base", 0);
         add(StateKind.TOPICS_DELETED, "TERN_SHARDS", "topics-deleted", 0);

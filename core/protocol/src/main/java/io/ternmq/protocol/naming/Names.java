@@ -113,7 +113,7 @@ public final class Names {
                 && !isRetryTopic(topic)
                 && !isDeadLetterTopic(topic)
                 && !topic.equals(AUDIT_TOPIC)
-                && !topic.startsWith(SettingKey.MQTT);
+                && !topic.startsWith(MQTT_GROUP);
     }
 
     /** Returns whether RocketMQ's tools assume that the group exists. */

@@ -2,8 +2,6 @@ package io.ternmq.protocol.naming;
 
 /** The key of a key-value setting stored in the broker, such as a topic's queue order. */
 public record SettingKey(String namespace, String key) {
-    /** MQTT persistent sessions and retained messages. */
-    public static final String MQTT = "TERN_MQTT";
 
     /** The topics' partition maps and fences, and which topics use the unified key mapping. */
     public static final String PARTITIONER = "TERN_PARTITIONER";

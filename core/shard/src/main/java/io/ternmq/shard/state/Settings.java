@@ -62,11 +62,6 @@ public final class Settings {
         return problem(known == null, value.length() - (known == null ? 0 : known.length()), false);
     }
 
-    public @Nullable String clientStateProblem(SettingKey key, String value) {
-        String known = values.get(key);
-        return problem(known == null, value.length() - (known == null ? 0 : known.length()), true);
-    }
-
     /** State that clients create may use only 90% of the limits. The rest is for user accounts, schedules and the like. */
     @Nullable
     String problem(boolean isNew, int addedBytes, boolean isForClient) {

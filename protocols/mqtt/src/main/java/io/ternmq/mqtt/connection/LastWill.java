@@ -8,15 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A client's pending will; see {@link Wills}. It is stored as four lines: the due time, the delay in seconds, the
- * user's identity, and {@link PublishContent#text}.
- */
+/** A client's pending will; see {@link Wills}. */
 final class LastWill {
     /** The due time while the client is connected. */
     static final long NOT_DUE = Long.MAX_VALUE;
-
-    private static final int PARTS = 4;
 
     final String clientId;
     final String identity;
@@ -57,15 +52,11 @@ final class LastWill {
         this.charge = charge;
     }
 
-    /** @throws IllegalArgumentException if the text is not from {@link #text} */
-    static LastWill parse(String clientId, String text, HostAddress address, Charge charge) {
-        String[] parts = text.split("\n", PARTS);
-        if (parts.length < PARTS) {
-            throw new IllegalArgumentException("lines: " + parts.length + " (expected: " + PARTS + ")");
-        }
-        Will will = new Will(PublishContent.parse(parts[3]), Long.parseLong(parts[1]));
-        LastWill restored = new LastWill(clientId, parts[2], address, will, charge);
-        restored.dueMs = Long.parseLong(parts[0]);
+    /** @throws IllegalArgumentException if the content is malformed */
+    static LastWill of(String clientId, StoredWill stored, HostAddress address, Charge charge) {
+        Will will = new Will(PublishContent.parse(stored.content()), stored.delayS());
+        LastWill restored = new LastWill(clientId, stored.identity(), address, will, charge);
+        restored.dueMs = stored.dueMs();
         restored.isStored = true;
         return restored;
     }
@@ -77,8 +68,8 @@ final class LastWill {
         return Math.min(requestedDelayS, sessionExpiryS);
     }
 
-    String text() {
-        return dueMs + "\n" + delayS() + "\n" + identity + "\n" + content.text();
+    StoredWill stored() {
+        return new StoredWill(dueMs, delayS(), identity, content.text());
     }
 
     long heapBytes() {

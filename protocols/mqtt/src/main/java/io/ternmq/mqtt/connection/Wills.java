@@ -9,6 +9,7 @@ import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.state.StateTable;
 import io.ternmq.pubsub.AtomicBatch;
 import io.ternmq.pubsub.PubSub;
 import java.util.Comparator;
@@ -17,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +37,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Wills {
     private static final Logger LOG = LoggerFactory.getLogger(Wills.class);
-    private static final String ROW_PREFIX = "will/";
 
     /** An upper bound of the fixed heap overhead that the shard charges for each stored will. */
     private static final int ROW_HEAP_BYTES = 500;
@@ -76,17 +77,23 @@ final class Wills {
      */
     void restore(long graceMs) {
         long nowMs = pubSub.nowMs();
-        pubSub.state().forEach(ROW_PREFIX, (clientId, text) -> {
+        StateTable table = pubSub.state().table();
+        table.keys(StoredWill.ROWS).forEach(key -> {
+            String clientId = key.name(0);
             LastWill will;
             try {
-                will = LastWill.parse(clientId, text, pubSub.caller().address(), newCharge());
+                will = LastWill.of(
+                        clientId,
+                        Objects.requireNonNull(table.get(key)),
+                        pubSub.caller().address(),
+                        newCharge());
             } catch (IllegalArgumentException corrupt) {
                 LOG.warn(
                         "Ignoring the corrupt stored will of the MQTT client '{}': {}", clientId, corrupt.getMessage());
                 return;
             }
             will.charge.add(will.heapBytes());
-            setStoredBytes(will, storedBytes(clientId, text));
+            setStoredBytes(will, storedBytes(clientId, will.stored()));
             byClientId.put(clientId, will);
             if (will.dueMs > nowMs && will.dueMs != LastWill.NOT_DUE) {
                 schedule(will, will.dueMs);
@@ -116,7 +123,7 @@ final class Wills {
         if (!SysTopics.isBridgeState(clientId, will.content)) {
             authorize(will, user(will));
         }
-        long bytes = storedBytes(clientId, will.text());
+        long bytes = storedBytes(clientId, will.stored());
         LastWill replaced = byClientId.get(clientId);
         String problem = sizeProblem(bytes, replaced == null ? 0 : replaced.storedBytes);
         if (problem != null && bytes > SMALL_BYTES_MAX) {
@@ -129,8 +136,8 @@ final class Wills {
         return will;
     }
 
-    private static long storedBytes(String clientId, String text) {
-        return Math.max(STORED_BYTES_MIN, (long) ByteBufUtil.utf8Bytes(clientId) + ByteBufUtil.utf8Bytes(text));
+    private static long storedBytes(String clientId, StoredWill row) {
+        return Math.max(STORED_BYTES_MIN, (long) ByteBufUtil.utf8Bytes(clientId) + row.sizeBytes());
     }
 
     private void setStoredBytes(LastWill will, long bytes) {
@@ -191,10 +198,10 @@ final class Wills {
     void arm(LastWill will, long sessionExpiryS, Runnable next) {
         will.sessionExpiryS = sessionExpiryS;
         byClientId.put(will.clientId, will);
-        String text = will.text();
-        long bytes = storedBytes(will.clientId, text);
+        StoredWill row = will.stored();
+        long bytes = storedBytes(will.clientId, row);
         long rowBytes = ROW_HEAP_BYTES
-                + (long) HEAP_BYTES_PER_STORED_BYTE * (ByteBufUtil.utf8Bytes(will.clientId) + text.length());
+                + (long) HEAP_BYTES_PER_STORED_BYTE * (ByteBufUtil.utf8Bytes(will.clientId) + row.sizeBytes());
         Charge reserved = pubSub.memory().newCharge(MemoryUse.METADATA);
         Consumer<@Nullable String> done = problem -> {
             reserved.resize(0);
@@ -214,7 +221,7 @@ final class Wills {
             reserved.add(rowBytes);
             will.isStored = true;
             setStoredBytes(will, bytes);
-            write(will.clientId, text, done);
+            write(will.clientId, row, done);
         } else {
             done.accept(pubSub.memory().reportRejection(MemoryUse.METADATA));
         }
@@ -315,22 +322,22 @@ final class Wills {
             return;
         }
         LastWill will = byClientId.get(clientId);
-        write(clientId, will == null || !will.isStored ? null : will.text(), problem -> {});
+        write(clientId, will == null || !will.isStored ? null : will.stored(), problem -> {});
     }
 
     /**
      * Writes a row. If that fails, the next sweep tries again.
      *
-     * @param text null to remove the row
+     * @param row null to remove the row
      * @param done receives null on success, or else the problem
      */
-    private void write(String clientId, @Nullable String text, Consumer<@Nullable String> done) {
+    private void write(String clientId, @Nullable StoredWill row, Consumer<@Nullable String> done) {
         unsaved.remove(clientId);
         AtomicBatch batch = pubSub.state().newBatch();
-        if (text == null) {
-            batch.remove(ROW_PREFIX + clientId);
+        if (row == null) {
+            batch.remove(StoredWill.ROWS.key(clientId));
         } else {
-            batch.putForClient(ROW_PREFIX + clientId, text);
+            batch.putForClient(StoredWill.ROWS.key(clientId), row);
         }
         pubSub.state().store(batch, Callback.of(stored -> done.accept(null), failure -> {
             unsaved.add(clientId);

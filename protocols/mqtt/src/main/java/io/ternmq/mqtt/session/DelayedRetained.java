@@ -31,7 +31,6 @@ final class DelayedRetained {
     private static final String TOPIC = MqttRecords.DELAYED_TOPIC;
     static final TopicName TARGET = new TopicName(TOPIC, null);
 
-    private static final String ROW = "delayed";
     private static final int BATCH_COUNT_MAX = 256;
     private static final long BATCH_BYTES_MAX = 1024 * 1024;
 
@@ -60,11 +59,10 @@ final class DelayedRetained {
         this.state = pubSub.state();
         this.publishing = publishing;
         this.charge = context.account().newCharge(MemoryUse.REQUESTS);
-        String stored = state.get(ROW);
+        DelayedProgress stored = state.table().get(DelayedProgress.ROW);
         if (stored != null) {
-            int blank = stored.indexOf(' ');
-            topicId = Integer.parseInt(stored.substring(0, blank));
-            publishedOffset = Long.parseLong(stored.substring(blank + 1));
+            topicId = stored.topicId();
+            publishedOffset = stored.offset();
             readOffset = publishedOffset;
         }
     }
@@ -91,7 +89,7 @@ final class DelayedRetained {
 
     private AtomicBatch progress() {
         AtomicBatch batch = state.newBatch();
-        batch.put(ROW, topicId + " " + publishedOffset);
+        batch.put(DelayedProgress.ROW, new DelayedProgress(topicId, publishedOffset));
         return batch;
     }
 

@@ -1,13 +1,12 @@
 package io.ternmq.mqtt.session;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
- * A client's progress in its session queue. Stored as the settings value
- * {@code low sentTo done,done,… received,received,…}.
+ * A client's progress in its session queue.
  *
  * @param low all messages before this offset are acknowledged
  * @param sentTo messages before this offset may have been sent; {@link #ANY} while the client is connected
@@ -18,7 +17,6 @@ record InFlightState(long low, long sentTo, SortedSet<Long> done, SortedSet<Long
     /** The value of {@code sentTo} which means that any queued message may have been sent. */
     static final long ANY = Long.MAX_VALUE;
 
-    private static final int FIELDS = 4;
     private static final int OFFSET_HEAP_BYTES = 64;
 
     /** The empty set that all idle sessions share. A session gets its own set when it adds its first offset. */
@@ -29,23 +27,12 @@ record InFlightState(long low, long sentTo, SortedSet<Long> done, SortedSet<Long
         return new InFlightState(0, 0, NONE, NONE);
     }
 
-    static InFlightState parse(String text) {
-        String[] fields = text.split(" ", -1);
-        if (fields.length != FIELDS) {
-            throw new IllegalArgumentException("flight: '" + text + "' (expected: four fields)");
-        }
-        return new InFlightState(
-                Long.parseLong(fields[0]), Long.parseLong(fields[1]), numbers(fields[2]), numbers(fields[3]));
+    static InFlightState of(StoredFlight stored) {
+        return new InFlightState(stored.low(), stored.sentTo(), sorted(stored.done()), sorted(stored.received()));
     }
 
-    private static SortedSet<Long> numbers(String list) {
-        SortedSet<Long> numbers = NONE;
-        if (!list.isEmpty()) {
-            for (String number : list.split(",", -1)) {
-                numbers = with(numbers, Long.parseLong(number));
-            }
-        }
-        return numbers;
+    private static SortedSet<Long> sorted(List<Long> offsets) {
+        return offsets.isEmpty() ? NONE : new TreeSet<>(offsets);
     }
 
     private static SortedSet<Long> with(SortedSet<Long> offsets, long offset) {
@@ -63,12 +50,8 @@ record InFlightState(long low, long sentTo, SortedSet<Long> done, SortedSet<Long
         return (long) OFFSET_HEAP_BYTES * size();
     }
 
-    String text() {
-        return low + " " + sentTo + " " + list(done) + " " + list(received);
-    }
-
-    private static String list(SortedSet<Long> numbers) {
-        return numbers.stream().map(String::valueOf).collect(Collectors.joining(","));
+    StoredFlight stored() {
+        return new StoredFlight(low, sentTo, List.copyOf(done), List.copyOf(received));
     }
 
     boolean isDone(long offset) {

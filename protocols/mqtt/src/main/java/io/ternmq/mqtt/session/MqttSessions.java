@@ -14,11 +14,11 @@ import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.pubsub.AtomicBatch;
+import io.ternmq.pubsub.HomeRows;
 import io.ternmq.pubsub.LogTailers;
 import io.ternmq.pubsub.LoggingCallback;
 import io.ternmq.pubsub.PubSub;
 import io.ternmq.pubsub.RetainedRef;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -105,21 +105,17 @@ public final class MqttSessions {
         this.parked = new ParkedSessions(context, tailers);
         this.parking = new SessionParking(context, this, parked);
         this.retention = new QueueRetention(pubSub, parked);
-        pubSub.state().forEach(MqttSessionStore.SESSION, this::restore);
+        rows.forEach(this::restore);
         parked.restore(sessions::containsKey);
-        List<String> receiptKeys = new ArrayList<>();
-        pubSub.state().forEach(Receipts.PREFIX, (key, value) -> receiptKeys.add(Receipts.PREFIX + key));
-        receipts.load(0, receiptKeys, sessions.values());
-        pubSub.publisher().start((shard, shardRows) -> {
-            retained.load(shard, shardRows);
-            receipts.load(shard, shardRows.keySet(), sessions.values());
+        receipts.load(new HomeRows(0, pubSub.state().table()), sessions.values());
+        pubSub.publisher().start(shardRows -> {
+            retained.load(shardRows);
+            receipts.load(shardRows, sessions.values());
         });
     }
 
-    private void restore(String clientId, String text) {
-        MqttSessionStore.Row row = MqttSessionStore.parse(text + rows.moreSubscriptions(clientId));
-        String flight = rows.flight(clientId);
-        InFlightState progress = flight == null ? InFlightState.initial() : InFlightState.parse(flight);
+    private void restore(String clientId, MqttSessionStore.Row row) {
+        InFlightState progress = rows.flight(clientId);
         register(
                 clientId,
                 row,

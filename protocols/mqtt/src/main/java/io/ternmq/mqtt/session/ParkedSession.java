@@ -1,5 +1,7 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.mqtt.legacy.SessionText;
+import io.ternmq.mqtt.legacy.StoredFlightText;
 import io.ternmq.pubsub.PubSub;
 import java.util.List;
 
@@ -29,13 +31,13 @@ record ParkedSession(
                 Long.parseLong(fields[1]),
                 Long.parseLong(fields[2]),
                 fields[3].isEmpty() ? List.of() : List.of(fields[3].split(",", -1)),
-                InFlightState.parse(fields[4]),
-                MqttSessionStore.parse(text.substring(lineEnd + 1)));
+                InFlightState.of(new StoredFlightText().parse(List.of(), fields[4])),
+                new SessionText().parse(List.of(), text.substring(lineEnd + 1)));
     }
 
     String text() {
-        return position + " " + parkedMs + " " + expiresMs + " " + String.join(",", entries) + " " + flight.text()
-                + "\n" + MqttSessionStore.text(row);
+        return position + " " + parkedMs + " " + expiresMs + " " + String.join(",", entries) + " "
+                + new StoredFlightText().format(flight.stored()) + "\n" + new SessionText().format(row);
     }
 
     /** Returns the topic filters whose messages are queued while the client is offline. */

@@ -3,12 +3,15 @@ package io.ternmq.mqtt.session;
 import io.ternmq.mqtt.message.ApplicationMessage;
 import io.ternmq.mqtt.topic.FilterSketch;
 import io.ternmq.mqtt.topic.FilterTree;
+import io.ternmq.protocol.legacy.LegacyFlag;
 import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
 import io.ternmq.pubsub.AtomicBatch;
 import io.ternmq.pubsub.LogTailers;
 import io.ternmq.pubsub.LoggingCallback;
@@ -37,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * which saves a page write. Event loop only.
  */
 final class ParkedSessions {
-    private static final String UNPARKED = "unparked/";
+    private static final StateType<Boolean> UNPARKED =
+            StateType.of(StateKind.MQTT_UNPARKED, Boolean.class, new LegacyFlag("1"));
     private static final int KEYS_MAX = 64;
     private static final int VOID_COUNT_MAX = 2_000;
     private static final int PAGES_PER_STEP = 16;
@@ -86,7 +90,7 @@ final class ParkedSessions {
         this.tailers = tailers;
         this.pages = state.openMap("sessions");
         this.charge = context.account().newCharge(MemoryUse.METADATA);
-        state.forEach(UNPARKED, (clientId, value) -> voided.add(clientId));
+        state.table().keys(UNPARKED).forEach(key -> voided.add(key.name(0)));
     }
 
     /**
@@ -103,7 +107,7 @@ final class ParkedSessions {
                     // The entry on disk is stale if an older server version, which ignores these entries, has created a
                     // new session for this client.
                     if (isResident.test(clientId) && voided.add(clientId)) {
-                        repairs.put(UNPARKED + clientId, "1");
+                        repairs.put(UNPARKED.key(clientId), true);
                     }
                     if (!voided.contains(clientId)) {
                         ParkedSession session = ParkedSession.parse(text);
@@ -245,7 +249,7 @@ final class ParkedSessions {
 
     /** Stores the batch and removes the parked session atomically. */
     void remove(String clientId, ParkedSession session, AtomicBatch batch, Callback<Boolean> callback) {
-        batch.putForClient(UNPARKED + clientId, "1");
+        batch.putForClient(UNPARKED.key(clientId), true);
         state.store(batch, callback.after(stored -> {
             voided.add(clientId);
             subscriptionCount -= session.row().subscriptions().size();
@@ -294,7 +298,7 @@ final class ParkedSessions {
                 return false;
             }
             if (voided.contains(clientId)) {
-                batch.remove(UNPARKED + clientId);
+                batch.remove(UNPARKED.key(clientId));
             }
             return clientIds.add(clientId);
         }

@@ -37,7 +37,7 @@ final class QueueRetention {
 
     /** Returns since when messages may have been waiting in a queue that is loaded from disk. */
     static long restoredSinceMs(PubSub pubSub) {
-        long storedMs = QueuedTopics.parse(pubSub.state().get(QueuedTopics.ROW)).sinceMs();
+        long storedMs = QueuedTopics.of(pubSub.state().table()).sinceMs();
         return Math.min(storedMs, pubSub.nowMs() - MARGIN_MS) + MARGIN_MS;
     }
 
@@ -46,7 +46,7 @@ final class QueueRetention {
         if (isStoring) {
             return;
         }
-        QueuedTopics stored = QueuedTopics.parse(pubSub.state().get(QueuedTopics.ROW));
+        QueuedTopics stored = QueuedTopics.of(pubSub.state().table());
         boolean isReview = nowMs >= nextReviewMs;
         long sinceMs = isReview ? Long.MAX_VALUE : stored.sinceMs();
         Set<String> names = new HashSet<>(isReview ? Set.of() : stored.names());
@@ -97,7 +97,7 @@ final class QueueRetention {
         if (topics.equals(QueuedTopics.NONE)) {
             batch.remove(QueuedTopics.ROW);
         } else {
-            batch.put(QueuedTopics.ROW, topics.text());
+            batch.put(QueuedTopics.ROW, topics);
         }
         isStoring = true;
         pubSub.state().store(batch, Callback.of(committed -> isStoring = false, failure -> {

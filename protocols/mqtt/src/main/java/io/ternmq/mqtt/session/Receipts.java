@@ -1,5 +1,7 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.pubsub.HomeRows;
 import io.ternmq.pubsub.LoggingCallback;
 import io.ternmq.pubsub.Publisher;
 import java.util.ArrayList;
@@ -9,12 +11,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The packet ids of stored QoS 2 messages that await PUBREL. For a persistent session, each id is stored under the key
- * {@code received/ID/QUEUE} in the shard that stores the message. The name of a session's queue is never reused, so a
+ * The packet ids of stored QoS 2 messages that await PUBREL. For a persistent session, each id is stored as a row
+ * in the shard that stores the message. The name of a session's queue is never reused, so a
  * leftover key of an ended session does no harm. Event loop only.
  */
 final class Receipts {
-    static final String PREFIX = "received/";
 
     private static final int KEYS_PER_REMOVAL = 1_024;
 
@@ -25,11 +26,12 @@ final class Receipts {
     }
 
     static String key(SessionQueue queue, int packetId) {
-        return PREFIX + packetId + "/" + queue.topic();
+        return HomeRows.receiptId(HomeRows.RECEIPTS.key(Integer.toString(packetId), queue.topic()));
     }
 
     /** Replaces the packet ids that the sessions hold for one shard with the ids in that shard's stored keys. */
-    void load(int shard, Collection<String> keys, Collection<MqttSession> sessions) {
+    void load(HomeRows rows, Collection<MqttSession> sessions) {
+        int shard = rows.shard();
         Map<String, MqttSession> byQueue = new HashMap<>();
         for (MqttSession session : sessions) {
             SessionQueue queue = session.queue();
@@ -39,15 +41,12 @@ final class Receipts {
             }
         }
         List<String> orphans = new ArrayList<>();
-        for (String key : keys) {
-            if (key.startsWith(PREFIX)) {
-                int slash = key.indexOf('/', PREFIX.length());
-                MqttSession session = byQueue.get(key.substring(slash + 1));
-                if (session == null) {
-                    orphans.add(key);
-                } else {
-                    session.addReceived(Integer.parseInt(key.substring(PREFIX.length(), slash)), shard);
-                }
+        for (StateKey<Boolean> key : rows.receipts()) {
+            MqttSession session = byQueue.get(key.name(1));
+            if (session == null) {
+                orphans.add(HomeRows.receiptId(key));
+            } else {
+                session.addReceived(Integer.parseInt(key.name(0)), shard);
             }
         }
         discard(shard, orphans);

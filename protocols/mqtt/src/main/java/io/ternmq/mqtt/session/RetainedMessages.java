@@ -3,6 +3,7 @@ package io.ternmq.mqtt.session;
 import io.ternmq.node.messaging.MqttRecords;
 import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.protocol.request.Callback;
+import io.ternmq.pubsub.HomeRows;
 import io.ternmq.pubsub.LoggingCallback;
 import io.ternmq.pubsub.PagedMap;
 import io.ternmq.pubsub.PubSub;
@@ -15,7 +16,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -71,9 +71,7 @@ final class RetainedMessages {
                 isDue = true;
             }
         });
-        Map<String, String> rows = new HashMap<>();
-        pubSub.state().forEach("retained", (rest, text) -> rows.put("retained" + rest, text));
-        load(0, rows);
+        load(new HomeRows(0, pubSub.state().table()));
     }
 
     RetainedIndex index() {
@@ -81,20 +79,17 @@ final class RetainedMessages {
     }
 
     /** Replaces the indexed rows of one shard with those that the shard stores. */
-    void load(int shard, Map<String, String> rows) {
+    void load(HomeRows rows) {
+        int shard = rows.shard();
         index.removeRows(shard);
-        pagedShards.set(shard, rows.containsKey(RetainedRef.PAGED_ROW));
-        new TreeMap<>(rows).forEach((key, text) -> {
-            if (key.startsWith(RetainedRef.PREFIX)) {
-                String topic = key.substring(RetainedRef.PREFIX.length());
-                RetainedRef ref = RetainedRef.parse(shard, text);
-                index.onLoaded(ref);
-                RetainedRef current = ref.isTombstone() ? index.get(topic) : null;
-                if (current != null && current.shard() != shard) {
-                    forgetStale(topic, ref);
-                } else {
-                    put(shard, topic, ref);
-                }
+        pagedShards.set(shard, rows.isPaged());
+        rows.retained().forEach((topic, ref) -> {
+            index.onLoaded(ref);
+            RetainedRef current = ref.isTombstone() ? index.get(topic) : null;
+            if (current != null && current.shard() != shard) {
+                forgetStale(topic, ref);
+            } else {
+                put(shard, topic, ref);
             }
         });
     }

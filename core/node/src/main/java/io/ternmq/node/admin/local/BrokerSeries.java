@@ -14,7 +14,6 @@ import io.ternmq.broker.traffic.Latencies;
 import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.protocol.member.Member;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.ShardStats;
 import io.ternmq.shard.catalog.Catalog;
 import java.util.ArrayList;
@@ -244,7 +243,7 @@ record BrokerSeries(Broker broker) {
                 metrics,
                 catalog.topics().stream()
                         .filter(topic -> !Names.isSystemTopic(topic.name())
-                                && !topic.name().startsWith(SettingKey.MQTT))
+                                && !topic.name().startsWith(Names.MQTT_GROUP))
                         .count(),
                 catalog.groups().size());
     }

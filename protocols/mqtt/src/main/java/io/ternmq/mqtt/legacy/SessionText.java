@@ -1,0 +1,25 @@
+package io.ternmq.mqtt.legacy;
+
+import io.ternmq.mqtt.session.MqttSessionStore.MoreSubscriptions;
+import io.ternmq.mqtt.session.MqttSessionStore.Row;
+import io.ternmq.protocol.legacy.LegacyText;
+import java.util.List;
+
+/** {@code EXPIRY_S QUEUE USER}, followed by the {@link SubscriptionsText}. */
+public final class SessionText implements LegacyText<Row> {
+    @Override
+    public String format(Row value) {
+        return value.expiryS() + " " + value.queue() + " " + value.user()
+                + new SubscriptionsText().format(new MoreSubscriptions(value.subscriptions()));
+    }
+
+    @Override
+    public Row parse(List<String> names, String text) {
+        String[] head = text.split("\n", 2)[0].split(" ", 3);
+        return new Row(
+                Long.parseLong(head[0]),
+                head[2],
+                head[1],
+                new SubscriptionsText().parse(names, text).subscriptions());
+    }
+}
