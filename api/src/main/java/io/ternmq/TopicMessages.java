@@ -28,6 +28,18 @@ public interface TopicMessages {
     Optional<ReceivedMessage> find(String id);
 
     /**
+     * Looks up a message by its place, such as a Kafka client logs it.
+     *
+     * @param partition the {@linkplain Partition#number partition's number}
+     * @param offset 0 or more
+     * @return the message; empty if it or the topic does not exist
+     * @throws InvalidRequestException if the topic has no such partition
+     */
+    default Optional<ReceivedMessage> find(int partition, long offset) {
+        throw new UnsupportedException("this implementation cannot look up a message by offset");
+    }
+
+    /**
      * Looks up messages by key.
      *
      * @param key one of the keys

@@ -27,6 +27,7 @@ public record ConsumerReport(
      * @param dropped whether it has released the partition
      * @param lastAsked the time of its last fetch; null if none
      * @param lastConsumed when it last processed a message; null if never
+     * @param broker as the client names it
      */
     public record Held(
             @Name String topic,
@@ -36,7 +37,36 @@ public record ConsumerReport(
             boolean locked,
             boolean dropped,
             @Nullable Instant lastAsked,
-            @Nullable Instant lastConsumed) {}
+            @Nullable Instant lastConsumed,
+            @Nullable String broker,
+            @Nullable Integer partitionNumber)
+            implements InPartition {
+        public Held(
+                String topic,
+                int partition,
+                @Nullable Long committedOffset,
+                long heldMessages,
+                boolean locked,
+                boolean dropped,
+                @Nullable Instant lastAsked,
+                @Nullable Instant lastConsumed) {
+            this(topic, partition, committedOffset, heldMessages, locked, dropped, lastAsked, lastConsumed, null, null);
+        }
+
+        public Held withNumber(@Nullable Integer number) {
+            return new Held(
+                    topic,
+                    partition,
+                    committedOffset,
+                    heldMessages,
+                    locked,
+                    dropped,
+                    lastAsked,
+                    lastConsumed,
+                    broker,
+                    number);
+        }
+    }
 
     /**
      * The consumer's throughput on a topic, as measured by its client library.

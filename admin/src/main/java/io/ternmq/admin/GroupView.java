@@ -83,5 +83,20 @@ public record GroupView(
             long lagMessages,
             long lagSeconds,
             @Nullable String reader,
-            @Nullable String broker) {}
+            @Nullable String broker,
+            @Nullable Integer partitionNumber)
+            implements InPartition {
+
+        /** For a queue with one shard. */
+        public PartitionProgress(
+                int partition,
+                @Nullable Long offset,
+                long endOffset,
+                long lagMessages,
+                long lagSeconds,
+                @Nullable String reader,
+                @Nullable String broker) {
+            this(partition, offset, endOffset, lagMessages, lagSeconds, reader, broker, partition);
+        }
+    }
 }

@@ -28,6 +28,10 @@ public record MessageQuery(
         }
     }
 
+    public MessageQuery inPartition(@Nullable Integer other) {
+        return new MessageQuery(topic, other, newestFirst, from, to, offset, filter, bodyBytesMax);
+    }
+
     /**
      * Conditions that a message must meet. A null component matches everything.
      *

@@ -37,7 +37,47 @@ public record MessageView(
         int bodyBytes,
         byte[] body,
         boolean packed,
-        @Nullable String broker) {
+        @Nullable String broker,
+        @Nullable Integer partitionNumber)
+        implements InPartition {
+
+    /** For a queue with one shard. */
+    public MessageView(
+            String id,
+            String offsetId,
+            String topic,
+            int partition,
+            long offset,
+            @Nullable String key,
+            @Nullable String tag,
+            Instant sent,
+            Instant stored,
+            String sender,
+            int attempts,
+            Map<String, String> properties,
+            int bodyBytes,
+            byte[] body,
+            boolean packed,
+            @Nullable String broker) {
+        this(
+                id,
+                offsetId,
+                topic,
+                partition,
+                offset,
+                key,
+                tag,
+                sent,
+                stored,
+                sender,
+                attempts,
+                properties,
+                bodyBytes,
+                body,
+                packed,
+                broker,
+                partition);
+    }
 
     public List<String> keys() {
         return MessageKeys.split(key);

@@ -128,7 +128,14 @@ public interface OffsetAdmin {
             int partition,
             @Nullable Long from,
             long to,
-            @Nullable String broker) {}
+            @Nullable String broker,
+            @Nullable Integer partitionNumber) implements InPartition {
+
+        /** For a queue with one shard. */
+        public PartitionReset(int partition, @Nullable Long from, long to, @Nullable String broker) {
+            this(partition, from, to, broker, partition);
+        }
+    }
 
     /**
      * Every message before {@code next} is acknowledged, except the pending ones. Without pending messages only the
@@ -175,7 +182,24 @@ public interface OffsetAdmin {
             @Nullable Instant since,
             @Nullable Instant until,
             @Nullable String holder,
-            @Nullable String broker) {}
+            @Nullable String broker,
+            @Nullable Integer partitionNumber)
+            implements InPartition {
+
+        /** For a queue with one shard. */
+        public Given(
+                String topic,
+                int partition,
+                long offset,
+                int attempts,
+                LeaseState standing,
+                @Nullable Instant since,
+                @Nullable Instant until,
+                @Nullable String holder,
+                @Nullable String broker) {
+            this(topic, partition, offset, attempts, standing, since, until, holder, broker, partition);
+        }
+    }
 
     /**
      * An ordering key, with the message that its later ones wait for.
@@ -190,7 +214,22 @@ public interface OffsetAdmin {
             long offset,
             int attempts,
             long waiting,
-            @Nullable String broker) {
+            @Nullable String broker,
+            @Nullable Integer partitionNumber)
+            implements InPartition {
+
+        /** For a queue with one shard. */
+        public BlockedKeyView(
+                String orderingKey,
+                String topic,
+                int partition,
+                long offset,
+                int attempts,
+                long waiting,
+                @Nullable String broker) {
+            this(orderingKey, topic, partition, offset, attempts, waiting, broker, partition);
+        }
+
         public static final Comparator<BlockedKeyView> LONGEST_FIRST =
                 Comparator.comparingLong(BlockedKeyView::waiting).reversed();
     }

@@ -23,4 +23,21 @@ public record PartitionView(
         boolean writable,
         @Nullable Instant oldest,
         @Nullable Instant newest,
-        @Nullable String broker) {}
+        @Nullable String broker,
+        @Nullable Integer partitionNumber)
+        implements InPartition {
+
+    /** For a queue with one shard. */
+    public PartitionView(
+            int partition,
+            long firstOffset,
+            long endOffset,
+            long messages,
+            boolean readable,
+            boolean writable,
+            @Nullable Instant oldest,
+            @Nullable Instant newest,
+            @Nullable String broker) {
+        this(partition, firstOffset, endOffset, messages, readable, writable, oldest, newest, broker, partition);
+    }
+}

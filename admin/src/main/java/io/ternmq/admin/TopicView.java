@@ -13,6 +13,8 @@ import java.util.Map;
  * @param waiting the lag summed over all groups
  * @param type the only message type that it accepts, or "any"
  * @param compacted whether the newest message of each key is retained
+ * @param totalPartitions the number of partitions in all shards together, without removed ones; 0 from a server of
+ *     version 0.1
  */
 public record TopicView(
         @Name String name,
@@ -28,7 +30,43 @@ public record TopicView(
         boolean compacted,
         boolean readable,
         boolean writable,
-        Map<String, String> attributes) {
+        Map<String, String> attributes,
+        int totalPartitions) {
+
+    /** For a queue with one shard. */
+    public TopicView(
+            String name,
+            TopicAdmin.Purpose purpose,
+            int partitions,
+            long messages,
+            long bytes,
+            double sentPerSecond,
+            long sentLastHour,
+            int groups,
+            long waiting,
+            String type,
+            boolean compacted,
+            boolean readable,
+            boolean writable,
+            Map<String, String> attributes) {
+        this(
+                name,
+                purpose,
+                partitions,
+                messages,
+                bytes,
+                sentPerSecond,
+                sentLastHour,
+                groups,
+                waiting,
+                type,
+                compacted,
+                readable,
+                writable,
+                attributes,
+                partitions);
+    }
+
     public TopicView merge(TopicView other) {
         return new TopicView(
                 name,
@@ -44,6 +82,7 @@ public record TopicView(
                 compacted,
                 readable,
                 writable,
-                attributes);
+                attributes,
+                totalPartitions == 0 ? other.totalPartitions : totalPartitions);
     }
 }

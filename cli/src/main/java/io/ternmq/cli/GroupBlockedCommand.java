@@ -1,6 +1,7 @@
 package io.ternmq.cli;
 
 import io.ternmq.admin.Page;
+import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Ranges;
@@ -13,7 +14,7 @@ import picocli.CommandLine.Parameters;
         name = "blocked",
         description = {
             "Lists the ordering keys whose messages wait for an unfinished one, longest backlog first.",
-            "With --json it prints an array of objects: key, topic, broker, queue, offset, attempts, waiting."
+            "With --json it prints an array of objects: key, topic, partition, broker, queue, offset, attempts, waiting."
         },
         footer = "  tern group blocked billing")
 final class GroupBlockedCommand extends QueueCommand {
@@ -33,17 +34,19 @@ final class GroupBlockedCommand extends QueueCommand {
         NameArguments.checkGroup(group);
         Ranges.check("--max", countMax, 1, Page.LIMIT_MAX);
         return server.administer(context, admin -> {
-            var keys = new Listing("key", "topic", "broker", "queue", "offset", "attempts", "waiting");
+            var keys = new Listing("key", "topic", "partition", "broker", "queue", "offset", "attempts", "waiting");
             admin.offsets()
                     .blockedKeys(group, countMax)
                     .forEach(key -> keys.row(
                             shown(key.orderingKey()),
                             key.topic(),
+                            NumberedPartition.numberOf(key),
                             Lookups.broker(admin, key.broker()),
                             key.partition(),
                             key.offset(),
                             key.attempts(),
                             key.waiting()));
+            keys.hideIfEqual("partition", "queue");
             keys.print(common.json(), context.out());
             return ExitStatus.OK;
         });

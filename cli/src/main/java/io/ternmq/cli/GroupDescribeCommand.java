@@ -4,6 +4,7 @@ import io.ternmq.admin.Capability;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.MemberView;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Fields;
 import io.ternmq.cli.terminal.Listing;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Shows a group's members, and its committed offset and lag in each queue.",
             "With --json it prints an object: group, members (objects: clientId, address, language, "
-                    + "version), queues (objects: topic, broker, queue, end, offset, lag, and reader if members "
+                    + "version), queues (objects: topic, partition, broker, queue, end, offset, lag, and reader if members "
                     + "own queues), settings (an object,"
                     + " named like the options of 'tern group set').",
             "The lag excludes expired messages."
@@ -82,18 +83,19 @@ final class GroupDescribeCommand extends QueueCommand {
     }
 
     private static Listing queues(ServerAdmin admin, GroupView view) {
-        var table = new Listing("topic", "broker", "queue", "end", "offset", "lag", "reader");
+        var table = new Listing("topic", "partition", "broker", "queue", "end", "offset", "lag", "reader");
         if (view.topics().stream()
                 .flatMap(topic -> Stream.ofNullable(topic.partitions()).flatMap(List::stream))
                 .allMatch(queue -> queue.reader() == null)) {
             table.omit("reader");
         }
         for (GroupView.TopicProgress topic : view.topics()) {
-            for (GroupView.PartitionProgress queue :
-                    Objects.requireNonNullElse(topic.partitions(), List.<GroupView.PartitionProgress>of())) {
+            for (GroupView.PartitionProgress queue : Lookups.byNumber(
+                    Objects.requireNonNullElse(topic.partitions(), List.<GroupView.PartitionProgress>of()))) {
                 long offset = Objects.requireNonNullElse(queue.offset(), queue.endOffset() - queue.lagMessages());
                 table.row(
                         topic.topic(),
+                        NumberedPartition.numberOf(queue),
                         Lookups.broker(admin, queue.broker()),
                         queue.partition(),
                         queue.endOffset(),
@@ -102,6 +104,8 @@ final class GroupDescribeCommand extends QueueCommand {
                         Objects.requireNonNullElse(queue.reader(), ""));
             }
         }
+        table.hideIfEqual("partition", "queue");
+
         return table;
     }
 

@@ -3,6 +3,7 @@ package io.ternmq.cli;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
 import io.ternmq.admin.NameEscaping;
+import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.cli.client.CliConnection;
 import io.ternmq.cli.client.MessageDetails;
 import io.ternmq.cli.client.QueueAccess;
@@ -11,6 +12,7 @@ import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.engine.OffsetRange;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,7 +28,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "  tern list orders --max 5",
-            "  tern list orders --queue 0 --from-offset 1000",
+            "  tern list orders --partition 0 --from-offset 1000",
             "  tern list orders --from-time 2026-01-31T12:00:00Z --json",
             "  tern list orders --key 42"
         })
@@ -35,7 +37,10 @@ final class ListCommand extends QueueCommand {
     @Parameters(paramLabel = "TOPIC", description = "topic name")
     private String topic = "";
 
-    @Option(names = "--queue", paramLabel = "N", description = "only this queue")
+    @Option(names = "--partition", paramLabel = "N", description = "only this partition, numbered across all shards")
+    private @Nullable Integer partition;
+
+    @Option(names = "--queue", paramLabel = "N", description = "only this queue of each shard")
     private @Nullable Integer queueId;
 
     @Option(names = "--from-offset", paramLabel = "N", description = "start at this offset in each queue")
@@ -73,6 +78,9 @@ final class ListCommand extends QueueCommand {
         if (fromOffset != null && fromTime != null) {
             throw new UsageException("--from-offset and --from-time together (expected: one of them)");
         }
+        if (partition != null && queueId != null) {
+            throw new UsageException("--partition and --queue together (expected: one of them)");
+        }
         try (QueueAccess queue = server.queue(context, false)) {
             String stored = NameEscaping.escape(topic);
             List<Partition> all = queue.get(stored);
@@ -91,13 +99,26 @@ final class ListCommand extends QueueCommand {
     }
 
     private List<Partition> queues(List<Partition> all) {
+        if (partition != null) {
+            return List.of(numbered(all, partition));
+        }
         List<Partition> chosen = all.stream()
                 .filter(queue -> queueId == null || queue.id() == queueId)
+                .sorted(Comparator.comparingInt(Partition::number))
                 .toList();
         if (chosen.isEmpty()) {
             throw new UsageException("--queue: '" + queueId + "' (expected: 0.." + (all.size() - 1) + ")");
         }
         return chosen;
+    }
+
+    private static Partition numbered(List<Partition> all, int number) {
+        return all.stream()
+                .filter(each -> number >= 0 && each.number() == number)
+                .findFirst()
+                .orElseThrow(() -> new UsageException("--partition: '" + number + "' (expected: "
+                        + NumberedPartition.expected(
+                                all.stream().map(Partition::number).toList()) + ")"));
     }
 
     private void browse(QueueAccess access, List<Partition> queues) {

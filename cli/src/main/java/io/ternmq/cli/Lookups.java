@@ -6,12 +6,15 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Capability;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
+import io.ternmq.admin.InPartition;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TimerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.cli.client.QueueAccess;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +82,12 @@ final class Lookups {
     /** Returns the given broker name, or the name of the only shard if the argument is null. */
     static String broker(ServerAdmin admin, @Nullable String broker) {
         return broker == null ? admin.shards().get(0) : broker;
+    }
+
+    static <T extends InPartition> List<T> byNumber(List<T> partitions) {
+        return partitions.stream()
+                .sorted(Comparator.comparingInt(NumberedPartition::numberOf))
+                .toList();
     }
 
     static boolean hasSettings(ServerAdmin admin) {

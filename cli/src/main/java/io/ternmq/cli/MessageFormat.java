@@ -39,6 +39,7 @@ final class MessageFormat {
         fields.put("bornMs", message.bornMs());
         fields.put("storedMs", message.storedMs());
         fields.put("reconsumeTimes", message.reconsumeTimes());
+        fields.put("partition", message.partition());
         fields.put("properties", message.properties());
         putBody(fields, message.body());
         return fields;
@@ -61,7 +62,9 @@ final class MessageFormat {
 
     static String line(MessageDetails message, boolean hex) {
         var line = new StringBuilder();
-        line.append(message.queueId()).append('/').append(message.queueOffset());
+        line.append(message.partition() < 0 ? message.queueId() : message.partition())
+                .append('/')
+                .append(message.queueOffset());
         line.append("  ").append(Instant.ofEpochMilli(message.storedMs()));
         line.append("  ").append(message.id());
         if (!message.tag().isEmpty()) {

@@ -2,6 +2,7 @@ package io.ternmq.cli;
 
 import io.ternmq.BusyException;
 import io.ternmq.OutcomeUnknownException;
+import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
@@ -231,7 +232,8 @@ final class PipelinedSender {
         } else if (sentCount <= SHOWN_MAX) {
             context.out()
                     .println("sent " + receipt.id() + " to "
-                            + NameEscaping.unescape(receipt.partition().toString()) + " at offset " + receipt.offset());
+                            + NameEscaping.unescape(receipt.partition().toString()) + " at offset " + receipt.offset()
+                            + numberText(receipt.partition()));
         } else {
             progress.show(() -> String.format("%,d sent", sentCount));
         }
@@ -246,7 +248,14 @@ final class PipelinedSender {
         fields.put("offset", receipt.offset());
         fields.put("id", receipt.id());
         fields.put("offsetId", result.offsetId());
+        fields.put("partition", receipt.partition().number());
         receipt.recallHandle().ifPresent(handle -> fields.put("recallHandle", handle));
         return fields;
+    }
+
+    private static String numberText(Partition partition) {
+        return partition.number() < 0 || partition.number() == partition.id()
+                ? ""
+                : " of partition " + partition.number();
     }
 }

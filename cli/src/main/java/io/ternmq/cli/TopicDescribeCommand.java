@@ -4,6 +4,7 @@ import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Fields;
 import io.ternmq.cli.terminal.Listing;
@@ -18,7 +19,7 @@ import picocli.CommandLine.Parameters;
             "Shows each queue's first retained offset, end offset and message count, and the topic's "
                     + "number of pending delayed messages.",
             "With --json it prints an object: topic, permission, waiting, type, cleanup, deduplicate,"
-                    + " retention, retentionSize, queues (objects: broker, queue, first, end, messages)."
+                    + " retention, retentionSize, queues (objects: partition, broker, queue, first, end, messages)."
         },
         footer = "  tern topic describe orders")
 final class TopicDescribeCommand extends QueueCommand {
@@ -36,10 +37,12 @@ final class TopicDescribeCommand extends QueueCommand {
         return server.administer(context, admin -> {
             TopicView view = Lookups.topic(admin, topic);
             long waiting = Lookups.ifPermitted(() -> admin.timers().counts().getOrDefault(topic, 0L), 0L);
-            var queues = new Listing("broker", "queue", "first", "end", "messages");
-            for (PartitionView queue : Page.all(page -> admin.topics().partitions(topic, page))) {
+            var queues = new Listing("partition", "broker", "queue", "first", "end", "messages");
+            for (PartitionView queue :
+                    Lookups.byNumber(Page.all(page -> admin.topics().partitions(topic, page)))) {
                 if (queue.readable() || queue.messages() > 0) {
                     queues.row(
+                            NumberedPartition.numberOf(queue),
                             Lookups.broker(admin, queue.broker()),
                             queue.partition(),
                             queue.firstOffset(),
@@ -47,6 +50,7 @@ final class TopicDescribeCommand extends QueueCommand {
                             queue.messages());
                 }
             }
+            queues.hideIfEqual("partition", "queue");
             if (common.json()) {
                 printJson(admin, view, waiting, queues);
             } else {

@@ -35,7 +35,21 @@ public record ResetPlan(Reset preview, Map<Integer, Long> offsets) {
             @Nullable Long committed,
             long next,
             List<Long> unacknowledged,
-            @Nullable String broker) {
+            @Nullable String broker,
+            @Nullable Integer partitionNumber) {
+
+        /** For a queue with one shard. */
+        public Position(
+                int partition,
+                long begin,
+                long end,
+                @Nullable Long committed,
+                long next,
+                List<Long> unacknowledged,
+                @Nullable String broker) {
+            this(partition, begin, end, committed, next, unacknowledged, broker, partition);
+        }
+
         private long acknowledgedFrom(long offset) {
             return Math.max(0, next - offset) - unacknowledgedIn(offset, next);
         }
@@ -77,7 +91,7 @@ public record ResetPlan(Reset preview, Map<Integer, Long> offsets) {
                 skipped += position.waitingBefore(to);
                 offsets.put(position.partition, to);
             }
-            partitions.add(new PartitionReset(position.partition, from, to, position.broker));
+            partitions.add(new PartitionReset(position.partition, from, to, position.broker, position.partitionNumber));
         }
         return new ResetPlan(new Reset(group, target.topic(), again, skipped, false, partitions), offsets);
     }

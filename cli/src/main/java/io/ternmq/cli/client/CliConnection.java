@@ -18,7 +18,6 @@ import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.ConnectionLimits;
 import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
-import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.runtime.message.Awaiting;
@@ -164,17 +163,18 @@ public final class CliConnection implements AutoCloseable {
                 .expect(connections.to(address), response -> decoder.apply(response.body())));
     }
 
-    List<ServerConnection> brokersOf(String topic) {
-        return await(routeCache.route(topic)).brokers().values().stream()
+    List<String> brokersOf(String topic) {
+        return await(routeCache.route(topic)).readable().stream()
+                .map(Partition::broker)
                 .distinct()
-                .map(connections::to)
                 .toList();
     }
 
     /** Reads up to {@code countMax} messages without waiting and without affecting any group. */
     public PullClient.Found<MessageDetails> read(Partition queue, long offset, int countMax) {
         var request = new ReadRequest(ReadRequest.TOOLS_GROUP, queue, offset, Filter.all(), countMax, Duration.ZERO);
-        return await(pullClient.read(request, body -> MessageDetails.read(queue.topic(), body)));
+        return await(pullClient.read(
+                request, body -> MessageDetails.read(queue.topic(), body, (topic, queueId) -> queue.number())));
     }
 
     public <T> T await(CompletableFuture<T> future) {

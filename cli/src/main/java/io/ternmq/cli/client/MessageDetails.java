@@ -2,6 +2,7 @@ package io.ternmq.cli.client;
 
 import io.netty.buffer.ByteBuf;
 import io.ternmq.admin.MessageView;
+import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.client.message.Bodies;
 import io.ternmq.client.message.Origin;
 import io.ternmq.client.message.RecordReader;
@@ -10,6 +11,7 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.partition.PartitionNumbers;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,7 @@ import java.util.Map;
  * @param reconsumeTimes the number of failed deliveries
  * @param properties all user and system properties
  * @param body the body, decompressed if the codec is available
+ * @param partition the partition's number in the topic; negative if it is not known
  */
 @SuppressWarnings("ArrayRecordComponent") // messages are never compared, so an array component is safe
 public record MessageDetails(
@@ -34,7 +37,23 @@ public record MessageDetails(
         long storedMs,
         int reconsumeTimes,
         Map<String, String> properties,
-        byte[] body) {
+        byte[] body,
+        int partition) {
+
+    /** For a queue with one shard. */
+    public MessageDetails(
+            String topic,
+            int queueId,
+            long queueOffset,
+            String offsetId,
+            long bornMs,
+            long storedMs,
+            int reconsumeTimes,
+            Map<String, String> properties,
+            byte[] body) {
+        this(topic, queueId, queueOffset, offsetId, bornMs, storedMs, reconsumeTimes, properties, body, queueId);
+    }
+
     public static MessageDetails of(MessageView message) {
         return of(message, message.topic());
     }
@@ -49,14 +68,15 @@ public record MessageDetails(
                 message.stored().toEpochMilli(),
                 message.attempts(),
                 message.properties(),
-                message.body());
+                message.body(),
+                topic.equals(message.topic()) ? NumberedPartition.numberOf(message) : NumberedPartition.UNKNOWN);
     }
 
-    static List<MessageDetails> read(String topic, ByteBuf body) {
-        return RecordReader.each(topic, body, MessageDetails::copy);
+    static List<MessageDetails> read(String topic, ByteBuf body, PartitionNumbers numbers) {
+        return RecordReader.each(topic, body, record -> copy(record, numbers));
     }
 
-    private static MessageDetails copy(MessageRecord record) {
+    private static MessageDetails copy(MessageRecord record, PartitionNumbers numbers) {
         Map<String, String> properties = new LinkedHashMap<>();
         record.forEachProperty(properties::put);
         return new MessageDetails(
@@ -68,7 +88,8 @@ public record MessageDetails(
                 record.storeTimestamp(),
                 record.reconsumeTimes(),
                 properties,
-                Bodies.decompress(record.body(), record.sysFlag()));
+                Bodies.decompress(record.body(), record.sysFlag()),
+                numbers.of(record.topic(), record.queueId()));
     }
 
     /** Converts a consumed message of a server. A retried message shows its original topic, not the retry topic. */
@@ -85,7 +106,8 @@ public record MessageDetails(
                 message.storedAt().toEpochMilli(),
                 message.attempt() - 1,
                 properties,
-                message.body());
+                message.body(),
+                message.partition().number());
     }
 
     /** Returns the producer-assigned unique key, or the offset id if there is none. */

@@ -2,7 +2,6 @@ package io.ternmq.cli.client;
 
 import io.ternmq.Partition;
 import io.ternmq.admin.MessageKeys;
-import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -40,8 +39,7 @@ public final class MessageSearch {
     }
 
     CompletableFuture<Optional<MessageDetails>> byUniqueKey(Partition queue, String id) {
-        ServerConnection broker = connection.routes().connection(queue.broker());
-        return queryBroker(broker, queue.topic(), id, 1, true)
+        return queryBroker(queue.broker(), queue.topic(), id, 1, true)
                 .thenApply(found -> found.stream()
                         .filter(message -> message.id().equals(id))
                         .findFirst());
@@ -49,25 +47,28 @@ public final class MessageSearch {
 
     private List<MessageDetails> query(String topic, String key, int countMax, boolean unique) {
         List<MessageDetails> messages = new ArrayList<>();
-        for (ServerConnection broker : connection.brokersOf(topic)) {
+        for (String broker : connection.brokersOf(topic)) {
             messages.addAll(connection.await(queryBroker(broker, topic, key, countMax, unique)));
         }
         return messages;
     }
 
     private CompletableFuture<List<MessageDetails>> queryBroker(
-            ServerConnection broker, String topic, String key, int countMax, boolean unique) {
+            String broker, String topic, String key, int countMax, boolean unique) {
         String what = "search topic " + topic;
         return connection
                 .call(RequestCode.QUERY_MESSAGE, what)
                 .field("topic", topic)
                 .field("key", key)
+                .field("bname", broker)
                 .field("maxNum", countMax)
                 .field("beginTimestamp", 0)
                 .field("endTimestamp", Long.MAX_VALUE)
                 .field("_UNIQUE_KEY_QUERY", unique)
-                .to(broker, response -> switch (response.code()) {
-                    case ResponseCode.SUCCESS -> MessageDetails.read(topic, response.body());
+                .to(connection.routes().connection(broker), response -> switch (response.code()) {
+                    case ResponseCode.SUCCESS ->
+                        MessageDetails.read(
+                                topic, response.body(), connection.routes().numbers(broker));
                     case ResponseCode.QUERY_NOT_FOUND -> List.of();
                     default -> throw WireErrors.rejected(what, response);
                 });
@@ -80,15 +81,18 @@ public final class MessageSearch {
         } catch (IllegalArgumentException otherForm) {
             return Optional.empty();
         }
-        for (ServerConnection broker : connection.brokersOf(topic)) {
+        for (String broker : connection.brokersOf(topic)) {
             CompletableFuture<List<MessageDetails>> found = connection
                     .call(RequestCode.VIEW_MESSAGE_BY_ID, "find message " + id)
                     .field("topic", topic)
                     .field("offset", offsetId.position())
                     .to(
-                            broker,
+                            connection.routes().connection(broker),
                             response -> response.code() == ResponseCode.SUCCESS
-                                    ? MessageDetails.read(topic, response.body())
+                                    ? MessageDetails.read(
+                                            topic,
+                                            response.body(),
+                                            connection.routes().numbers(broker))
                                     : List.of());
             Optional<MessageDetails> message = connection.await(found).stream()
                     .filter(one -> one.offsetId().equalsIgnoreCase(id))

@@ -96,7 +96,7 @@ public final class MessageSender {
     }
 
     private static RawSendResult stored(MessageDetails message, Partition queue) {
-        Partition where = new Partition(queue.topic(), queue.broker(), message.queueId());
+        Partition where = new Partition(queue.topic(), queue.broker(), message.queueId(), message.partition());
         return new RawSendResult(
                 new SendReceipt(message.id(), where, message.queueOffset(), Optional.empty()), message.offsetId());
     }

@@ -2,6 +2,7 @@ package io.ternmq.cli.rest;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.OutcomeUnknownException;
+import io.ternmq.Partition;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
@@ -123,7 +124,8 @@ final class RestMember implements QueueAccess.Member {
                 Instant.parse(message.text("stored", "")).toEpochMilli(),
                 (int) message.number("attempts", 0),
                 properties,
-                Base64.getDecoder().decode(message.text("body", "")));
+                Base64.getDecoder().decode(message.text("body", "")),
+                (int) message.number("partitionNumber", Partition.UNKNOWN_NUMBER));
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.ternmq.admin.Page;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.cli.client.CliMessage;
 import io.ternmq.cli.client.MessageDetails;
 import io.ternmq.cli.client.QueueAccess;
@@ -69,7 +70,8 @@ public final class RestQueue implements QueueAccess {
         return AdminException.ifFound(() -> Page.all(page -> admin.topics().partitions(topic, page)))
                 .orElse(List.of())
                 .stream()
-                .map(view -> new Partition(topic, broker(view.broker()), view.partition()))
+                .map(view ->
+                        new Partition(topic, broker(view.broker()), view.partition(), NumberedPartition.numberOf(view)))
                 .toList();
     }
 
@@ -147,7 +149,12 @@ public final class RestQueue implements QueueAccess {
         @Override
         public CompletableFuture<RawSendResult> sendUnlessStored() {
             return attempt(() -> AdminException.ifFound(() -> admin.messages().get(message.topic(), id))
-                    .map(stored -> result(stored.broker(), stored.partition(), stored.offset(), Optional.empty()))
+                    .map(stored -> result(
+                            stored.broker(),
+                            stored.partition(),
+                            NumberedPartition.numberOf(stored),
+                            stored.offset(),
+                            Optional.empty()))
                     .orElseGet(this::post));
         }
 
@@ -180,13 +187,17 @@ public final class RestQueue implements QueueAccess {
             return result(
                     text(receipt, "broker").orElse(null),
                     (int) receipt.number("partition", 0),
+                    (int) receipt.number("partitionNumber", Partition.UNKNOWN_NUMBER),
                     receipt.number("offset", -1),
                     text(receipt, "handle"));
         }
 
-        private RawSendResult result(@Nullable String broker, int partition, long offset, Optional<String> handle) {
+        private RawSendResult result(
+                @Nullable String broker, int partition, int number, long offset, Optional<String> handle) {
             return new RawSendResult(
-                    new SendReceipt(id, new Partition(message.topic(), broker(broker), partition), offset, handle), "");
+                    new SendReceipt(
+                            id, new Partition(message.topic(), broker(broker), partition, number), offset, handle),
+                    "");
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 
 /** Rows of output, printed as a table or as a JSON array of objects. */
 public final class Listing {
@@ -39,6 +40,13 @@ public final class Listing {
         rows.add(row);
     }
 
+    /** Leaves a column out of the table, but not out of JSON, if it only repeats another. Call it after adding rows. */
+    public void hideIfEqual(String field, String other) {
+        if (rows.stream().allMatch(row -> Objects.equals(row.get(field), row.get(other)))) {
+            titles.remove(field);
+        }
+    }
+
     public int size() {
         return rows.size();
     }
@@ -53,7 +61,7 @@ public final class Listing {
             return;
         }
         var table = new TextTable(titles.values().toArray(String[]::new));
-        rows.forEach(row -> table.row(row.values().toArray()));
+        rows.forEach(row -> table.row(titles.keySet().stream().map(row::get).toArray()));
         table.print(out);
     }
 }

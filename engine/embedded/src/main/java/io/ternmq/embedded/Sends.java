@@ -3,6 +3,7 @@ package io.ternmq.embedded;
 import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.protocol.partition.PartitionNumbers;
 import io.ternmq.protocol.send.StoredMessages;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,8 +14,10 @@ import java.util.function.Function;
 /** Sends the application's messages. An invalid message throws on the sender's thread. Thread-safe. */
 final class Sends {
     private final EmbeddedNode node;
+    private final PartitionNumbers numbers;
 
-    Sends(EmbeddedNode node) {
+    Sends(EmbeddedNode node, PartitionNumbers numbers) {
+        this.numbers = numbers;
         this.node = node;
     }
 
@@ -61,10 +64,17 @@ final class Sends {
         return future;
     }
 
-    static SendReceipt receipt(Partition partition, OutgoingMessage message, StoredMessages stored, int i) {
+    SendReceipt receipt(Partition partition, OutgoingMessage message, StoredMessages stored, int i) {
         return new SendReceipt(
                 message.id(),
-                new Partition(partition.topic(), partition.broker(), stored.queueId(i)),
+                // Only a duplicate or a priority moves a message to another queue.
+                stored.queueId(i) == partition.id()
+                        ? partition
+                        : new Partition(
+                                partition.topic(),
+                                partition.broker(),
+                                stored.queueId(i),
+                                numbers.of(partition.topic(), stored.queueId(i))),
                 stored.offset(i),
                 RecallHandles.of(stored));
     }

@@ -36,6 +36,7 @@ public final class ConsolePages implements Pages {
             "core/load.js",
             "core/message.js",
             "core/names.js",
+            "core/partition.js",
             "core/route.js",
             "core/session.js",
             "core/text.js",

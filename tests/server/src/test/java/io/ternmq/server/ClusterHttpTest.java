@@ -329,7 +329,7 @@ class ClusterHttpTest {
         await().atMost(LONGEST)
                 .until(() -> send("GET", 0, export, "").body().lines().count() == 1 + sent.size());
         assertThat(send("GET", 0, export, "").body().lines().skip(1))
-                .extracting(line -> line.substring(line.lastIndexOf(',') + 1))
+                .extracting(line -> line.replaceAll(".*,([^,]+),\\d+$", "$1"))
                 .containsExactlyInAnyOrderElementsOf(BROKERS);
 
         String job = json(send("POST", 0, "/api/v1/groups/failing/dead-letters/redrive", "{}"))

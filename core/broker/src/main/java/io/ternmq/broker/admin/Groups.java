@@ -342,7 +342,8 @@ public final class Groups implements GroupAdmin {
                 offsets.lag(),
                 Duration.ofMillis(consumption.waitingMs(offsets)).toSeconds(),
                 owner == null ? reader(group, offsets.topic(), offsets.partition()) : owner,
-                shard.label());
+                shard.label(),
+                shard.partitionNumber(offsets.topic(), offsets.partition()));
     }
 
     private @Nullable String reader(String group, String topic, int queueId) {

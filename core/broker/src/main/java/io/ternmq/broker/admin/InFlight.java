@@ -52,7 +52,8 @@ final class InFlight {
                                 lease.offset(),
                                 lease.attempts(),
                                 blocking.waitingCount(),
-                                shard.label()));
+                                shard.label(),
+                                shard.partitionNumber(lease.topic(), lease.queueId())));
     }
 
     TraceRules.Progress progress(QueueRef queue, long offset) {
@@ -88,6 +89,7 @@ final class InFlight {
                 lease.sinceMs() == 0 ? null : Instant.ofEpochMilli(lease.sinceMs()),
                 ends ? Instant.ofEpochMilli(lease.untilMs()) : null,
                 lease.holder() == null ? null : lease.holder().toString(),
-                shard.label());
+                shard.label(),
+                shard.partitionNumber(lease.topic(), lease.queueId()));
     }
 }

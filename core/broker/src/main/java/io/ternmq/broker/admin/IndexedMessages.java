@@ -79,8 +79,7 @@ final class IndexedMessages implements SearchRules.Storage<MessageView> {
         messages.find(
                 new MessageKeyQuery(name, false, key, 0, Long.MAX_VALUE, countMax * Messages.CANDIDATES_PER_MESSAGE),
                 (buffer, index, length, offset) -> {
-                    MessageView message =
-                            MessageViews.of(record.wrap(buffer, index, length), bodyBytesMax, shard.label());
+                    MessageView message = MessageViews.of(record.wrap(buffer, index, length), bodyBytesMax, shard);
                     if (!criterion.matches(message.id(), message.key())) {
                         return true;
                     }

@@ -152,7 +152,25 @@ public final class Members implements MemberAdmin {
 
     @Override
     public ConsumerReport describe(String group, String clientId, boolean withThreads) {
-        return ShardAccess.await(shard.broker().consumerInspector().describe(group, clientId, withThreads));
+        ConsumerReport report =
+                ShardAccess.await(shard.broker().consumerInspector().describe(group, clientId, withThreads));
+        List<ConsumerReport.Held> numbered = report.partitions().stream()
+                .map(held -> held.withNumber(partitionNumber(held)))
+                .toList();
+        return new ConsumerReport(
+                report.settings(), report.subscriptions(), numbered, report.topics(), report.threads());
+    }
+
+    private @Nullable Integer partitionNumber(ConsumerReport.Held held) {
+        if (shard.brokerName().equals(held.broker())) {
+            return shard.partitionNumber(held.topic(), held.partition());
+        }
+        return shard.broker().peerShards().stream()
+                .filter(peer -> peer.brokerName().equals(held.broker()))
+                .map(peer -> shard.broker().partitionMap(held.topic()).partition(peer.number(), held.partition()))
+                .filter(number -> number >= 0)
+                .findFirst()
+                .orElse(null);
     }
 
     @Override

@@ -25,18 +25,30 @@ public final class MessageViews {
     private MessageViews() {}
 
     /** Copies a validated record, truncating its body to {@code bodyBytesMax}. */
-    public static MessageView of(MessageRecord record, int bodyBytesMax, @Nullable String broker) {
-        return of(record, record.topic(), bodyBytesMax, broker);
+    static MessageView of(MessageRecord record, int bodyBytesMax, ShardAccess shard) {
+        String topic = record.topic();
+        return of(record, topic, bodyBytesMax, shard.label(), shard.partitionNumber(topic, record.queueId()));
     }
 
     /** Copies a record as a consumer sees it: the body is complete, and a retry message shows its original topic. */
-    public static MessageView delivered(MessageRecord record, @Nullable String broker) {
+    public static MessageView delivered(
+            MessageRecord record, @Nullable String broker, @Nullable Integer partitionNumber) {
         String topic = record.topic();
         String original = Names.isRetryTopic(topic) ? record.property(PropertyNames.RETRY_TOPIC) : null;
-        return of(record, original == null ? topic : original, Integer.MAX_VALUE, broker);
+        return of(
+                record,
+                original == null ? topic : original,
+                Integer.MAX_VALUE,
+                broker,
+                original == null ? partitionNumber : null);
     }
 
-    private static MessageView of(MessageRecord record, String topic, int bodyBytesMax, @Nullable String broker) {
+    private static MessageView of(
+            MessageRecord record,
+            String topic,
+            int bodyBytesMax,
+            @Nullable String broker,
+            @Nullable Integer partitionNumber) {
         Map<String, String> properties = new LinkedHashMap<>();
         record.forEachProperty(properties::put);
         String offsetId = new OffsetMessageId(record.storeHost(), record.position()).encode();
@@ -59,7 +71,8 @@ public final class MessageViews {
                 body.length,
                 body.length <= bodyBytesMax ? body : Arrays.copyOf(body, Math.max(0, bodyBytesMax)),
                 isPacked,
-                broker);
+                broker,
+                partitionNumber);
     }
 
     /** Compiles the filter for use by one thread. Throws if the SQL expression is invalid. */

@@ -231,7 +231,7 @@ public final class Messages implements MessageAdmin {
         MessageView[] found = {null};
         MessageRecord record = new MessageRecord();
         boolean unused = read(position, (buffer, index, length, offset) -> {
-            found[0] = MessageViews.of(record.wrap(buffer, index, length), bodyBytesMax, shard.label());
+            found[0] = MessageViews.of(record.wrap(buffer, index, length), bodyBytesMax, shard);
             return true;
         });
         return found[0];

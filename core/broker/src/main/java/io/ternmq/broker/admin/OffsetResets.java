@@ -106,7 +106,8 @@ public final class OffsetResets implements OffsetAdmin {
                 committed < 0 ? null : committed,
                 committed,
                 List.of(),
-                shard.label());
+                shard.label(),
+                shard.partitionNumber(topic.name(), queueId));
     }
 
     private Map<Integer, Long> offsetsAt(Topic topic, int[] queueIds, Instant time) {

@@ -31,7 +31,7 @@ final class PartitionScan implements MergedScan.Source<MessageView> {
     private final LogReader reader;
     private final QueueIndex queues;
     private final ReadScratch scratch;
-    private final @Nullable String label;
+    private final ShardAccess access;
     private final int queueNo;
     private final MessageQuery query;
     private final Predicate<MessageRecord> filter;
@@ -67,7 +67,7 @@ final class PartitionScan implements MergedScan.Source<MessageView> {
         this.reader = shard.reader();
         this.queues = shard.shard().queues();
         this.scratch = shard.scratch();
-        this.label = shard.label();
+        this.access = shard;
         this.queueNo = queueNo;
         this.begin = window.begin();
         this.end = window.end();
@@ -126,7 +126,7 @@ final class PartitionScan implements MergedScan.Source<MessageView> {
                         queueNo,
                         peeked.offset(),
                         scratch,
-                        stored -> MessageViews.of(stored, query.bodyBytesMax(), label))
+                        stored -> MessageViews.of(stored, query.bodyBytesMax(), access))
                 : null;
         return whole == null ? peeked : whole; // a message that was deleted after the peek stays truncated
     }
@@ -154,7 +154,7 @@ final class PartitionScan implements MergedScan.Source<MessageView> {
             return false;
         }
         if (filter.test(record.wrap(buffer, index, length))) {
-            found = MessageViews.of(record, Math.min(query.bodyBytesMax(), PEEKED_BYTES_MAX), label);
+            found = MessageViews.of(record, Math.min(query.bodyBytesMax(), PEEKED_BYTES_MAX), access);
         }
         return true;
     }

@@ -83,6 +83,13 @@ public final class ShardAccess {
         return broker.localReplicas().isEmpty() && broker.peerShards().isEmpty() ? null : brokerName;
     }
 
+    /** Returns the number that a queue of this shard has in its topic; null if the queue is no partition. */
+    @Nullable
+    Integer partitionNumber(String topic, int queueId) {
+        int number = broker.partitionMap(topic).partition(broker.shardNumber(), queueId);
+        return number < 0 ? null : number;
+    }
+
     Principal principal() {
         return principal;
     }

@@ -102,7 +102,7 @@ public final class TimedMessages implements TimerAdmin {
                         chunk.isTimer() ? new RecallHandle(shard.brokerName(), key).encode() : "",
                         key.topic(),
                         deliverAt(key),
-                        MessageViews.of(record, Integer.MAX_VALUE, shard.label()),
+                        MessageViews.of(record, Integer.MAX_VALUE, shard),
                         record.flag()));
             });
         }

@@ -144,7 +144,8 @@ public final class Topics implements TopicAdmin {
                 queueId < topic.config().writeQueues(),
                 instant(times.first(queueNo)),
                 instant(times.last(queueNo)),
-                shard.label());
+                shard.label(),
+                shard.partitionNumber(topic.name(), queueId));
     }
 
     @Override
@@ -403,7 +404,8 @@ public final class Topics implements TopicAdmin {
                 topic.isCompacted(),
                 Permission.isReadable(config.permission()),
                 Permission.isWritable(config.permission()),
-                config.attributes());
+                config.attributes(),
+                shard.broker().partitionMap(topic.name()).activeCount(config.readQueues()));
     }
 
     private Meter.Windows sent(Topic topic) {

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record Delivery(LeaseId lease, long untilMs, int attempt, byte[] record) {
     /** @param broker the broker name to show; null for none */
-    public MessageView message(@Nullable String broker) {
-        return MessageViews.delivered(view(), broker);
+    public MessageView message(@Nullable String broker, @Nullable Integer partitionNumber) {
+        return MessageViews.delivered(view(), broker, partitionNumber);
     }
 
     public MessageRecord view() {

@@ -68,6 +68,14 @@ public final class PartitionDirectory {
                 .toList();
     }
 
+    /** Returns the number that a shard's queue has in its topic; null if this node does not know it yet. */
+    public @Nullable Integer number(String topic, int shard, int queueId) {
+        int number = router.partitionMap(topic).partition(shard, queueId);
+        boolean isKnown =
+                !Names.isShardedTopic(topic) || router.metadata().catalog().topic(topic) != null;
+        return isKnown && number >= 0 ? number : null;
+    }
+
     public boolean isCompacted(String name) {
         Topic topic = router.metadata().catalog().topic(name);
         return topic != null && topic.isCompacted();

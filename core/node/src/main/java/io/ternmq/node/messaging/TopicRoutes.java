@@ -54,6 +54,8 @@ public final class TopicRoutes {
      * @param permission as configured, whether or not this shard {@linkplain #offersWrites offers writes}
      */
     public record ShardRoute(
+            int shard,
+            PartitionMap map,
             String brokerName,
             String address,
             String proxyAddress,
@@ -110,6 +112,8 @@ public final class TopicRoutes {
             return null;
         }
         return new ShardRoute(
+                number,
+                map,
                 identity.brokerName(),
                 identity.address(),
                 broker.replicas().proxy(),
@@ -140,6 +144,8 @@ public final class TopicRoutes {
             TopicConfig config = config(shared, topic);
             if (config != null && map.hasShard(shard.number())) {
                 routes.add(new ShardRoute(
+                        shard.number(),
+                        map,
                         shard.brokerName(),
                         shard.address(),
                         shard.proxyAddress(),

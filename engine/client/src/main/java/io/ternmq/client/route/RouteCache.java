@@ -10,6 +10,7 @@ import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.Futures;
+import io.ternmq.protocol.partition.PartitionNumbers;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
@@ -72,6 +73,9 @@ public final class RouteCache {
 
     private final Set<String> relocating = ConcurrentHashMap.newKeySet();
     private final Map<String, Entry> byTopic = new ConcurrentHashMap<>();
+    /** Outlasts an invalidation, for the messages that arrive before the next lookup. */
+    private final Map<String, TopicRoute> lastRoutes = new ConcurrentHashMap<>();
+
     private final Map<String, CompletableFuture<TopicRoute>> lookups = new ConcurrentHashMap<>();
     /**
      * The address of every broker ever seen in a route. Entries are never removed, because a message must be
@@ -230,15 +234,23 @@ public final class RouteCache {
     }
 
     private TopicRoute cache(String topic, TopicRoute route) {
-        if (byTopic.size() >= ROUTES_MAX) {
+        if (lastRoutes.size() >= ROUTES_MAX) {
             byTopic.clear();
+            lastRoutes.clear();
         }
+        lastRoutes.put(topic, route);
         route.brokers().forEach((broker, address) -> brokers.put(broker, new Broker(address)));
         if (!route.assumed()) {
             route.brokers().keySet().forEach(broker -> topicOfBroker.put(broker, topic));
         }
         byTopic.put(topic, new Entry(route, clock.nanoTime()));
         return route;
+    }
+
+    /** Returns the partition numbers of a broker's queues, as the latest routes list them. */
+    public PartitionNumbers numbers(String broker) {
+        return (topic, queueId) ->
+                lastRoutes.getOrDefault(topic, TopicRoute.NONE).number(new Partition(topic, broker, queueId));
     }
 
     /** Invalidates a stale route, so that its next use fetches it again. */

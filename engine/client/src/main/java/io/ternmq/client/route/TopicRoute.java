@@ -2,12 +2,15 @@ package io.ternmq.client.route;
 
 import io.ternmq.Partition;
 import io.ternmq.client.json.JsonObject;
+import io.ternmq.protocol.partition.PartitionNumbers;
 import io.ternmq.protocol.remoting.HostPort;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntUnaryOperator;
 
 /**
  * The route of a topic. Immutable.
@@ -45,11 +48,12 @@ public record TopicRoute(
             if (!masters.containsKey(broker) || isProxy(broker, queues, masters)) {
                 continue;
             }
+            IntUnaryOperator numbers = numbers(queues, masters.size());
             if ((permission & READABLE) != 0) {
-                add(readable, topic, broker, queues.number("readQueueNums", 0));
+                add(readable, topic, broker, queues.number("readQueueNums", 0), numbers);
             }
             if ((permission & WRITABLE) != 0) {
-                add(writable, topic, broker, queues.number("writeQueueNums", 0));
+                add(writable, topic, broker, queues.number("writeQueueNums", 0), numbers);
             }
         }
         readable.sort(null);
@@ -77,7 +81,7 @@ public record TopicRoute(
     TopicRoute asTemplateOf(String topic) {
         List<Partition> partitions = writable.stream()
                 .filter(partition -> partition.id() < ASSUMED_PARTITIONS_MAX)
-                .map(partition -> new Partition(topic, partition.broker(), partition.id()))
+                .map(partition -> new Partition(topic, partition.broker(), partition.id(), partition.number()))
                 .toList();
         return new TopicRoute(List.of(), partitions, brokers, cluster, true);
     }
@@ -92,9 +96,26 @@ public record TopicRoute(
         return masters;
     }
 
-    private static void add(List<Partition> partitions, String topic, String broker, long count) {
+    private static void add(
+            List<Partition> partitions, String topic, String broker, long count, IntUnaryOperator numbers) {
         for (int id = 0; id < count; id++) {
-            partitions.add(new Partition(topic, broker, id));
+            partitions.add(new Partition(topic, broker, id, numbers.applyAsInt(id)));
         }
+    }
+
+    private static IntUnaryOperator numbers(JsonObject queues, int brokerCount) {
+        String listed = queues.text(PartitionNumbers.FIELD, "");
+        if (listed.isEmpty()) {
+            return id -> brokerCount == 1 ? id : Partition.UNKNOWN_NUMBER;
+        }
+        String[] numbers = listed.split(",", -1);
+        return id -> id < numbers.length ? Integer.parseInt(numbers[id]) : Partition.UNKNOWN_NUMBER;
+    }
+
+    /** Returns the {@linkplain Partition#number number} of a partition. */
+    int number(Partition partition) {
+        List<Partition> all = readable.size() < writable.size() ? writable : readable;
+        int index = Collections.binarySearch(all, partition);
+        return index < 0 ? Partition.UNKNOWN_NUMBER : all.get(index).number();
     }
 }

@@ -8,6 +8,7 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
+import io.ternmq.protocol.partition.PartitionNumbers;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -16,8 +17,10 @@ import java.util.Map;
 public final class EmbeddedMessageDecoder {
 
     private final String broker;
+    private final PartitionNumbers numbers;
 
-    public EmbeddedMessageDecoder(String broker) {
+    public EmbeddedMessageDecoder(String broker, PartitionNumbers numbers) {
+        this.numbers = numbers;
         this.broker = broker;
     }
 
@@ -35,7 +38,11 @@ public final class EmbeddedMessageDecoder {
         String topic = all.getOrDefault(PropertyNames.RETRY_TOPIC, record.topic());
         String id = all.get(PropertyNames.UNIQUE_KEY);
         return new StoredMessage(
-                new Partition(topic, broker, record.queueId()),
+                new Partition(
+                        topic,
+                        broker,
+                        record.queueId(),
+                        topic.equals(record.topic()) ? numbers.of(topic, record.queueId()) : PartitionNumbers.UNKNOWN),
                 record.queueOffset(),
                 id == null ? new OffsetMessageId(record.storeHost(), record.position()).encode() : id,
                 BodyDecompression.decompress(record.sysFlag(), record.body()),

@@ -6,9 +6,11 @@ import io.ternmq.Message;
 import io.ternmq.MessageSelection;
 import io.ternmq.Partition;
 import io.ternmq.ReceivedMessage;
+import io.ternmq.admin.InPartition;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.ReservedProperties;
 import io.ternmq.runtime.message.Converters;
@@ -38,8 +40,13 @@ final class AdminValues {
         return new Lag(messages, Duration.ofSeconds(seconds));
     }
 
-    static Partition partition(ServerAdmin admin, String topic, @Nullable String broker, int id) {
-        return new Partition(topic, broker != null ? broker : admin.shards().get(0), id);
+    static Partition partition(ServerAdmin admin, String topic, InPartition place) {
+        return partition(admin, topic, place, NumberedPartition.numberOf(place));
+    }
+
+    private static Partition partition(ServerAdmin admin, String topic, InPartition place, int number) {
+        String broker = place.broker();
+        return new Partition(topic, broker != null ? broker : admin.shards().get(0), place.partition(), number);
     }
 
     /**
@@ -50,7 +57,13 @@ final class AdminValues {
         properties.keySet().removeIf(ReservedProperties::contains);
         return new EngineReceivedMessage(
                 new StoredMessage(
-                        partition(admin, topic, view.broker(), view.partition()),
+                        partition(
+                                admin,
+                                topic,
+                                view,
+                                topic.equals(view.topic())
+                                        ? NumberedPartition.numberOf(view)
+                                        : Partition.UNKNOWN_NUMBER),
                         view.offset(),
                         view.id(),
                         view.body(),

@@ -26,6 +26,7 @@ import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.admin.common.BackupWait;
+import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.ProtocolAdmin;
 import io.ternmq.runtime.message.Awaiting;
@@ -88,7 +89,7 @@ public final class TranslatedAdmin implements Admin {
             return new TopicDescription(
                     name,
                     partitions.stream()
-                            .map(each -> AdminValues.partition(admin, name, each.broker(), each.partition()))
+                            .map(each -> AdminValues.partition(admin, name, each))
                             .toList(),
                     partitions.stream().mapToLong(PartitionView::messages).sum(),
                     // Do not count delayed messages for a dead-letter topic. Metrics poll these topics, and in a
@@ -201,7 +202,8 @@ public final class TranslatedAdmin implements Admin {
                 .map(key -> {
                     String broker = Objects.requireNonNullElse(
                             key.broker(), admin.shards().get(0));
-                    Partition partition = new Partition(key.topic(), broker, key.partition());
+                    Partition partition =
+                            new Partition(key.topic(), broker, key.partition(), NumberedPartition.numberOf(key));
                     return new BlockedKey(key.orderingKey(), partition, key.offset(), key.attempts(), key.waiting());
                 })
                 .toList());

@@ -8,7 +8,9 @@ import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageTrace;
 import io.ternmq.admin.MessageView;
+import io.ternmq.admin.Page;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.runtime.message.Converters;
 import java.util.Comparator;
 import java.util.List;
@@ -36,6 +38,27 @@ record TranslatedMessages(AdminCalls calls, Converters converters, String topic)
     @Override
     public Optional<ReceivedMessage> find(String id) {
         return calls.find(admin -> message(admin, admin.messages().get(topic, id)));
+    }
+
+    @Override
+    public Optional<ReceivedMessage> find(int partition, long offset) {
+        return calls.find(admin -> {
+                    NumberedPartition found = NumberedPartition.find(admin, topic, partition);
+                    var query = new MessageQuery(
+                            topic,
+                            found.queueId(),
+                            false,
+                            null,
+                            null,
+                            offset,
+                            MessageQuery.Filter.ALL,
+                            Integer.MAX_VALUE);
+                    return found.shard().messages().browse(query, Page.Request.first(1)).items().stream()
+                            .filter(view -> view.offset() == offset)
+                            .findFirst()
+                            .map(view -> message(admin, view));
+                })
+                .flatMap(message -> message);
     }
 
     @Override

@@ -40,7 +40,9 @@ public record Spelling(Map<String, String> written) {
     }
 
     private static Partition inTopic(String topic, Partition partition) {
-        return topic.equals(partition.topic()) ? partition : new Partition(topic, partition.broker(), partition.id());
+        return topic.equals(partition.topic())
+                ? partition
+                : new Partition(topic, partition.broker(), partition.id(), partition.number());
     }
 
     Partition shown(Partition partition) {

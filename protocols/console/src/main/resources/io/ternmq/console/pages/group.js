@@ -3,6 +3,7 @@ import { defineComponent, h, reactive, watch } from '../lib/vue.js';
 import { del, get, path, post, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { topicLabel } from '../core/names.js';
+import { byNumber, onlyPartition, partitionOf, placeOf } from '../core/partition.js';
 import { change, go, route, to } from '../core/route.js';
 import { has, hasRole, may } from '../core/session.js';
 import { duration, localField, number, t } from '../core/text.js';
@@ -44,7 +45,7 @@ export const Group = defineComponent(() => {
       h('div', { class: ['split', { stacked: topic?.partitions?.some(({ broker }) => broker) }] }, [
         h('div', [lagCard(data, topic, topics, history.data), blockedKeys(name, blocked), settings(data)]),
         h('div', [
-          topic && hasRole('operator') && h(OffsetReset, { key: topic.topic, group: name, topic: topic.topic, partitions: topic.partitions || [], onMoved: group.reload }),
+          topic && hasRole('operator') && h(OffsetReset, { key: topic.topic, group: name, topic: topic.topic, partitions: byNumber(topic.partitions || []), onMoved: group.reload }),
           isReader && card(t('Members'), members.data && number(members.data.items.length), ...table(t('Members'), [
             ...(has('members') ? [
               { title: t('Address'), class: 'address', cell: (member) => mono(member.address) },
@@ -69,8 +70,8 @@ export const Group = defineComponent(() => {
   };
 });
 
-const messageLink = ({ topic, partition, offset, broker }) => link(topicLabel(topic) + ' ' + partition + ' : ' + number(offset),
-  to(['topics', topic], { at: partition + '-' + offset + (broker ? '-' + broker : ''), partition, broker, offset }));
+const messageLink = ({ topic, partition, partitionNumber, offset, broker }) => link(topicLabel(topic) + ' ' + partitionOf({ partitionNumber, partition, broker }) + ' : ' + number(offset),
+  to(['topics', topic], { at: partition + '-' + offset + (broker ? '-' + broker : ''), ...onlyPartition({ partitionNumber, partition, broker }), offset }));
 
 function blockedKeys(group, blocked) {
   return blocked.data && blocked.data.items.length > 0 && card(t('Blocked keys'), number(blocked.data.items.length), ...table(t('Blocked keys'), [
@@ -99,14 +100,14 @@ export const clientName = (member) => LANGUAGES[member.language] || member.langu
 function lagCard(group, topic, topics, history) {
   if (!topic) return card(t('Lag'), null, empty(t('The group has not consumed anything yet'), t('Offsets appear here once a member subscribes to a topic.')));
   const until = Date.now() / 1000;
-  const partitions = (topic.partitions || []).slice(0, PARTITIONS_SHOWN_MAX);
+  const partitions = byNumber(topic.partitions || []).slice(0, PARTITIONS_SHOWN_MAX);
   const most = Math.max(1, ...partitions.map((partition) => partition.lagMessages));
   return card(t('Lag on {topic}', { topic: topic.topic }),
     t('{n} message{n:s}', { n: topic.lagMessages }) + (topic.lagMessages > 0 ? ' · ' + duration(topic.lagSeconds) : ''),
     topics.length > 1 && h('div', { class: 'pad' }, segmented(t('Topic'), topics.slice(0, 6).map((one) => [one.topic, one.topic + ' ' + number(one.lagMessages)]), topic.topic, (value) => change({ topic: value }, { isStep: false }))),
     history && history.items.length > 1 && h(Chart, { height: 150, series: [{ name: t('Lag'), points: history.items }], from: until - 3600, to: until }),
     ...table(t('Partitions'), [
-      { title: t('Partition'), num: true, cell: (row) => link(number(row.partition), to(['topics', topic.topic], { partition: row.partition, broker: row.broker, offset: row.offset, order: 'oldest' }), { title: t('View the next message') }) },
+      { title: t('Partition'), num: true, cell: (row) => link(partitionOf(row), to(['topics', topic.topic], { ...onlyPartition(row), offset: row.offset, order: 'oldest' }), { title: t('View the next message') }) },
       ...ofBrokers({ data: { items: partitions } }),
       { title: t('Committed offset'), num: true, cell: (row) => (row.offset === undefined ? '–' : number(row.offset)) },
       { title: t('End offset'), num: true, cell: (row) => number(row.endOffset) },
@@ -184,7 +185,7 @@ const OffsetReset = defineComponent({
         state.target, (value) => (state.target = state.target === value ? '' : value))),
       state.target === 'time' && fieldOf({ name: 'time', type: 'datetime-local', step: 1, label: t('Start time'), value: state.time }, state, state.problem),
       state.target === 'offset' && [
-        fieldOf({ name: 'partition', type: 'select', label: t('Partition'), options: props.partitions.map(({ partition, broker: name }, at) => [String(at), number(partition) + (name ? ' · ' + name : '')]) }, state, state.problem),
+        fieldOf({ name: 'partition', type: 'select', label: t('Partition'), options: props.partitions.map((row, at) => [String(at), partitionOf(row)]) }, state, state.problem),
         fieldOf({ name: 'offset', type: 'number', min: 0, label: t('New offset') }, state, state.problem),
       ],
       state.preview && h('div', { role: 'status' }, facts([[t('Effect'), meaning(state.preview, props.group)]])),
@@ -219,7 +220,7 @@ function outcome({ skipped, again }) {
 
 function skipOne(group, topic, row, reload) {
   ask({
-    title: t('Skip one message in partition {partition}?', row),
+    title: t('Skip one message in partition {partition}?', placeOf(row)),
     text: t('{group} will skip the message at offset {offset} of {topic}. The message stays in the topic until the retention period ends.', { group, topic, offset: row.offset }),
     isDanger: true,
     action: t('Skip {n} message{n:s}', { n: 1 }),

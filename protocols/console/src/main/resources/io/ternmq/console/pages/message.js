@@ -3,6 +3,7 @@ import { defineComponent, h } from '../lib/vue.js';
 import { get, path } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { failureOf } from '../core/message.js';
+import { placeOf } from '../core/partition.js';
 import { route, to } from '../core/route.js';
 import { may } from '../core/session.js';
 import { duration, phrase, t } from '../core/text.js';
@@ -32,7 +33,7 @@ export const Message = defineComponent(() => {
         h('div', [
           card(t('Trace'), null, h('ol', { class: 'trace' }, [
             step('good', clock(data.message.sent), t('Message sent'), t('from {address}', { address: data.message.sender })),
-            step('good', clock(data.message.stored), t('Message stored'), t('Partition {partition}, offset {offset}', data.message)),
+            step('good', clock(data.message.stored), t('Message stored'), t('Partition {partition}, offset {offset}', placeOf(data.message))),
             ...data.reports.map(report),
           ]), h('p', { class: 'pad muted' }, data.reported
             ? t('Includes events reported by clients with tracing enabled.')

@@ -3,6 +3,7 @@ import { defineComponent, h, onUnmounted, watch } from '../lib/vue.js';
 import { get, path } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { headersOf, keyOf, preview, propertiesOf } from '../core/message.js';
+import { partitionOf, placeOf } from '../core/partition.js';
 import { change, route, to } from '../core/route.js';
 import { hasRole, may } from '../core/session.js';
 import { fullTime, number, phrase, t } from '../core/text.js';
@@ -23,9 +24,9 @@ const FOLLOWED = { text: 1, key: 1, tag: 1, sql: 1 };
 const BY = { text: phrase('Body contains'), key: phrase('Key'), tag: phrase('Tag'), id: phrase('Message ID'), sql: phrase('SQL filter') };
 const HINTS = { text: 'paid', key: '42', tag: 'paid', id: 'AC11…', sql: "region = 'north' AND amount > 100" };
 
-function queryOf({ order, partition, broker, from, to: until, offset, by, q, cursor }) {
+function queryOf({ order, number: partitionNumber, partition, broker, from, to: until, offset, by, q, cursor }) {
   return {
-    order: offset ? undefined : order, partition, broker, offset,
+    order: offset ? undefined : order, offset, ...(partitionNumber ? { 'partition-number': partitionNumber } : { partition, broker }),
     from: from && new Date(from).toISOString(), to: until && new Date(until).toISOString(),
     [by && by !== 'id' ? by : 'text']: q, cursor,
   };
@@ -94,7 +95,7 @@ export const Messages = defineComponent({
 
     return () => {
       const { by = 'text', q, at } = route.query;
-      const isFiltered = q || route.query.from || route.query.to || route.query.partition || route.query.broker;
+      const isFiltered = q || route.query.from || route.query.to || route.query.number || route.query.partition || route.query.broker;
       return [
         h('div', { class: 'filters' }, [
           filterChoice(t('Order'), 'order', [['', t('Newest first')], ['oldest', t('Oldest first')]]),
@@ -103,16 +104,17 @@ export const Messages = defineComponent({
           filterField(t(BY[by] || BY.text), 'q', { isWide: true, placeholder: HINTS[by] }),
           filterField(t('Start time'), 'from', { type: 'datetime-local' }),
           filterField(t('End time'), 'to', { type: 'datetime-local' }),
-          props.partitions > 1 && props.partitions <= PARTITIONS_LISTED_MAX && filterChoice(t('Partition'), 'partition',
+          props.partitions > 0 && props.partitions <= PARTITIONS_LISTED_MAX && filterChoice(t('Partition'), 'number',
             [['', t('All')], ...Array.from({ length: props.partitions }, (_, partition) => [String(partition), number(partition)])]),
+          props.partitions > PARTITIONS_LISTED_MAX && filterField(t('Partition'), 'number', { type: 'number' }),
           route.query.broker && filterChoice(t('Broker'), 'broker', [['', t('All')], [route.query.broker, route.query.broker]]),
-          route.query.partition && filterField(t('Offset'), 'offset', { type: 'number' }),
+          (route.query.number || route.query.partition) && filterField(t('Offset'), 'offset', { type: 'number' }),
         ]),
         h('div', { class: ['split', { choosing: at }] }, [
           h('div', { class: 'list' }, card(t('Messages'), tools(), ...table(t('Messages'), columns(props.topic), list, {
             key: place, chosen: (message) => place(message) === at, foot: pager(list),
             none: isFiltered
-              ? empty(t('No matching messages'), null, button(t('Show all'), () => change({ q: '', from: '', to: '', partition: '', broker: '', offset: '', cursor: '' })))
+              ? empty(t('No matching messages'), null, button(t('Show all'), () => change({ q: '', from: '', to: '', number: '', partition: '', broker: '', offset: '', cursor: '' })))
               : empty(t('The topic is empty'), t('Messages stay here until the retention period ends, even after they are consumed.'), may('send', 'topic', props.topic) && button(t('Send message'), () => sendTo(props.topic))),
           }))),
           at ? h(Chosen, { key: at, topic: props.topic, at, class: 'side' }) : h('div', { class: 'side card placeholder' }, empty(t('Select a message'), t('The body and properties appear here.'))),
@@ -134,7 +136,7 @@ function columns(topic) {
       const text = preview(message);
       return text === null ? h('span', { class: 'muted' }, t('{n} byte{n:s}', { n: message.bodyBytes })) : mono(text);
     } },
-    { title: t('Partition : offset'), num: true, cell: (message) => h('span', { class: 'muted', title: t('Partition {partition}, offset {offset}', message) }, message.partition + ' : ' + number(message.offset)) },
+    { title: t('Partition : offset'), num: true, cell: (message) => h('span', { class: 'muted', title: t('Partition {partition}, offset {offset}', placeOf(message)) }, partitionOf(message) + ' : ' + number(message.offset)) },
   ];
 }
 
@@ -181,7 +183,7 @@ export function messageView(message, topic, { actions, more = [] } = {}) {
       ...more,
       [t('Stored at'), fullTime(message.stored)],
       [t('Sent at'), [fullTime(message.sent), h('span', { class: 'muted' }, ' ' + t('from {address}', { address: message.sender }))]],
-      [t('Partition'), number(message.partition)],
+      [t('Partition'), partitionOf(message)],
       [t('Offset'), number(message.offset)],
       [t('Broker'), message.broker && mono(message.broker)],
       [t('Original message'), origin(message)],

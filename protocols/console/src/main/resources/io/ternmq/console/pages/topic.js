@@ -3,6 +3,7 @@ import { defineComponent, h } from '../lib/vue.js';
 import { del, get, path, post, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { withoutSystemGroups } from '../core/names.js';
+import { byNumber, onlyPartition, partitionOf } from '../core/partition.js';
 import { go, route, to } from '../core/route.js';
 import { has, hasRole, may } from '../core/session.js';
 import { bytes, duration, number, phrase, rate, t } from '../core/text.js';
@@ -12,8 +13,9 @@ import { ask, say } from '../parts/dialog.js';
 import { ofBrokers, pager, table } from '../parts/table.js';
 import { sendTo } from '../parts/send.js';
 import { Messages } from './messages.js';
-import { partitionsLabel, typeName, TYPES, useShardCount } from './topics.js';
+import { typeName, TYPES } from './topics.js';
 
+const PARTITIONS_PER_PAGE = 256;
 const TABS = { messages: phrase('Messages'), partitions: phrase('Partitions'), groups: phrase('Groups'), settings: phrase('Settings') };
 
 function tabsOf(topic) {
@@ -22,7 +24,6 @@ function tabsOf(topic) {
 }
 
 export const Topic = defineComponent(() => {
-  useShardCount();
   const name = route.parts[1];
   const topic = useLoaded(() => 0, (signal) => get(path`topics/${name}`, {}, signal), { every: 5000 });
 
@@ -46,7 +47,7 @@ export const Topic = defineComponent(() => {
         ]),
       h('nav', { class: 'tabs', 'aria-label': t('Topic sections') }, tabs.map((value) =>
         h('a', { href: to(['topics', name], { tab: value === 'messages' ? '' : value }), 'aria-current': value === tab ? 'page' : undefined }, t(TABS[value])))),
-      tab === 'messages' && h(Messages, { topic: name, partitions: data.partitions }),
+      tab === 'messages' && h(Messages, { topic: name, partitions: data.totalPartitions }),
       tab === 'partitions' && h(Partitions, { topic: name }),
       tab === 'groups' && h(Consumers, { topic: name }),
       tab === 'settings' && settings(data),
@@ -57,9 +58,12 @@ export const Topic = defineComponent(() => {
 const Partitions = defineComponent({
   props: ['topic'],
   setup(props) {
-    const list = useLoaded(() => route.query.cursor, (signal) => get(path`topics/${props.topic}/partitions`, { cursor: route.query.cursor }, signal), { every: 5000 });
+    const list = useLoaded(() => route.query.cursor, async (signal) => {
+      const page = await get(path`topics/${props.topic}/partitions`, { cursor: route.query.cursor, limit: PARTITIONS_PER_PAGE }, signal);
+      return { ...page, items: byNumber(page.items) };
+    }, { every: 5000 });
     const columns = () => [
-      { title: t('Partition'), num: true, cell: (row) => link(number(row.partition), to(['topics', props.topic], { partition: row.partition, broker: row.broker })) },
+      { title: t('Partition'), num: true, cell: (row) => link(partitionOf(row), to(['topics', props.topic], onlyPartition(row))) },
       ...ofBrokers(list),
       { title: t('Start offset'), num: true, cell: (row) => number(row.firstOffset) },
       { title: t('End offset'), num: true, cell: (row) => number(row.endOffset) },
@@ -96,7 +100,7 @@ const Consumers = defineComponent({
 function settings(topic) {
   return card(t('Settings'), null, h('div', { class: 'pad' }, facts([
     [t('Message type'), typeName(topic.type)],
-    [partitionsLabel(), number(topic.partitions)],
+    [t('Partitions'), number(topic.totalPartitions)],
     [t('Size'), bytes(topic.bytes)],
     [t('Retention'), [topic.compacted && t('Latest message per key (compacted)'), deletes(topic) && retention(topic)].filter(Boolean).join('; ')],
     [t('Readable'), topic.readable ? t('yes') : t('no')],
@@ -156,11 +160,18 @@ function purgeTopic(topic, reload) {
   });
 }
 
+/** A topic grows to any total, but shrinks only by the same number of queues in each of its shards. */
+function resized({ partitions, totalPartitions }, total) {
+  if (total === totalPartitions) return {};
+  const shards = totalPartitions / partitions;
+  return total < totalPartitions && Number.isInteger(shards) && total % shards === 0 ? { partitions: total / shards } : { totalPartitions: total };
+}
+
 function changeTopic(topic, reload) {
   ask({
     title: t('Edit {name}', { name: topic.name }),
     fields: [
-      { name: 'partitions', label: partitionsLabel(), type: 'number', value: topic.partitions, min: 1, hint: t('If you reduce the count, the removed partitions accept no new messages but can still be consumed.') },
+      { name: 'partitions', label: t('Partitions'), type: 'number', value: topic.totalPartitions, min: 1, hint: t('If you reduce the count, the removed partitions accept no new messages but can still be consumed.') },
       { name: 'type', label: t('Message type'), type: 'select', value: topic.type, options: TYPES.map(([value, name]) => [value, t(name)]) },
       { name: 'compacted', needs: 'settings', label: t('Compaction: keep only the latest message per key'), type: 'checkbox', value: topic.compacted, hint: t('Older messages with the same key are deleted.') },
       { name: 'readable', needs: 'settings', label: t('Readable'), type: 'checkbox', value: topic.readable },
@@ -168,7 +179,8 @@ function changeTopic(topic, reload) {
     ],
     action: t('Save'),
     async submit(values) {
-      await put(path`topics/${topic.name}`, { ...values, partitions: Number(values.partitions) });
+      const { partitions, ...others } = values;
+      await put(path`topics/${topic.name}`, { ...others, ...resized(topic, Number(partitions)) });
       say(t('Saved {name}', { name: topic.name }));
       reload();
     },

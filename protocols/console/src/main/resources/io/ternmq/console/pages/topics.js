@@ -1,9 +1,9 @@
 // The list of topics.
-import { defineComponent, h, onMounted, ref } from '../lib/vue.js';
+import { defineComponent, h, onMounted } from '../lib/vue.js';
 import { get, post } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { change, go, route, to } from '../core/route.js';
-import { has, hasRole, may } from '../core/session.js';
+import { hasRole, may } from '../core/session.js';
 import { bytes, number, phrase, rate, t } from '../core/text.js';
 import { button, card, empty, head, link, tag } from '../parts/basics.js';
 import { ask, say } from '../parts/dialog.js';
@@ -13,20 +13,7 @@ import { pager, table } from '../parts/table.js';
 export const TYPES = [['any', phrase('Any')], ['normal', phrase('Normal')], ['fifo', phrase('Ordered')], ['delay', phrase('Delayed')], ['transaction', phrase('Transactional')]];
 export const typeName = (type) => t((TYPES.find(([value]) => value === type) || [type, type])[1]);
 
-const shardCount = ref(1);
-
-/** A topic's partition count applies to each of its shards. */
-export const partitionsLabel = () => (shardCount.value > 1 ? t('Partitions per shard') : t('Partitions'));
-
-/** Loads what `partitionsLabel` depends on. */
-export function useShardCount() {
-  useLoaded(() => 0, async (signal) => {
-    if (has('cluster') && hasRole('reader')) shardCount.value = (await get('cluster/shards', {}, signal)).count;
-  });
-}
-
 export const Topics = defineComponent(() => {
-  useShardCount();
   const topics = useLoaded(() => route.query, ({}) => get('topics', query()), { every: 5000 });
   function query() {
     const { text, sort, cursor, all } = route.query;
@@ -65,7 +52,7 @@ function columns() {
       !topic.writable && [' ', tag(t('read-only'), 'warn')],
       !topic.readable && [' ', tag(t('reads disabled'), 'warn')],
     ] },
-    { title: partitionsLabel(), num: true, cell: (topic) => number(topic.partitions) },
+    { title: t('Partitions'), num: true, cell: (topic) => number(topic.totalPartitions) },
     { title: t('In/s'), num: true, sort: 'rate', cell: (topic) => rate(topic.sentPerSecond) },
     { title: t('Messages'), num: true, sort: 'messages', cell: (topic) => number(topic.messages) },
     { title: t('Size'), num: true, cell: (topic) => bytes(topic.bytes) },
@@ -79,13 +66,13 @@ function create() {
     title: t('Create topic'),
     fields: [
       { name: 'name', label: t('Name'), isRequired: true, placeholder: 'orders' },
-      { name: 'partitions', label: partitionsLabel(), type: 'number', value: 8, min: 1, hint: t('Limits how many pull consumers of a group can read in parallel. You can add partitions later.') },
+      { name: 'partitions', label: t('Partitions'), type: 'number', value: 8, min: 1, hint: t('Limits how many pull consumers of a group can read in parallel. You can add partitions later.') },
       { name: 'type', label: t('Message type'), type: 'select', value: 'any', options: TYPES.map(([value, name]) => [value, t(name)]) },
       { name: 'compacted', needs: 'settings', label: t('Compaction: keep only the latest message per key'), type: 'checkbox', value: false },
     ],
     action: t('Create'),
     async submit(values) {
-      await post('topics', { name: values.name, partitions: Number(values.partitions), type: values.type, compacted: values.compacted });
+      await post('topics', { name: values.name, totalPartitions: Number(values.partitions), type: values.type, compacted: values.compacted });
       say(t('Created {name}', { name: values.name }));
       go(['topics', values.name]);
     },

@@ -1,6 +1,7 @@
 // The dialog that sends a new message or resends an existing one.
 import { post, path } from '../core/api.js';
 import { propertiesOf } from '../core/message.js';
+import { placeOf } from '../core/partition.js';
 import { t } from '../core/text.js';
 import { ask, say } from './dialog.js';
 
@@ -49,7 +50,7 @@ export function sendTo(topic, message) {
         properties: propertiesFrom(values.properties),
         deliverAt: values.deliverAt ? new Date(values.deliverAt).toISOString() : undefined,
       });
-      say(receipt.handle ? t('Scheduled for delivery') : t('Stored in partition {partition} at offset {offset}', receipt));
+      say(receipt.handle ? t('Scheduled for delivery') : t('Stored in partition {partition} at offset {offset}', placeOf(receipt)));
     },
   });
 }

@@ -353,7 +353,6 @@ export default {
   'Offsets appear here once a member subscribes to a topic.': '消费者订阅主题后，这里会显示消费位点。',
   'Lag on {topic}': '{topic} 上的堆积',
   'Partitions': '分区',
-  'Partitions per shard': '每个分片的分区数',
   'Partition': '分区',
   'View the next message': '查看下一条待消费的消息',
   'Committed offset': '消费位点',

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for consumer groups: settings, offsets, members, canary lanes and offset resets. */
@@ -67,6 +68,7 @@ public final class GroupResource {
     public record ResetBody(
             @Nullable String topic,
             @Nullable Integer partition,
+            @Nullable Integer partitionNumber,
             OffsetAdmin.@Nullable Edge to,
             @Nullable Instant time,
             @Nullable Long offset,
@@ -78,6 +80,7 @@ public final class GroupResource {
     public record SkipBody(
             @Nullable String topic,
             @Nullable Integer partition,
+            @Nullable Integer partitionNumber,
             @Nullable Long offset) {}
 
     public static List<Operation> operations() {
@@ -179,18 +182,24 @@ public final class GroupResource {
     private static void reset(HttpCall call) {
         ResetBody body = call.body(ResetBody.class);
         String topic = Problem.require("topic", body.topic, "the topic whose offsets to reset");
-        OffsetAdmin.Target target = new OffsetAdmin.Target(topic, body.partition, body.to, body.time, body.offset);
-
-        call.respond(admin -> body.preview
-                ? admin.offsets().preview(call.path("group"), target)
-                : admin.offsets().reset(call.path("group"), target));
+        var choice = new PartitionChoice(body.partition, body.partitionNumber);
+        call.respond(admin -> choice.apply(admin, topic, (shard, queueId) -> {
+            var target = new OffsetAdmin.Target(topic, queueId, body.to, body.time, body.offset);
+            return body.preview
+                    ? shard.offsets().preview(call.path("group"), target)
+                    : shard.offsets().reset(call.path("group"), target);
+        }));
     }
 
     private static void skip(HttpCall call) {
         SkipBody body = call.body(SkipBody.class);
         String topic = Problem.require("topic", body.topic, "the message's topic");
-        int partition = Problem.require("partition", body.partition, "its partition");
+        var choice = new PartitionChoice(body.partition, body.partitionNumber);
+        int unused = Problem.require("partition", choice.given(), "its partition");
         long offset = Problem.require("offset", body.offset, "its offset");
-        call.respondNoContent(admin -> admin.offsets().skip(call.path("group"), topic, partition, offset));
+        call.respondNoContent(admin -> choice.apply(admin, topic, (shard, queueId) -> {
+            shard.offsets().skip(call.path("group"), topic, Objects.requireNonNull(queueId), offset);
+            return true;
+        }));
     }
 }

@@ -79,7 +79,12 @@ final class MessageExport {
                 call.response().end();
                 return;
             }
-            write("", page, isCsv ? BYTE_ORDER_MARK + HEADER + (hasBrokerColumn ? ",broker" : "") + "\r\n" : "");
+            write(
+                    "",
+                    page,
+                    isCsv
+                            ? BYTE_ORDER_MARK + HEADER + (hasBrokerColumn ? ",broker,partitionNumber" : "") + "\r\n"
+                            : "");
         });
     }
 
@@ -147,8 +152,9 @@ final class MessageExport {
                                 .map(property -> property.getKey() + "=" + property.getValue())
                                 .collect(Collectors.joining("; ")),
                         message.body(),
-                        message.broker())
-                .limit(hasBrokerColumn ? COLUMNS + 1 : COLUMNS)
+                        message.broker(),
+                        message.partitionNumber())
+                .limit(hasBrokerColumn ? COLUMNS + 2 : COLUMNS)
                 .map(MessageExport::cell)
                 .collect(Collectors.joining(","));
     }

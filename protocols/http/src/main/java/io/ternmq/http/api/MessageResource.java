@@ -15,6 +15,7 @@ import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.RequiredRole;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for browsing and looking up the messages of a topic. */
@@ -30,8 +31,13 @@ public final class MessageResource {
     private static final int PARTITIONS_MAX = 65_535;
     private static final Parameter<Order> ORDER = Parameter.oneOf(
             "order", Order.class, "The sort order; newest first by default, unless an offset or start time is given.");
-    private static final Parameter<Integer> PARTITION =
-            Parameter.number("partition", 0, PARTITIONS_MAX, "Only messages of this partition.");
+    private static final Parameter<Integer> PARTITION = Parameter.number(
+            "partition", 0, PARTITIONS_MAX, "Only messages of the queue with this index in its shard.");
+    private static final Parameter<Integer> PARTITION_NUMBER = Parameter.number(
+            "partition-number",
+            0,
+            PARTITIONS_MAX,
+            "Only messages of this partition, numbered across all shards as for Kafka's clients.");
     private static final Parameter<Long> OFFSET = Parameter.count("offset", "Starts at this offset of the partition.");
     private static final Parameter<Instant> FROM =
             Parameter.time("from", "Only messages stored at or after this time.");
@@ -48,7 +54,7 @@ public final class MessageResource {
 
     /** If any of these parameters is present, a search by key scans the topic instead of using the key index. */
     private static final List<Parameter<?>> SCANNING =
-            List.of(ORDER, PARTITION, OFFSET, FROM, TO, TAG, SQL, TEXT, HttpCall.CURSOR);
+            List.of(ORDER, PARTITION, PARTITION_NUMBER, OFFSET, FROM, TO, TAG, SQL, TEXT, HttpCall.CURSOR);
 
     private MessageResource() {}
 
@@ -63,11 +69,23 @@ public final class MessageResource {
                                 MESSAGES,
                                 "Browses the messages of a topic. With a filter, a page may be empty and still have a "
                                         + "next page, because each request scans a limited number of messages.")
-                        .with(ORDER, PARTITION, OFFSET, FROM, TO, KEY, TAG, SQL, TEXT, BODY_MAX, ENCODING)
+                        .with(
+                                ORDER,
+                                PARTITION,
+                                PARTITION_NUMBER,
+                                OFFSET,
+                                FROM,
+                                TO,
+                                KEY,
+                                TAG,
+                                SQL,
+                                TEXT,
+                                BODY_MAX,
+                                ENCODING)
                         .requires(RequiredRole.LOGIN)
                         .returnsPage(MessageJson.class, MessageResource::browse),
                 Operation.get(MESSAGES + "/export", "Exports the matching messages of a topic to a file, in order.")
-                        .with(ORDER, PARTITION, OFFSET, FROM, TO, KEY, TAG, SQL, TEXT)
+                        .with(ORDER, PARTITION, PARTITION_NUMBER, OFFSET, FROM, TO, KEY, TAG, SQL, TEXT)
                         .with(MessageExport.FORMAT, MessageExport.COUNT_MAX)
                         .requires(RequiredRole.LOGIN)
                         .responds(MessageExport.SHAPE, MessageResource::export),
@@ -90,13 +108,12 @@ public final class MessageResource {
         String key = call.get(KEY);
         Page<MessageView> found = key != null && SCANNING.stream().noneMatch(call::has)
                 ? new Page<>(admin.messages().byKey(call.path("topic"), key, page.limit(), bodyMax), null)
-                : admin.messages().browse(query(call, bodyMax), page);
+                : pages(call, bodyMax).apply(admin, page);
         return json(found, call.get(ENCODING));
     }
 
     private static void export(HttpCall call) {
-        MessageQuery query = query(call, BODY_BYTES_MAX);
-        new MessageExport(call, (admin, page) -> admin.messages().browse(query, page)).start(call.path("topic"));
+        new MessageExport(call, pages(call, BODY_BYTES_MAX)).start(call.path("topic"));
     }
 
     private static void resend(HttpCall call) {
@@ -106,13 +123,20 @@ public final class MessageResource {
                 sent -> call.json(201, sent));
     }
 
-    private static MessageQuery query(HttpCall call, int bodyMax) {
+    private static BiFunction<AdminAreas, Page.Request, Page<MessageView>> pages(HttpCall call, int bodyMax) {
+        var choice = new PartitionChoice(call.get(PARTITION), call.get(PARTITION_NUMBER));
+        MessageQuery query = query(call, choice.given(), bodyMax);
+        return (admin, page) -> choice.apply(
+                admin, query.topic(), (shard, queueId) -> shard.messages().browse(query.inPartition(queueId), page));
+    }
+
+    private static MessageQuery query(HttpCall call, @Nullable Integer partition, int bodyMax) {
         Long offset = call.get(OFFSET);
         Instant from = call.get(FROM);
         Order order = call.get(ORDER, offset == null && from == null ? Order.NEWEST : Order.OLDEST);
         return new MessageQuery(
                 call.path("topic"),
-                call.get(PARTITION),
+                partition,
                 order == Order.NEWEST,
                 from,
                 call.get(TO),

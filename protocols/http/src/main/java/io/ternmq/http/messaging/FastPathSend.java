@@ -120,6 +120,10 @@ final class FastPathSend implements ProduceCallback {
         if (broker != null) {
             json.append(",\"broker\":\"").append(broker).append('"');
         }
+        Integer number = sends.shards().partitionNumber(target.topic(), brokerName, partition);
+        if (number != null) {
+            json.append(",\"partitionNumber\":").append(number.intValue());
+        }
         json.append("}\n");
         ByteBuf response = ctx.alloc().directBuffer(RESPONSE_BYTES_EXPECTED).writeBytes(STORED);
         response.writeCharSequence(Integer.toString(json.length()), StandardCharsets.US_ASCII);

@@ -12,6 +12,7 @@ import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.request.Callback;
 import java.util.List;
 import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends and receives messages and updates their leases for the REST API. Checks the caller's permissions. Thread-safe.
@@ -23,6 +24,11 @@ public interface HttpMessaging {
 
     /** @throws io.ternmq.protocol.request.RejectedException if no shard has that broker name */
     int shardNumber(String brokerName);
+
+    /** Returns the number that a shard's queue has in its topic; null if it is not known. */
+    default @Nullable Integer partitionNumber(String topic, String brokerName, int queueId) {
+        return queueId;
+    }
 
     void send(Caller caller, Send send, Callback<Sent> callback);
 

@@ -11,6 +11,7 @@ import io.ternmq.node.messaging.Send;
 import io.ternmq.node.messaging.Sent;
 import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.request.Callback;
+import org.jspecify.annotations.Nullable;
 
 /** Implements HTTP messaging for a standalone server, a cluster node or an embedded instance. */
 public record NodeMessaging(Messaging shards) implements HttpMessaging {
@@ -23,6 +24,11 @@ public record NodeMessaging(Messaging shards) implements HttpMessaging {
     @Override
     public int shardNumber(String brokerName) {
         return shards.shardNumber(brokerName);
+    }
+
+    @Override
+    public @Nullable Integer partitionNumber(String topic, String brokerName, int queueId) {
+        return shards.topics().number(topic, shardNumber(brokerName), queueId);
     }
 
     @Override
@@ -47,8 +53,13 @@ public record NodeMessaging(Messaging shards) implements HttpMessaging {
 
     private Leased leased(Delivery delivery) {
         String broker = shardCount() > 1 ? shards.brokerName(delivery.lease().shard()) : null;
+        LeaseId lease = delivery.lease();
+        Integer number = shards.topics().number(lease.topic(), lease.shard(), lease.queueId());
         return new Leased(
-                LeaseText.of(delivery.lease()), delivery.untilMs(), delivery.attempt(), delivery.message(broker));
+                LeaseText.of(delivery.lease()),
+                delivery.untilMs(),
+                delivery.attempt(),
+                delivery.message(broker, number));
     }
 
     @Override

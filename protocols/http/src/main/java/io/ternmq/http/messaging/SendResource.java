@@ -73,11 +73,19 @@ public final class SendResource {
             int partition,
             @Nullable Long offset,
             @Nullable String handle,
-            @Nullable String broker) {
-        static Receipt of(String topic, Sent.Receipt stored, @Nullable String broker) {
+            @Nullable String broker,
+            @Nullable Integer partitionNumber) {
+        static Receipt of(
+                String topic, Sent.Receipt stored, @Nullable String broker, @Nullable Integer partitionNumber) {
             String handle = stored.recallHandle();
             return new Receipt(
-                    stored.id(), topic, stored.queueId(), handle == null ? stored.offset() : null, handle, broker);
+                    stored.id(),
+                    topic,
+                    stored.queueId(),
+                    handle == null ? stored.offset() : null,
+                    handle,
+                    broker,
+                    partitionNumber);
         }
     }
 
@@ -194,7 +202,11 @@ public final class SendResource {
                 messages);
         Consumer<Sent> respond = sent -> {
             List<Receipt> receipts = sent.receipts().stream()
-                    .map(stored -> Receipt.of(topic, stored, shards.shown(sent.brokerOf(stored))))
+                    .map(stored -> Receipt.of(
+                            topic,
+                            stored,
+                            shards.shown(sent.brokerOf(stored)),
+                            shards.partitionNumber(send.topic(), sent.brokerOf(stored), stored.queueId())))
                     .toList();
             call.json(201, isList ? Map.of("items", receipts) : receipts.get(0));
         };

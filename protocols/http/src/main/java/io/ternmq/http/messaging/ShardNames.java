@@ -31,6 +31,11 @@ final class ShardNames {
         return areSeveral() ? broker : null;
     }
 
+    @Nullable
+    Integer partitionNumber(String topic, String broker, int queueId) {
+        return messaging.partitionNumber(topic, broker, queueId);
+    }
+
     Problem problem(RejectedException rejection) {
         return areSeveral() && rejection.errorCode() == ErrorCode.STOPPED
                 ? Problem.of(503, "shard-silent", "Part of the cluster is unreachable", rejection.detail())

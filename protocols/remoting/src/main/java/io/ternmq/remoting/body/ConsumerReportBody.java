@@ -82,7 +82,9 @@ public final class ConsumerReportBody {
                 Boolean.parseBoolean(state.get("locked")),
                 Boolean.parseBoolean(state.get("droped")),
                 time(number(state, state.containsKey("lastPopTimestamp") ? "lastPopTimestamp" : "lastPullTimestamp")),
-                time(number(state, "lastConsumeTimestamp")));
+                time(number(state, "lastConsumeTimestamp")),
+                queue.get("brokerName"),
+                null);
     }
 
     private static @Nullable Instant time(long ms) {

@@ -3,6 +3,7 @@ package io.ternmq.remoting.route;
 import io.ternmq.node.messaging.TopicRoutes;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.PartitionMap;
+import io.ternmq.protocol.partition.PartitionNumbers;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.body.JsonBody;
@@ -17,6 +18,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Handles route lookups and topic listings. */
@@ -73,10 +76,11 @@ public final class RouteRequests {
                     allQueues,
                     brokers);
         } else {
+
             if (local != null) {
-                addShard(exchange, local, routes.offersWrites(), listsProxyReads, allQueues, brokers);
+                addShard(exchange, local, routes.offersWrites(), listsProxyReads, isRocketMq, allQueues, brokers);
             }
-            others.forEach(shard -> addShard(exchange, shard, true, listsProxyReads, allQueues, brokers));
+            others.forEach(shard -> addShard(exchange, shard, true, listsProxyReads, isRocketMq, allQueues, brokers));
         }
         if (allQueues.isEmpty()) {
             exchange.respond(ResponseCode.TOPIC_NOT_EXIST, "no route for the topic '" + topic + "'");
@@ -101,10 +105,12 @@ public final class RouteRequests {
             TopicRoutes.ShardRoute shard,
             boolean offersWrites,
             boolean listsProxyReads,
+            boolean isRocketMq,
             List<JsonBody> queues,
             List<JsonBody> brokers) {
         int permission = offersWrites ? shard.permission() : shard.permission() & ~TopicRoutes.WRITE;
-        queues.add(queues(shard.brokerName(), shard.readableQueues(), shard.writeQueues(), permission));
+        queues.add(queues(shard.brokerName(), shard.readableQueues(), shard.writeQueues(), permission)
+                .with(PartitionNumbers.FIELD, isRocketMq ? null : numbers(shard)));
         brokers.add(broker(exchange, shard.brokerName(), shard.address(), shard.followers()));
         if (offersWrites && shard.isWritable() && !shard.proxyAddress().isEmpty()) {
             int readQueues = listsProxyReads ? shard.readableQueues() : 0;
@@ -151,7 +157,13 @@ public final class RouteRequests {
         return queues(ownName(exchange), 1, 1, TopicRoutes.ALL_PERMISSIONS);
     }
 
-    private static JsonBody queues(String brokerName, int readQueues, int writeQueues, int permission) {
+    private static String numbers(TopicRoutes.ShardRoute shard) {
+        return IntStream.range(0, Math.max(shard.readableQueues(), shard.writeQueues()))
+                .mapToObj(queueId -> Integer.toString(shard.map().partition(shard.shard(), queueId)))
+                .collect(Collectors.joining(","));
+    }
+
+    private static JsonObjectBody queues(String brokerName, int readQueues, int writeQueues, int permission) {
         return JsonObjectBody.of("brokerName", brokerName)
                 .with("perm", permission)
                 .with("readQueueNums", readQueues)

@@ -439,7 +439,15 @@ class ConsoleTest {
             own.stopBilling();
             own.sell(40);
             page.go(sharded.page("topics"));
-            page.sees("Partitions per shard");
+            page.click("Create topic");
+            page.fill("Name", "fives");
+            page.fill("Partitions", "5");
+            page.click("Create");
+            page.sees("The topic is empty");
+            page.go(sharded.page("topics/fives?tab=partitions"));
+            page.sees("shard-1");
+            assertThat(page.eval("[...document.querySelectorAll('tbody a')].map((a) => a.textContent).join()"))
+                    .isEqualTo("0,1,2,3,4");
             page.go(sharded.page("groups/billing"));
             page.sees("Skip one");
             page.sees("shard-1");
