@@ -39,7 +39,7 @@ public interface Admin {
      * each ordering group in order.
      *
      * @param name the topic name
-     * @param partitions the partition count, 1 to 1,024; messages in removed partitions stay readable
+     * @param partitions the partition count in each shard, 1 to 1,024; messages in removed partitions stay readable
      */
     void putTopic(String name, int partitions);
 
@@ -56,6 +56,19 @@ public interface Admin {
      */
     default void putTopic(String name, int partitions, Map<String, String> attributes) {
         throw unsupported("topic attributes");
+    }
+
+    /**
+     * Like {@link #putTopic(String, int, Map)}, but counts the partitions of all shards together. A topic can grow to
+     * any count. It can shrink only to a count that one limit for each shard leaves.
+     *
+     * @param name the topic name
+     * @param totalPartitions 1 to 65,535; in a database, 1 to 1,024
+     * @param attributes as for {@link #putTopic(String, int, Map)}
+     * @throws UnsupportedException if the server is RocketMQ, or runs version 0.1
+     */
+    default void putTopicWithTotal(String name, int totalPartitions, Map<String, String> attributes) {
+        throw unsupported("putTopicWithTotal");
     }
 
     /**

@@ -57,14 +57,24 @@ public interface DefinitionAdmin {
     }
 
     /**
-     * @param partitions defaults to 8
+     * @param partitions the number in each shard; defaults to 8
+     * @param totalPartitions the number in all shards together, which overrides {@code partitions}
      * @param permission a bit mask of 4 (read) and 2 (write); defaults to both
      */
     record TopicDefinition(
             @Name String name,
             @Nullable Integer partitions,
             @Nullable Integer permission,
-            @Nullable Map<String, String> attributes) {}
+            @Nullable Map<String, String> attributes,
+            @Nullable Integer totalPartitions) {
+        public TopicDefinition(
+                String name,
+                @Nullable Integer partitions,
+                @Nullable Integer permission,
+                @Nullable Map<String, String> attributes) {
+            this(name, partitions, permission, attributes, null);
+        }
+    }
 
     /**
      * A group definition. For a new group, missing values take their defaults.

@@ -28,8 +28,7 @@ public interface TopicAdmin {
     TopicView create(@Name String name, Change change);
 
     /**
-     * Like {@link #create}, with a number of partitions that is counted over all shards. The topic uses as many shards
-     * as divide that number.
+     * Like {@link #create}, with a number of partitions that is counted over all shards.
      *
      * @param change its partition count is ignored
      */
@@ -53,7 +52,7 @@ public interface TopicAdmin {
         throw AdminException.unsupported("a partition map");
     }
 
-    /** Returns how the topic's partitions are numbered across shards, in the stored form, such as {@code 2x8,3}. */
+    /** Returns the shard of each partition, such as {@code [0,1,0]}, or an equal formula, such as {@code 2x8,3}. */
     @Requires(Role.APPLICATION)
     default String partitionMap(@Name String name) {
         throw AdminException.unsupported("a partition map");
@@ -65,6 +64,20 @@ public interface TopicAdmin {
             parameters = {"subject", "total partitions"})
     @Requires(Role.APPLICATION)
     TopicView growToTotal(@Name String name, int partitions);
+
+    /**
+     * Like {@link #put}, with a number of partitions that is counted over all shards. A lower number than the topic has
+     * retires partitions, and must be what one limit for each shard leaves.
+     *
+     * @param change its partition count is ignored
+     */
+    @Audited(
+            value = "topic set",
+            parameters = {"subject", "total partitions", "*"})
+    @Requires(Role.APPLICATION)
+    default TopicView putWithTotal(@Name String name, int partitions, Change change) {
+        throw AdminException.unsupported("a total of partitions");
+    }
 
     @Audited("topic set")
     @Requires(Role.APPLICATION)
@@ -154,6 +167,7 @@ public interface TopicAdmin {
     /**
      * A partial update of a topic. A null component keeps the current or default value.
      *
+     * @param partitions the number in each shard
      * @param type the only message type to accept: normal, fifo, delay, transaction or priority; "any" for all
      * @param compacted whether the newest message of each key is retained
      * @param attributes settings to add; an empty value removes a setting
@@ -166,6 +180,10 @@ public interface TopicAdmin {
             @Nullable Boolean writable,
             @Nullable Map<String, String> attributes) {
         public static final Change NONE = new Change(null, null, null, null, null, null);
+
+        public Change withPartitions(int count) {
+            return new Change(count, type, compacted, readable, writable, attributes);
+        }
     }
 
     /**

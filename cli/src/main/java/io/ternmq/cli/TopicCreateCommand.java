@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an object: topic, queues, type (if given), created."
         },
         footer = {
-            "  tern topic create orders --queues 8",
+            "  tern topic create orders --partitions 8",
             "  tern topic create steps --type fifo",
             "  tern topic create prices --cleanup compaction"
         })
@@ -41,8 +41,8 @@ final class TopicCreateCommand extends QueueCommand {
             Optional<TopicView> known =
                     AdminException.ifFound(() -> admin.topics().get(topic));
             TopicView after = known.isPresent()
-                    ? TopicOptions.update(admin, known.get(), change)
-                    : admin.topics().put(topic, TopicOptions.forNewTopic(change, server));
+                    ? options.update(admin, known.get(), change)
+                    : options.create(admin, topic, change, server);
             known.ifPresent(before -> context.err()
                     .println("topic " + topic + " already exists: "
                             + Changes.text(TopicOptions.fields(admin, before), TopicOptions.fields(admin, after))));

@@ -36,6 +36,9 @@ final class TopicOptions {
     private static final String RETENTION_SIZE = "retention.size";
     private static final String DEFAULT = "default";
 
+    @Option(names = "--partitions", paramLabel = "N", description = "number of partitions in all shards together")
+    private @Nullable Integer total;
+
     @Option(
             names = "--queues",
             paramLabel = "N",
@@ -80,7 +83,11 @@ final class TopicOptions {
     private @Nullable String retentionSize;
 
     TopicAdmin.Change change(ServerOptions server) {
-        if (queueCount != null) {
+        if (total != null && queueCount != null) {
+            throw new UsageException("--queues: " + queueCount + " (expected: none beside --partitions)");
+        } else if (total != null) {
+            Ranges.check("--partitions", total, 1, server.isDatabase() ? DATABASE_QUEUES_MAX : QUEUES_MAX);
+        } else if (queueCount != null) {
             Ranges.check("--queues", queueCount, 1, server.isDatabase() ? DATABASE_QUEUES_MAX : QUEUES_MAX);
         }
         server.requireServerFor("--permission", permission);
@@ -123,15 +130,19 @@ final class TopicOptions {
         return size == null ? kept : kept + ", keeps " + size + " in each queue";
     }
 
-    /** Fills in the default number of queues, unless the change specifies a number. */
-    static TopicAdmin.Change forNewTopic(TopicAdmin.Change change, ServerOptions server) {
+    /** Creates a topic, with the default number of queues unless an option gives a number. */
+    TopicView create(AdminAreas admin, String name, TopicAdmin.Change change, ServerOptions server) {
         int queues = Objects.requireNonNullElse(change.partitions(), server.isDatabase() ? DATABASE_QUEUES : QUEUES);
-        return new TopicAdmin.Change(
-                queues, change.type(), change.compacted(), change.readable(), change.writable(), change.attributes());
+        return total == null
+                ? admin.topics().put(name, change.withPartitions(queues))
+                : admin.topics().putWithTotal(name, total, change);
     }
 
     /** Applies a change to an existing topic, unless no option was given. */
-    static TopicView update(AdminAreas admin, TopicView before, TopicAdmin.Change change) {
+    TopicView update(AdminAreas admin, TopicView before, TopicAdmin.Change change) {
+        if (total != null) {
+            return admin.topics().putWithTotal(before.name(), total, change);
+        }
         return change.equals(TopicAdmin.Change.NONE) ? before : admin.topics().update(before.name(), change);
     }
 

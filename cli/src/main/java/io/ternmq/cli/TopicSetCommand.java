@@ -8,7 +8,6 @@ import io.ternmq.admin.TopicView;
 import io.ternmq.cli.terminal.Fields;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -22,7 +21,7 @@ import picocli.CommandLine.Parameters;
                     + "retention, retentionSize."
         },
         footer = {
-            "  tern topic set orders --queues 16",
+            "  tern topic set orders --partitions 16",
             "  tern topic set orders --retention 90d --retention-size 10g",
             "  tern topic set orders --permission read-only"
         })
@@ -48,19 +47,20 @@ final class TopicSetCommand extends QueueCommand {
             if (change.partitions() != null) {
                 old.put("queues", writableQueues(admin));
             }
-            Map<String, Object> now = TopicOptions.fields(admin, TopicOptions.update(admin, before, change));
+            Map<String, Object> now = TopicOptions.fields(admin, options.update(admin, before, change));
             Map<String, Object> json = Fields.of("topic", topic);
             json.putAll(now);
             return printResult(json, "topic " + topic + ": " + Changes.text(old, now));
         });
     }
 
-    /** Counts in the first shard. The topic's own count includes removed queues that are still readable. */
+    /** Counts in the shard that has the most. The topic's own count includes removed queues that are still readable. */
     private int writableQueues(ServerAdmin admin) {
         List<PartitionView> queues = Page.all(page -> admin.topics().partitions(topic, page));
-        return (int) queues.stream()
-                .filter(queue -> queue.writable()
-                        && Objects.equals(queue.broker(), queues.get(0).broker()))
-                .count();
+        return queues.stream()
+                .filter(PartitionView::writable)
+                .mapToInt(queue -> queue.partition() + 1)
+                .max()
+                .orElse(0);
     }
 }

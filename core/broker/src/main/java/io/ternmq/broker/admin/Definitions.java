@@ -4,6 +4,8 @@ import io.ternmq.admin.DefinitionAdmin.GroupDefinition;
 import io.ternmq.admin.DefinitionAdmin.TopicDefinition;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.common.DefinitionRules;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.GroupRates;
 import io.ternmq.shard.catalog.RetryPolicy;
@@ -12,6 +14,7 @@ import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.command.TopicChanges;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -33,9 +36,22 @@ public final class Definitions implements DefinitionRules.Storage {
     @Override
     public List<TopicDefinition> topics() {
         return allTopics.ofApplications().stream()
-                .map(topic ->
-                        new TopicDefinition(topic.name(), topic.readQueues(), topic.permission(), topic.attributes()))
+                .map(topic -> new TopicDefinition(
+                        topic.name(), topic.readQueues(), topic.permission(), topic.attributes(), total(topic)))
                 .toList();
+    }
+
+    /** Returns null if the count for each shard describes the topic. */
+    private @Nullable Integer total(TopicConfig config) {
+        Topic topic = shard.catalog().topic(config.name());
+        PartitionMap map = topic == null || Names.isInternalTopic(topic.name())
+                ? null
+                : shard.catalog().storedPartitionMap(topic);
+        if (map == null || config.isPrioritized()) {
+            return null;
+        }
+        int total = map.activeCount(config.readQueues());
+        return total == shard.catalog().shardCount() * config.readQueues() ? null : total;
     }
 
     @Override
@@ -80,7 +96,9 @@ public final class Definitions implements DefinitionRules.Storage {
         } catch (IllegalArgumentException invalid) {
             throw AdminErrors.illegal(String.valueOf(invalid.getMessage()));
         }
-        StateCommands.putAll(decision, topicConfigs, Map.of(), groupConfigs);
+        Map<String, Integer> totals = new HashMap<>();
+        topics.forEach(topic -> totals.computeIfAbsent(topic.name(), name -> topic.totalPartitions()));
+        StateCommands.putAll(decision, topicConfigs, totals, groupConfigs);
     }
 
     private static TopicConfig config(TopicDefinition topic, @Nullable Topic existing) {

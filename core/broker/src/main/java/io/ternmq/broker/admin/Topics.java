@@ -186,6 +186,16 @@ public final class Topics implements TopicAdmin {
                 backlog.recent());
     }
 
+    @Override
+    public TopicView putWithTotal(String name, int partitions, Change change) {
+        Topic existing = shard.find(name);
+        TopicConfig config = config(name, existing == null ? null : existing.config(), change);
+        Topic topic = shard.changeTopic(
+                name,
+                outcome -> StateCommand.write(outcome, decision -> TopicTotals.put(decision, config, partitions)));
+        return view(topic, backlog.recent());
+    }
+
     private TopicView create(
             String name, Change change, BiFunction<TopicConfig, Outcome<Optional<Topic>>, Command> command) {
         if (shard.find(name) != null) {

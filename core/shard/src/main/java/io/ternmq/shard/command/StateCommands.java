@@ -4,6 +4,7 @@ import io.ternmq.protocol.legacy.LegacyKeys;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
@@ -352,7 +353,8 @@ public final class StateCommands {
             int shards = TopicChanges.hasRecords(decision)
                     ? Math.max(1, decision.state().shardCount().latest())
                     : 1;
-            int queues = total == null ? topic.queueCount() : (total - 1) / shards + 1;
+            int queues =
+                    total == null ? topic.queueCount() : (Math.min(total, PartitionMap.TOTAL_MAX) - 1) / shards + 1;
             bytes += HeapBytes.ofTopic(topic, Math.max(known, queues)) - HeapBytes.of(existing);
             addedQueues += Math.max(0, queues - known);
         }

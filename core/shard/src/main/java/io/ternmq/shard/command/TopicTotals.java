@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Creates and grows topics whose partitions are counted over all shards. Metadata shard only. Thread-safe. */
+/** Creates and resizes topics whose partitions are counted over all shards. Metadata shard only. Thread-safe. */
 public final class TopicTotals {
     private TopicTotals() {}
 
@@ -76,29 +76,31 @@ public final class TopicTotals {
             if (topic == null) {
                 throw RejectedException.unknownTopic(name);
             }
-            return grow(decision, topic, topic.config(), total);
+            requireMore(total, mapOf(decision, topic).activeCount(topic.config().writeQueues()));
+            return resize(decision, topic, topic.config(), total);
         });
     }
 
-    /** Creates or updates a topic as part of another command, and grows it unless it has the total. */
-    static Topic put(Decision decision, TopicConfig config, int total) {
+    /**
+     * Creates or updates a topic as part of another command.
+     *
+     * @param config its queue counts are ignored
+     */
+    public static Topic put(Decision decision, TopicConfig config, int total) {
+        requireSharded(config.name());
         Topic topic = decision.state().topics().get(config.name());
-        if (topic == null) {
-            return create(decision, config, checked(() -> placed(decision, config, total)));
-        }
-        return mapOf(decision, topic).activeCount(topic.config().readQueues()) == total
-                ? StateCommands.putTopic(decision, config)
-                : grow(decision, topic, StateCommands.checked(decision, config), total);
+        return topic == null
+                ? create(decision, config, checked(() -> placed(decision, config, total)))
+                : resize(decision, topic, StateCommands.checked(decision, config), total);
     }
 
-    private static Topic grow(Decision decision, Topic topic, TopicConfig config, int total) {
+    private static Topic resize(Decision decision, Topic topic, TopicConfig config, int total) {
         PartitionMap before = mapOf(decision, topic);
         if (total > before.count()) {
             PartitionMap map = grown(before, total, loads(decision), decision.featureLevel());
             return TopicChanges.put(decision, config.withQueues(map.queuesMax()), map);
         }
-        int queues = topic.config().writeQueues();
-        requireMore(total, before.activeCount(queues));
+        int queues = 1;
         while (before.activeCount(queues) < total) {
             queues++;
         }
@@ -106,7 +108,7 @@ public final class TopicTotals {
             throw new RejectedException(
                     ErrorCode.ILLEGAL,
                     "partitions: " + total + " (expected: " + before.activeCount(queues) + ", or at least "
-                            + before.count() + ", since removed partitions return in all shards together)");
+                            + before.count() + ", since a topic shrinks by one limit for all its shards)");
         }
         return TopicChanges.put(decision, config.withQueues(queues), before);
     }

@@ -11,6 +11,7 @@ import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.jdbc.topic.StoredAttributes;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +68,7 @@ record DatabaseDefinitions(AdminContext context, ServerAdmin admin) implements D
 
     private TopicAdmin.Settings checked(TopicDefinition topic, TopicAdmin.@Nullable Settings existing) {
         TopicAdmin.Settings merged = DefinitionRules.merged(topic, existing);
-        int partitions = merged.writeQueues();
+        int partitions = Objects.requireNonNullElse(topic.totalPartitions(), merged.writeQueues());
         JdbcTopics.check(topic.name(), partitions);
         Rejections.requireDefault("permission", merged.permission(), DatabaseTopicAdmin.READ_WRITE);
         new StoredAttributes(context.parts().dialect(), StoredAttributes.TOPICS).check(merged.attributes());

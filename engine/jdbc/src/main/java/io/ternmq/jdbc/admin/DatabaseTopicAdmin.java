@@ -277,7 +277,12 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
 
     @Override
     public TopicView createWithTotal(String name, int partitions, Change change) {
-        throw needsShards("createWithTotal");
+        return create(name, change.withPartitions(partitions));
+    }
+
+    @Override
+    public TopicView putWithTotal(String name, int partitions, Change change) {
+        return put(name, change.withPartitions(partitions));
     }
 
     @Override

@@ -120,6 +120,15 @@ public final class TranslatedAdmin implements Admin {
     }
 
     @Override
+    public void putTopicWithTotal(String name, int totalPartitions, Map<String, String> attributes) {
+        var change = new TopicAdmin.Change(null, null, null, null, null, Map.copyOf(attributes));
+        calls.change(admin -> admin.topics().putWithTotal(name, totalPartitions, change));
+        if (protocol != null) {
+            protocol.forgetRoute(name);
+        }
+    }
+
+    @Override
     public Optional<TopicSettings> topicSettings(String name) {
         return calls.find(admin -> TranslatedSettings.of(admin.topics().get(name)));
     }

@@ -30,14 +30,18 @@ public final class TopicResource {
     public record TopicBody(
             @Nullable String name,
             @Nullable Integer partitions,
+            @Nullable Integer totalPartitions,
             @Nullable String type,
             @Nullable Boolean compacted,
             @Nullable Boolean readable,
             @Nullable Boolean writable,
             @Nullable Map<String, String> attributes) {
-        static final TopicBody NOTHING = new TopicBody(null, null, null, null, null, null, null);
+        static final TopicBody NOTHING = new TopicBody(null, null, null, null, null, null, null, null);
 
         TopicAdmin.Change change() {
+            if (partitions != null && totalPartitions != null) {
+                throw ProblemException.invalid("partitions", partitions.toString(), "none beside totalPartitions");
+            }
             return new TopicAdmin.Change(partitions, type, compacted, readable, writable, attributes);
         }
     }
@@ -99,14 +103,22 @@ public final class TopicResource {
         if (body.name == null) {
             throw ProblemException.invalid("name", "missing", "the topic's name");
         }
-        call.execute(admin -> admin.topics().create(body.name, body.change()), topic -> call.json(201, topic));
+        TopicAdmin.Change change = body.change();
+        call.execute(
+                admin -> body.totalPartitions == null
+                        ? admin.topics().create(body.name, change)
+                        : admin.topics().createWithTotal(body.name, body.totalPartitions, change),
+                topic -> call.json(201, topic));
     }
 
     private static void put(HttpCall call) {
         TopicBody body = call.body(TopicBody.class, TopicBody.NOTHING);
+        TopicAdmin.Change change = body.change();
         call.respond(admin -> {
             call.checkCreateOnly(() -> admin.topics().get(call.path("topic")));
-            return admin.topics().put(call.path("topic"), body.change());
+            return body.totalPartitions == null
+                    ? admin.topics().put(call.path("topic"), change)
+                    : admin.topics().putWithTotal(call.path("topic"), body.totalPartitions, change);
         });
     }
 }

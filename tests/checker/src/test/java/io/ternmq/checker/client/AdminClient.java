@@ -26,6 +26,12 @@ public interface AdminClient extends Client {
     /** In each of three shards, after a topic that began in one shard was extended. */
     int EXTENDED_PARTITIONS = 3;
 
+    /** In three shards together, after an uneven extension: two, one and one, whatever the shards' loads. */
+    int UNEVEN_TOTAL = 4;
+
+    /** The one topic that needs equally many partitions in each shard. */
+    String PRIORITY_TOPIC = "prioritized";
+
     void createTopic(String topic, Map<String, String> attributes) throws Exception;
 
     void deleteTopic(String topic) throws Exception;

@@ -52,11 +52,13 @@ public final class KafkaClient implements Client {
 
     private record Place(int shard, int number) {}
 
+    private final boolean isCluster;
     private final Map<String, Object> common;
     private final KafkaProducer<String, String> producer;
     private final KafkaConsumer<String, String> inspector;
 
     public KafkaClient(List<String> hosts, Optional<Login> login) {
+        isCluster = hosts.size() > 1;
         common = new HashMap<>(Map.of(
                 "bootstrap.servers",
                 addresses(hosts),
@@ -139,8 +141,9 @@ public final class KafkaClient implements Client {
     private String name(String topic, int partition) {
         int count = producer.partitionsFor(topic).size();
         int shards = count / JavaClient.PARTITIONS;
-        // The metadata may be older than the partition.
-        boolean isExtended = count == EXTENDED.size() || partition >= count;
+        // The metadata may be older than the partition. Only a single server starts with two shards.
+        boolean isExtended =
+                count == EXTENDED.size() || partition >= count || (isCluster && count == AdminClient.UNEVEN_TOTAL);
         Place place = isExtended ? EXTENDED.get(partition) : new Place(partition % shards, partition / shards);
         return "broker-a" + (place.shard == 0 ? "" : "-shard-" + place.shard) + "/" + place.number;
     }

@@ -153,6 +153,10 @@ public final class RestClient implements AdminClient {
         administer("PUT", "topics/" + topic, Rest.json(Map.of("partitions", PARTITIONS, "attributes", attributes)));
     }
 
+    public void setTotalPartitions(String topic, int total) throws IOException {
+        administer("PUT", "topics/" + topic, Rest.json(Map.of("totalPartitions", total)));
+    }
+
     @Override
     public void deleteTopic(String topic) throws IOException {
         administer("DELETE", "topics/" + topic, "");

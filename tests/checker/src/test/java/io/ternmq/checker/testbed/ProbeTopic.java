@@ -1,6 +1,5 @@
 package io.ternmq.checker.testbed;
 
-import io.ternmq.checker.client.AdminClient;
 import io.ternmq.checker.client.Loop;
 import io.ternmq.checker.client.Outgoing;
 import io.ternmq.checker.client.RestClient;
@@ -47,8 +46,7 @@ public final class ProbeTopic {
     }
 
     public void extendToAllShards(Random random) {
-        Testbed.insist(
-                "extend " + name, () -> target.setPartitions(name, AdminClient.EXTENDED_PARTITIONS, false, random));
+        Testbed.insist("extend " + name, () -> target.extend(name, true, false, random));
     }
 
     public void send(Machine node, Duration duration) {

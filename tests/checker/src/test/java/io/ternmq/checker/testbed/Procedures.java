@@ -190,12 +190,10 @@ public final class Procedures {
                         .toList();
         String byCommand = topics.get(random.nextInt(topics.size()));
         for (String topic : topics) {
+            boolean isEven = topic.equals(AdminClient.PRIORITY_TOPIC) || random.nextInt(4) == 0;
             Recorder.Call call = testbed.recorder()
                     .invoke(Operation.of("run", Type.SET_PARTITIONS).topic(topic));
-            Testbed.insist(
-                    "extend " + topic,
-                    () -> target.setPartitions(
-                            topic, AdminClient.EXTENDED_PARTITIONS, topic.equals(byCommand), random));
+            Testbed.insist("extend " + topic, () -> target.extend(topic, isEven, topic.equals(byCommand), random));
             call.complete(Outcome.OK);
         }
     }

@@ -2,6 +2,7 @@ package io.ternmq.checker.testbed;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.ternmq.checker.client.AdminClient;
 import io.ternmq.checker.client.KcatClient;
 import io.ternmq.checker.client.Login;
 import io.ternmq.checker.client.Rest;
@@ -300,15 +301,28 @@ public final class ServerTarget implements Target {
         return isSet;
     }
 
-    /** Asks a random member once to give the topic this many partitions in each shard. */
-    boolean setPartitions(String topic, int count, boolean byCommand, Random random) {
+    /** Asks a random member once to extend the topic to three shards. */
+    boolean extend(String topic, boolean isEven, boolean byCommand, Random random) {
+        int count = isEven ? AdminClient.EXTENDED_PARTITIONS : AdminClient.UNEVEN_TOTAL;
         Machine member = members.get(random.nextInt(members.size()));
         if (byCommand) {
-            return tern(member, "topic", "set", topic, "--queues", count, "--connect", brokerAddress(member))
+            return tern(
+                            member,
+                            "topic",
+                            "set",
+                            topic,
+                            isEven ? "--queues" : "--partitions",
+                            count,
+                            "--connect",
+                            brokerAddress(member))
                     .isPresent();
         }
         try {
-            var unused = rest.call(member.address(), "PUT", "topics/" + topic, "{\"partitions\": " + count + "}");
+            var unused = rest.call(
+                    member.address(),
+                    "PUT",
+                    "topics/" + topic,
+                    Rest.json(Map.of(isEven ? "partitions" : "totalPartitions", count)));
             return true;
         } catch (IOException e) {
             return false;

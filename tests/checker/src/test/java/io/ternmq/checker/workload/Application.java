@@ -314,7 +314,11 @@ public final class Application {
                         "partition-count",
                         java,
                         8_000,
-                        actor -> PartitionCountWorkload.step(actor, java.api().admin()));
+                        new PartitionCountWorkload(
+                                java.api().admin(),
+                                !settings.address().startsWith("tern:")
+                                        ? Optional.empty()
+                                        : Optional.of(new RestClient(rest(), settings.hosts(), 0)))::step);
             case RETRIES -> {
                 Actor operator = actor("operator", java);
                 Loop.forever("dead letters", () -> {

@@ -4,6 +4,7 @@ import io.ternmq.Admin;
 import io.ternmq.GroupSettings;
 import io.ternmq.Message;
 import io.ternmq.Schedule;
+import io.ternmq.checker.client.AdminClient;
 import io.ternmq.checker.client.JavaClient;
 import io.ternmq.checker.client.KafkaClient;
 import io.ternmq.checker.client.Loop;
@@ -33,7 +34,7 @@ final class Topics {
     static final String UNTIL_CONSUMED = "until-consumed";
     static final String EXPIRING = "expiring";
     static final String REPARTITIONED = "repartitioned";
-    static final String PRIORITIZED = "prioritized";
+    static final String PRIORITIZED = AdminClient.PRIORITY_TOPIC;
     static final String BATCHES = "batches";
     static final String COMPACTED = "compacted";
     static final String SCHEDULED = "scheduled";

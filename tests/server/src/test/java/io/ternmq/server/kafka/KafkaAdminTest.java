@@ -109,7 +109,7 @@ class KafkaAdminTest {
     void addedPartitionsMoveNoRecord() throws Exception {
         create("growing", 1);
         try (var producer = server.producer("metadata.max.age.ms=50")) {
-            for (int total : new int[] {2, 4, 6}) {
+            for (int total : new int[] {3, 4, 7}) {
                 admin.createPartitions(Map.of("growing", NewPartitions.increaseTo(total)))
                         .all()
                         .get();
@@ -120,16 +120,16 @@ class KafkaAdminTest {
                 }
             }
         }
-        assertThat(IntStream.range(0, 6)
+        assertThat(IntStream.range(0, 7)
                         .mapToObj(partition -> offset(new TopicPartition("growing", partition), OffsetSpec.latest())))
-                .containsExactly(3L, 3L, 2L, 2L, 1L, 1L);
+                .containsExactly(3L, 3L, 3L, 2L, 1L, 1L, 1L);
         for (boolean validateOnly : List.of(true, false)) {
             var options = new CreatePartitionsOptions().validateOnly(validateOnly);
             assertFails(
-                    admin.createPartitions(Map.of("growing", NewPartitions.increaseTo(8)), options)
+                    admin.createPartitions(Map.of("growing", NewPartitions.increaseTo(70_000)), options)
                             .all(),
                     InvalidPartitionsException.class,
-                    "(expected: 9, 12, ");
+                    "(expected: 1..65535)");
             assertFails(
                     admin.createPartitions(Map.of("growing", NewPartitions.increaseTo(6)), options)
                             .all(),

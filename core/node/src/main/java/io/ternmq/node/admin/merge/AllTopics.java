@@ -103,7 +103,16 @@ final class AllTopics implements TopicAdmin {
 
     @Override
     public TopicView growToTotal(String name, int partitions) {
-        TopicView grown = calls.metadata().topics().growToTotal(name, partitions);
+        return resized(calls.metadata().topics().growToTotal(name, partitions));
+    }
+
+    @Override
+    public TopicView putWithTotal(String name, int partitions, Change change) {
+        return resized(topics.put(admin -> admin.topics().putWithTotal(name, partitions, change)));
+    }
+
+    private TopicView resized(TopicView topic) {
+        String name = topic.name();
         // The settings do not show a shard's lag if the most queues in a shard stay the same.
         calls.push()
                 .definitions(
@@ -111,7 +120,7 @@ final class AllTopics implements TopicAdmin {
                         calls.shards().stream()
                                 .filter(shard -> shard.number() > 0 && shard.state() != ShardHandle.State.LEADERLESS)
                                 .toList());
-        return changed(grown);
+        return changed(topic);
     }
 
     @Override
