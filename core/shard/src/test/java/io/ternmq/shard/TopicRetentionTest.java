@@ -96,6 +96,36 @@ class TopicRetentionTest {
         assertThat(shard.read("plain")).hasSize(3);
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', false", "10m, false", "10m, true"})
+    void anOrderedMessageOutlivesTheRetentionTimeWhileItIsRetried(String retention, boolean isAbandoned) {
+        shard.ask(ShardFixture.put("orders", 1, retention.isEmpty() ? Map.of() : Map.of("retention.time", retention)));
+        shard.topic("plain", 1);
+        List.of("done", "failing", "behind").forEach(body -> shard.send("orders", body));
+        shard.work();
+        var billing = Consuming.of(shard, GroupConfig.of("billing"), "orders");
+        billing.ordered = true;
+        billing.acknowledge(billing.take(1));
+        billing.tryAgain(billing.take(1).get(0), 3 * RetentionSimulation.SERVER_MS, 16);
+
+        for (int i = 0; i < 7; i++) {
+            fill("plain", 100);
+            shard.run(RetentionSimulation.SERVER_MS / 2);
+        }
+        shard.restart();
+        shard.run(MINUTE_MS);
+        assertThat(shard.log().startPosition()).isPositive();
+        assertThat(shard.read("orders")).containsExactly("failing", "behind");
+
+        if (isAbandoned) {
+            shard.run(24 * HOUR_MS);
+        } else {
+            billing.acknowledge(billing.take(1));
+        }
+        shard.run(10 * MINUTE_MS);
+        assertThat(shard.read("orders")).isEmpty();
+    }
+
     @Test
     void aHeldTopicOutlivesItsSegmentsAndExpiresOnceItIsReleased() {
         shard.topic("commands", 1);

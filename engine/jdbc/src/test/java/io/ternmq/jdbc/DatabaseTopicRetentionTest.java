@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.ternmq.Message;
 import io.ternmq.MessageSelection;
 import io.ternmq.ReceivedMessage;
+import io.ternmq.Receiver;
 import io.ternmq.TernMQ;
 import io.ternmq.jdbc.retention.ExpiredRows;
 import io.ternmq.jdbc.retention.TopicExpiry;
@@ -141,6 +142,39 @@ class DatabaseTopicRetentionTest {
             assertThat(number("SELECT count(*) FROM tern_entry WHERE space = 'deleted-topic'"))
                     .isZero();
             assertThat(stored(mq, "orders")).containsExactly("new");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POSTGRESQL", "MARIADB"})
+    void aMessageOutlivesItsLogTableWhileItIsRetried(DatabaseKind kind) {
+        String url = DatabaseServer.shared(kind).url();
+        dialect = kind.isPostgres() ? new PostgresDialect("retried_", 3) : MySqlDialect.of("retried_", 3);
+        try (TernMQ mq = TernMQ.at(url).set("prefix", "retried_").open();
+                Session opened = Sessions.dedicated(
+                        "retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
+            session = opened;
+            mq.admin().putTopic("orders", 1);
+            mq.admin().configureGroup("billing", group -> group.ordered(true));
+            List.of("done", "failing", "behind")
+                    .forEach(body ->
+                            mq.send(Message.to("orders").orderingGroup("k").body(body)));
+            try (Receiver billing = mq.receiver("billing", "orders").open()) {
+                Duration minute = Duration.ofMinutes(1);
+                billing.receive(1, minute, minute).get(0).ack();
+                billing.receive(1, minute, minute).get(0).nack(Duration.ofHours(1));
+            }
+
+            var retention = new JdbcRetention(dialect, "test", KEPT, false, System::nanoTime);
+            await().atMost(Duration.ofMinutes(1)).until(() -> {
+                enforce(retention);
+                return number("SELECT min(number) FROM tern_logs") > 0;
+            });
+            assertThat(stored(mq, "orders")).containsExactly("failing", "behind");
+
+            mq.admin().deleteGroup("billing");
+            enforce(retention);
+            assertThat(stored(mq, "orders")).isEmpty();
         }
     }
 

@@ -69,6 +69,8 @@ public final class Expiry {
     private final long segmentBytes;
     private final LongFunction<LongUnaryOperator> agesAt;
     private final ExpiredCounts expired;
+    private final RetriedOffsets retried;
+    private boolean hasOldRetries;
     private QueueTally.@Nullable Source source;
     private Map<String, TopicTally> tallies = new HashMap<>();
     private volatile PeerGroups peers = PeerGroups.NONE;
@@ -114,6 +116,7 @@ public final class Expiry {
         this.segmentBytes = segmentBytes;
         this.agesAt = agesAt;
         this.expired = expired;
+        this.retried = new RetriedOffsets(log, state);
     }
 
     /** Thread-safe. */
@@ -126,16 +129,20 @@ public final class Expiry {
         holds = newHolds;
     }
 
-    /** Looks up the held topics. They count only after half the retention time, because most are released long before. */
+    /** Looks up the held topics and retries. They count only after half the retention time, since most end long before. */
     public void updateHeld(long nowMs) {
         HeldTopics wanted = holds.apply(nowMs);
-        boolean isNeeded = wanted.sinceMs() < nowMs - log.retention().ageMs() / 2
-                && log.hasSpace(HOLD_SEGMENTS_MIN * segmentBytes, false);
+        boolean isNeeded = wanted.sinceMs() < nowMs - log.retention().ageMs() / 2 && mayHold();
+        hasOldRetries = retried.oldestMs(nowMs) < nowMs - log.retention().ageMs() / 2 && mayHold();
         held = isNeeded ? wanted : HeldTopics.NONE;
     }
 
+    private boolean mayHold() {
+        return log.hasSpace(HOLD_SEGMENTS_MIN * segmentBytes, false);
+    }
+
     private boolean isNeeded() {
-        return state.topics().hasOwnRetention() || state.hasCleanedTopics() || held.sinceMs() != Long.MAX_VALUE;
+        return hasOldRetries || state.topics().hasOwnRetention() || state.hasCleanedTopics() || held.sinceMs() != Long.MAX_VALUE;
     }
 
     /**
@@ -338,7 +345,8 @@ public final class Expiry {
         LongPredicate isExpired = storedMs -> storedMs < segmentMs
                 && ageMs.applyAsLong(storedMs) > server.ageMs()
                 && ageMs.applyAsLong(storedMs - storedMs % stepMs + stepMs - 1) > server.ageMs();
-        return new Survey.Rules(nowMs, ageMs, isExpired, held, server, segmentBytes / 4);
+        return new Survey.Rules(
+                nowMs, ageMs, isExpired, held, mayHold() ? retried.find(nowMs) : Map.of(), server, segmentBytes / 4);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.shard.retention.TopicTally.Kind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
@@ -55,6 +56,7 @@ final class Survey {
      *
      * @param ageMs maps a store time to its age
      * @param isExpiredByServer tests whether a store time has expired under the server's retention time
+     * @param retried by queue number, the offset from which no time limit applies
      * @param slackBytes by how much the server's size limit may be exceeded, so that it is enforced in large steps
      */
     record Rules(
@@ -62,6 +64,7 @@ final class Survey {
             LongUnaryOperator ageMs,
             LongPredicate isExpiredByServer,
             HeldTopics held,
+            Map<Integer, Long> retried,
             LogSettings.RetentionPolicy server,
             long slackBytes) {}
 
@@ -134,7 +137,9 @@ final class Survey {
             }
             boolean hasTimeLimit = topic.kind() != Kind.WAITING && retention.timeMs() != TopicRetention.UNLIMITED;
             dropEnd = hasTimeLimit
-                    ? queue.expiredEnd(isExpired(topic.topic().name(), retention), source)
+                    ? Math.min(
+                            queue.expiredEnd(isExpired(topic.topic().name(), retention), source),
+                            rules.retried().getOrDefault(topic.topic().queueNo(nextQueueId), Long.MAX_VALUE))
                     : topic.consumed(nextQueueId);
         }
         return queue.drop(dropEnd, retention.bytes(), source);

@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.retention;
 
 import io.ternmq.BusyException;
+import io.ternmq.jdbc.consume.StoredProgress;
 import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.retention.PartitionSpans.Row;
 import io.ternmq.jdbc.sql.Dialect;
@@ -10,6 +11,7 @@ import io.ternmq.jdbc.topic.DeletedPartitions;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.StoredAttributes;
 import io.ternmq.protocol.attribute.TopicRetention;
+import io.ternmq.protocol.receive.RetryHold;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -184,6 +186,7 @@ public final class TopicExpiry {
             for (int topic : declaring(connection)) {
                 pin(connection, topic);
             }
+            pinRetried(connection, number);
             List<ExpiredRows.Count> lost = new ArrayList<>();
             Map<Integer, Map<String, Map<Integer, Long>>> offsets = new HashMap<>();
             List<Row> rows = spans.where(connection, "p.earlier LIKE ?", number + ":%");
@@ -204,6 +207,39 @@ public final class TopicExpiry {
             }
         }
         return kept;
+    }
+
+    /** Pins the partitions in which a group is retrying a message of this log. */
+    private void pinRetried(Connection connection, long number) throws SQLException {
+        Map<Integer, Long> retried = retried(connection, "p.earlier LIKE ?", number + ":%");
+        for (Row row :
+                retried.isEmpty() ? List.<Row>of() : spans.where(connection, "p.earlier LIKE ?", number + ":%")) {
+            if (retried.getOrDefault(row.part().id(), Long.MAX_VALUE)
+                    < row.part().spans().get(1).begin()) {
+                excludeEarlierVersions(connection);
+                if (!spans.pin(connection, row)) {
+                    throw busy();
+                }
+            }
+        }
+    }
+
+    /** Returns the first offset under a {@link RetryHold}, by the ids of the partitions {@code p} that match. */
+    private Map<Integer, Long> retried(Connection connection, String condition, Object value) throws SQLException {
+        record Claim(int part, StoredProgress progress, long nowMs) {}
+        String select = "SELECT c.part, c.done, c.open, $now FROM $progress c JOIN tern_part p ON p.id = c.part"
+                + " JOIN tern_grp g ON g.id = c.grp WHERE " + condition;
+        Map<Integer, Long> firsts = new HashMap<>();
+        for (Claim claim : dialect.query(
+                connection,
+                select,
+                row -> new Claim(row.getInt(1), StoredProgress.of(row.getLong(2), row.getString(3)), row.getLong(4)),
+                value)) {
+            claim.progress.pending().stream()
+                    .filter(each -> RetryHold.applies(each.attempts(), !each.isReleased(), each.untilMs(), claim.nowMs))
+                    .forEach(each -> firsts.merge(claim.part, each.offset(), Math::min));
+        }
+        return firsts;
     }
 
     private void pin(Connection connection, int topic) throws SQLException {
@@ -242,6 +278,8 @@ public final class TopicExpiry {
         }
         Map<String, Map<Integer, Long>> offsets =
                 committed(connection, rows.get(0).topic());
+        Map<Integer, Long> retried =
+                retried(connection, "p.topic = ?", rows.get(0).topic());
         long nowMs = dialect.number(connection, "SELECT $now").orElseThrow();
         List<ExpiredRows.Count> lost = new ArrayList<>();
         boolean isDone = true;
@@ -253,6 +291,7 @@ public final class TopicExpiry {
             long first = timeMs == TopicRetention.UNLIMITED
                     ? part.begin()
                     : limits.storedBefore(connection, part, end, nowMs - timeMs);
+            first = Math.max(part.begin(), Math.min(first, retried.getOrDefault(part.id(), first)));
             if (retention.untilConsumed()) {
                 first = Math.max(first, consumed(part, end, offsets.values()));
             }
