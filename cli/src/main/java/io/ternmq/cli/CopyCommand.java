@@ -10,6 +10,7 @@ import io.ternmq.cli.client.OutageReporter;
 import io.ternmq.cli.copy.CopyCount;
 import io.ternmq.cli.copy.CopyEndpoint;
 import io.ternmq.cli.copy.CopySource;
+import io.ternmq.cli.copy.Keep;
 import io.ternmq.cli.copy.QueueCopy;
 import io.ternmq.cli.copy.TopicAppend;
 import io.ternmq.cli.terminal.ExitStatus;
@@ -92,7 +93,7 @@ final class CopyCommand extends LeafCommand {
     @Option(
             names = "--append",
             description =
-                    "append only the messages of one --topic, to a topic that may be in use; skips those that it has")
+                    "append one --topic, without its retries, to a topic that may be in use; skips messages that it has")
     private boolean appends;
 
     @Option(names = "--as", paramLabel = "TOPIC", description = "like --append, to a topic of this name")
@@ -102,6 +103,9 @@ final class CopyCommand extends LeafCommand {
             names = "--allow-reordering",
             description = "succeed even if unconsumed ordered messages can be overtaken in the target")
     private boolean allowsReordering;
+
+    @Option(names = "--keep", paramLabel = "numbers|keys", description = Keep.HELP)
+    private @Nullable String keep;
 
     @Option(names = "--follow", description = "keep copying new messages until a line arrives on standard input")
     private boolean follow;
@@ -167,6 +171,7 @@ final class CopyCommand extends LeafCommand {
     public Integer call() throws Exception {
         topics.forEach(NameArguments::checkTopic);
         Stream.ofNullable(newName).forEach(NameArguments::checkTopic);
+        Keep kept = Keep.parse(keep);
         boolean isAppend = appends || newName != null;
         if (isAppend && (topics.size() != 1 || follow || followUntil != null)) {
             throw new UsageException(
@@ -198,6 +203,7 @@ final class CopyCommand extends LeafCommand {
                         writing,
                         NameEscaping.escape(topics.get(0)),
                         NameEscaping.escape(Objects.requireNonNullElse(newName, topics.get(0))),
+                        kept,
                         this::notice);
                 return report(List.of(retrying(retryDuration, append::run)));
             }
@@ -210,6 +216,7 @@ final class CopyCommand extends LeafCommand {
                     writing,
                     topics.stream().map(NameEscaping::escape).collect(Collectors.toSet()),
                     allowsReordering,
+                    kept,
                     this::notice,
                     this::showProgress);
             running = copy;

@@ -5,6 +5,7 @@ import io.ternmq.TernMQ;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.cli.copy.CopyCount;
 import io.ternmq.cli.copy.CopyEndpoint;
+import io.ternmq.cli.copy.Keep;
 import io.ternmq.cli.copy.QueueCopy;
 import io.ternmq.cli.copy.TopicAppend;
 import io.ternmq.cli.text.NearestWord;
@@ -23,6 +24,7 @@ public final class TopicRecovery implements AutoCloseable {
     private final CommandContext context;
     private final String topic;
     private final String newName;
+    private final Keep keep;
     private final Duration timeout;
     private final TernMQ queue;
     private final CopyEndpoint target;
@@ -34,7 +36,8 @@ public final class TopicRecovery implements AutoCloseable {
     public record Result(long messages, long missing, long delayed) {}
 
     /** Connects to the target, so that a wrong address fails before a backup is unpacked. */
-    public TopicRecovery(CommandContext context, ServerOptions server, String topic, String newName) {
+    public TopicRecovery(CommandContext context, ServerOptions server, String topic, String newName, Keep keep) {
+        this.keep = keep;
         NameArguments.checkTopic(topic);
         NameArguments.checkTopic(newName);
         this.context = context;
@@ -79,6 +82,7 @@ public final class TopicRecovery implements AutoCloseable {
                             target,
                             NameEscaping.escape(topic),
                             NameEscaping.escape(newName),
+                            keep,
                             notice -> context.err().println("tern restore: " + notice))
                     .withoutCancelled(isCancelled);
             CopyCount count = append.run();

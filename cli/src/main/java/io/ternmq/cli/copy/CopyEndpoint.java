@@ -19,6 +19,7 @@ import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.legacy.PartitionFormula;
+import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
 import java.util.HashMap;
@@ -118,9 +119,11 @@ public final class CopyEndpoint {
     }
 
     /** Returns a topic's partition map. A server that is too old to report it is assumed to have gained no shard. */
-    PartitionFormula partitionMap(String topic, List<Partition> partitions) {
-        return ifSupported(admin -> PartitionFormula.parse(admin.topics().partitionMap(topic)))
-                .orElseGet(() -> PartitionFormula.over((int) Math.max(
+    PartitionMap partitionMap(String topic, List<Partition> partitions) {
+        int queuesMax = partitions.stream().mapToInt(Partition::id).max().orElse(0) + 1;
+        return ifSupported(
+                        admin -> PartitionFormula.parseReported(admin.topics().partitionMap(topic), queuesMax))
+                .orElseGet(() -> PartitionMap.over((int) Math.max(
                         1, partitions.stream().map(Partition::broker).distinct().count())));
     }
 
@@ -132,17 +135,19 @@ public final class CopyEndpoint {
 
     /** Returns the partitions that a copy may write. */
     NumberedPartitions writable(String topic) {
-        NumberedPartitions listed = numbered(topic, partitions(topic, PartitionView::writable));
+        List<Partition> listed = partitions(topic, PartitionView::writable);
+        if (GroupTopics.contains(topic)) {
+            return NumberedPartitions.inRouteOrder(listed);
+        }
         List<String> shards = admin(ServerAdmin::shards);
+        PartitionMap map = partitionMap(topic, listed);
         // A shard lists a new topic's partitions until it learns that the map leaves it out.
-        return GroupTopics.contains(topic)
-                ? listed
-                : NumberedPartitions.of(
-                        listed.route().stream()
-                                .filter(partition -> listed.map().hasShard(shards.indexOf(partition.broker())))
-                                .toList(),
-                        shards,
-                        listed.map());
+        return NumberedPartitions.of(
+                listed.stream()
+                        .filter(partition -> map.hasShard(shards.indexOf(partition.broker())))
+                        .toList(),
+                shards,
+                map);
     }
 
     /** Like {@link #admin}, but returns empty if the engine, or its release, lacks an operation. */
@@ -184,11 +189,6 @@ public final class CopyEndpoint {
                         shard -> ifSupported(
                                         admin -> admin.shard(shard).topics().partitionMap(partition.topic()))
                                 .isPresent());
-    }
-
-    /** Visits the messages at a partition's last offsets. */
-    void readNewest(Partition partition, int countMax, Consumer<StoredMessage> action) {
-        long unused = readFrom(partition, range(partition).end() - countMax, action);
     }
 
     OffsetRange range(Partition partition) {

@@ -6,7 +6,6 @@ import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.ScheduleAdmin;
-import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
 import java.util.ArrayList;
@@ -21,7 +20,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Creates topics, groups and schedules in the target. Reports each setting that the target cannot take. */
+/** Copies topic settings, groups and schedules. Reports each setting that the target cannot take. */
 final class DefinitionCopy {
     private static final String TYPE = "message.type";
 
@@ -55,42 +54,6 @@ final class DefinitionCopy {
                 .getOrDefault("cleanup.policy", "")
                 .toLowerCase(Locale.ROOT)
                 .contains("compact");
-    }
-
-    /**
-     * Creates a topic unless it exists. Its settings are applied only after its messages are copied, because they could
-     * reject, deduplicate or repartition those messages.
-     */
-    PartitionLayout layOut(
-            String topic,
-            TopicAdmin.Change settings,
-            NumberedPartitions sources,
-            PartitionMatch.Sampler sampler,
-            boolean exists) {
-        PartitionLayout.Kind kind = kindOf(topic, settings);
-        if (!exists) {
-            create(topic, kind, sources);
-        }
-        NumberedPartitions targets = to.writable(topic);
-        return new PartitionLayout(
-                sources.route(), targets.route(), kind, new PartitionMatch(sources, targets, sampler, notices));
-    }
-
-    private void create(String topic, PartitionLayout.Kind kind, NumberedPartitions sources) {
-        int shards = to.admin(ServerAdmin::shards).size();
-        boolean isCreated = kind == PartitionLayout.Kind.KEYED
-                && shards > 1
-                && to.ifSupported(admin -> admin.topics()
-                                .createWithMap(
-                                        topic,
-                                        sources.size(),
-                                        sources.mapFor(shards).toString()))
-                        .or(() -> to.ifSupported(
-                                admin -> admin.topics().createWithTotal(topic, sources.size(), TopicAdmin.Change.NONE)))
-                        .isPresent();
-        if (!isCreated) {
-            put(topic, new TopicAdmin.Change(kind.perShard(sources.route(), shards), null, null, null, null, null));
-        }
     }
 
     /**

@@ -9,6 +9,7 @@ import io.ternmq.admin.NameEscaping;
 import java.math.BigInteger;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -16,16 +17,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Maps a topic's source partitions to its target partitions.
  *
- * <p>A topic that the copy creates has the source's {@code n} partitions; an existing one may have a multiple. A target
- * partition gets messages from only one source partition, so every offset can be translated exactly: from that of the
- * same number, or from that at its index in the route modulo {@code n} ({@link PartitionMatch}). The partitioner also
- * uses a modulo, so a key's copied messages and its future messages share a partition. Source partitions are merged
- * only in priority topics and dead-letter topics, where the partition number has a fixed meaning.
+ * <p>A target partition gets messages from only one source partition, so every offset can be translated exactly. That is
+ * the one of the same number, or with {@link Keep#KEYS} the one at its index in the route, modulo the source's count.
+ * Source partitions are merged only in priority topics and dead-letter topics, whose queues have a fixed meaning.
  *
  * @param sources sorted
  * @param targets sorted
+ * @param sameNumber the targets by source; empty unless the numbers are kept
  */
-record PartitionLayout(List<Partition> sources, List<Partition> targets, Kind kind, PartitionMatch match) {
+record PartitionLayout(
+        List<Partition> sources, List<Partition> targets, Kind kind, Map<Partition, Partition> sameNumber) {
     private static final QueueSelector BY_KEY = QueueSelectors.byKey();
 
     enum Kind {
@@ -52,7 +53,7 @@ record PartitionLayout(List<Partition> sources, List<Partition> targets, Kind ki
     /** Throws unless offsets can be translated. */
     void requireFit() {
         boolean fits = switch (kind) {
-            case KEYED -> targets.size() % sources.size() == 0;
+            case KEYED -> !sameNumber.isEmpty() || targets.size() % sources.size() == 0;
             case PRIORITIES -> kind.perShard(targets, 1) == kind.perShard(sources, 1);
             case SINGLE -> true;
         };
@@ -66,16 +67,16 @@ record PartitionLayout(List<Partition> sources, List<Partition> targets, Kind ki
     }
 
     Partition targetOf(Partition source, Message message) {
+        Partition same = sameNumber.get(source);
+        if (same != null) {
+            return same;
+        }
         int index = Collections.binarySearch(sources, source);
         return switch (kind) {
             case KEYED -> {
                 Partition byKey = BY_KEY.select(message, targets);
                 // if the producer chose the source partition explicitly, the key may hash to a different one
-                yield match.byNumber(source)
-                        .orElse(
-                                Collections.binarySearch(targets, byKey) % sources.size() == index
-                                        ? byKey
-                                        : targets.get(index));
+                yield Collections.binarySearch(targets, byKey) % sources.size() == index ? byKey : targets.get(index);
             }
             case PRIORITIES -> withPriority(source.id(), source.broker().hashCode());
             case SINGLE -> targets.get(0);
@@ -88,6 +89,9 @@ record PartitionLayout(List<Partition> sources, List<Partition> targets, Kind ki
      * @param source null if it is unknown
      */
     Partition place(@Nullable Partition source, Message message, String id) {
+        if (source != null && sameNumber.containsKey(source)) {
+            return targetOf(source, message);
+        }
         int index = source == null ? -1 : Collections.binarySearch(sources, source);
         if (source == null
                 || index < 0
@@ -96,8 +100,7 @@ record PartitionLayout(List<Partition> sources, List<Partition> targets, Kind ki
             return targetOf(message, id);
         }
         boolean followsKey = targets.size() != sources.size() && BY_KEY.isBound(message);
-        return match.byNumber(source)
-                .orElseGet(() -> followsKey ? targetOf(message, id) : targets.get(index % targets.size()));
+        return followsKey ? targetOf(message, id) : targets.get(index % targets.size());
     }
 
     /** Returns the target partition for a message that has no source partition yet. */
@@ -110,6 +113,16 @@ record PartitionLayout(List<Partition> sources, List<Partition> targets, Kind ki
                 : targets.get(Math.floorMod(id.hashCode(), targets.size()));
     }
 
+    /** Returns whether {@link #targetOf(Partition, Message)} can give this target. */
+    boolean connects(Partition source, Partition target) {
+        if (!sameNumber.isEmpty()) {
+            return target.equals(sameNumber.get(source));
+        }
+        return kind != Kind.KEYED
+                || Collections.binarySearch(targets, target) % sources.size()
+                        == Collections.binarySearch(sources, source);
+    }
+
     /** Restricts a retry topic to the shards of the original topic, since its consumers poll no others. */
     PartitionLayout inShardsOf(PartitionLayout original) {
         Set<String> shards = original.targets.stream().map(Partition::broker).collect(Collectors.toSet());
@@ -119,7 +132,7 @@ record PartitionLayout(List<Partition> sources, List<Partition> targets, Kind ki
                         .filter(target -> shards.contains(target.broker()))
                         .toList(),
                 kind,
-                match);
+                sameNumber);
     }
 
     /** Returns whether later messages of the ordering group go to another partition. */

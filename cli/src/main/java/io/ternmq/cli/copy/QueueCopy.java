@@ -51,6 +51,7 @@ public final class QueueCopy {
     private final Runnable progress;
     private final DefinitionCopy definitions;
     private final DelayedCopy delayed;
+    private final TargetTopics targetTopics;
     private final Map<String, TopicCopy> topics = new TreeMap<>();
     private Map<String, TopicAdmin.Change> sourceTopics = Map.of();
     /** Whether the delayed messages of all target topics have been listed. Copying must not start before then. */
@@ -66,10 +67,12 @@ public final class QueueCopy {
             CopyEndpoint to,
             Set<String> selected,
             boolean allowsReordering,
+            Keep keep,
             Consumer<String> notices,
             Runnable progress) {
         this.sides = new TopicCopy.Sides(source, from, to, new WaitingCopies());
         this.selected = selected;
+        this.targetTopics = new TargetTopics(to, keep);
         // RocketMQ's clients hash keys in their own way, so a message's partition says nothing about a change.
         this.allowsReordering = allowsReordering || source instanceof RocketMqSource;
         this.notices = notices;
@@ -123,8 +126,7 @@ public final class QueueCopy {
             NumberedPartitions numbered = sides.source().hasPartitionNumbers()
                     ? sides.from().numbered(name, sources)
                     : NumberedPartitions.inRouteOrder(sources);
-            PartitionLayout layout =
-                    definitions.layOut(name, settings, numbered, sides.from()::readNewest, existing.containsKey(name));
+            PartitionLayout layout = targetTopics.layOut(name, settings, numbered, existing.containsKey(name));
             layout.requireFit();
             var topic = new TopicCopy(
                     name, sides, layout, DefinitionCopy.isCompacted(settings), () -> definitions.unset(name));

@@ -1,6 +1,7 @@
 package io.ternmq.cli.copy;
 
 import io.ternmq.InvalidRequestException;
+import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.PartitionView;
@@ -9,11 +10,12 @@ import io.ternmq.admin.TopicView;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
-import io.ternmq.protocol.legacy.PartitionFormula;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.partition.PartitionMap;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,6 +45,7 @@ public final class TopicAppend {
     private final CopyEndpoint to;
     private final String topic;
     private final String target;
+    private final Keep keep;
     private final Consumer<String> notices;
     private final List<CompletableFuture<?>> inFlight = new ArrayList<>();
     private boolean isCreated;
@@ -54,6 +57,7 @@ public final class TopicAppend {
 
     private long cancelledCount;
     private long delayedCount;
+    private long strayCount;
     private long count;
     private long missingCount;
 
@@ -65,7 +69,9 @@ public final class TopicAppend {
      *
      * @param sources one source, or its shards by number
      */
-    public TopicAppend(List<Source> sources, CopyEndpoint to, String topic, String target, Consumer<String> notices) {
+    public TopicAppend(
+            List<Source> sources, CopyEndpoint to, String topic, String target, Keep keep, Consumer<String> notices) {
+        this.keep = keep;
         this.sources = sources;
         this.to = to;
         this.topic = topic;
@@ -101,29 +107,24 @@ public final class TopicAppend {
         TopicAdmin.Change effective = existing.filter(view -> !isCreated)
                 .map(view -> new TopicAdmin.Change(null, null, null, null, null, view.attributes()))
                 .orElse(settings);
-        Map<Partition, SourcePartition> partitions = new LinkedHashMap<>();
-        NumberedPartitions all = findPartitions(having, partitions);
+        NumberedPartitions all = findPartitions(having);
         isCreated |= existing.isEmpty();
-        PartitionLayout layout = definitions.layOut(
-                target,
-                effective,
-                all,
-                (name, countMax, action) -> {
-                    SourcePartition found = Objects.requireNonNull(partitions.get(name));
-                    found.source.endpoint.readNewest(found.partition, countMax, action);
-                },
-                existing.isPresent());
+        PartitionLayout layout = new TargetTopics(to, keep).layOut(target, effective, all, existing.isPresent());
         List<Partition> targets = layout.targets();
-        if (targets.isEmpty()) {
-            throw new InvalidRequestException("topic '" + NameEscaping.unescape(target)
-                    + "' in the target is not writable; make it writable, and repeat the copy");
-        }
         present = readTarget(!isCreated && DefinitionCopy.isCompacted(effective), MessageContent::fingerprint);
         appended = new HashMultiset(LongStream.empty());
         compare(having, layout);
         flush();
         appended = readTarget(false, MessageContent::checksum);
         compare(having, null);
+        var positions = new AppendedPositions(to, notices);
+        having.forEach(source -> positions.add(source, topic, partition -> qualified(source, partition)));
+        positions.commit(targets);
+        if (strayCount > 0) {
+            notices.accept(
+                    strayCount + " ordered messages are not in the partition that their key has now, as after a change"
+                            + " of the partition count, so later ones can overtake them");
+        }
         if (cancelledCount > 0) {
             notices.accept(cancelledCount + " delayed messages were cancelled after the restore point, and stay"
                     + " cancelled; to get them, recover the topic under another name with --as");
@@ -144,37 +145,34 @@ public final class TopicAppend {
         return new CopyCount("messages", target, count, count - missingCount);
     }
 
-    private record SourcePartition(Source source, Partition partition) {}
-
-    /** @param found receives the partitions by their {@linkplain #qualified qualified} names */
-    private NumberedPartitions findPartitions(List<Source> having, Map<Partition, SourcePartition> found) {
-        for (Source source : having) {
-            source.catalog
-                    .partitions(topic)
-                    .forEach(partition ->
-                            found.put(qualified(source, partition), new SourcePartition(source, partition)));
-        }
-        List<Partition> all = new ArrayList<>(found.keySet());
+    /** Returns the partitions by their {@linkplain #qualified qualified} names. */
+    private NumberedPartitions findPartitions(List<Source> having) {
         Source first = having.get(0);
         if (sources.size() == 1) {
+            List<Partition> all = first.catalog.partitions(topic);
             return first.catalog.hasPartitionNumbers()
                     ? first.endpoint.numbered(topic, all)
                     : NumberedPartitions.inRouteOrder(all);
         }
         // A salvaged metadata shard may lack the topic.
-        PartitionFormula map = sources.indexOf(first) == 0
-                ? first.endpoint.partitionMap(topic, all)
-                : PartitionFormula.over(sources.size());
-        // Every shard has a topic's queues, also if the map leaves it out.
-        int shardCount = found.values().stream()
-                .filter(each -> each.source.endpoint.range(each.partition).end() > 0)
-                .mapToInt(each -> sources.indexOf(each.source) + 1)
-                .reduce(map.shardCount(), Math::max);
+        PartitionMap map = sources.indexOf(first) == 0
+                ? first.endpoint.partitionMap(topic, first.catalog.partitions(topic))
+                : PartitionMap.over(sources.size());
+        List<Partition> all = new ArrayList<>();
+        for (Source source : having) {
+            List<Partition> partitions = source.catalog.partitions(topic);
+            // A shard can have queues of a topic whose map leaves it out.
+            if (map.hasShard(sources.indexOf(source))
+                    || partitions.stream()
+                            .anyMatch(partition ->
+                                    source.endpoint.range(partition).end() > 0)) {
+                partitions.forEach(partition -> all.add(qualified(source, partition)));
+            }
+        }
         List<String> shards =
-                IntStream.range(0, shardCount).mapToObj(Integer::toString).toList();
-        all.removeIf(partition -> !shards.contains(partition.broker()));
-        return NumberedPartitions.of(
-                all, shards, shardCount == map.shardCount() ? map : PartitionFormula.over(shardCount));
+                IntStream.range(0, sources.size()).mapToObj(Integer::toString).toList();
+        boolean isComplete = all.stream().allMatch(partition -> map.hasShard(shards.indexOf(partition.broker())));
+        return NumberedPartitions.of(all, shards, isComplete ? map : PartitionMap.over(shards.size()));
     }
 
     /** Shards that are opened separately all have the same broker name, so their numbers replace it. */
@@ -231,11 +229,16 @@ public final class TopicAppend {
         count = 0;
         missingCount = 0;
         cancelledCount = 0;
-        having.forEach(source -> compare(source, layout));
+        // Stored messages come first, so that no overdue timer gets ahead of the groups' positions. Those that the
+        // source delivers meanwhile are found afterwards.
+        Map<Partition, Long> next = new HashMap<>();
+        Set<Long> delayed = new HashSet<>();
+        having.forEach(source -> compareStored(source, next, delayed, layout));
+        having.forEach(source -> compareDelayed(source, delayed, layout));
+        having.forEach(source -> compareStored(source, next, delayed, layout));
     }
 
-    private void compare(Source source, @Nullable PartitionLayout layout) {
-        Set<Long> delayed = new HashSet<>();
+    private void compareDelayed(Source source, Set<Long> delayed, @Nullable PartitionLayout layout) {
         source.catalog.forEachDelayed(timer -> {
             var content = MessageContent.of(timer.message());
             if (timer.topic().equals(topic)
@@ -246,10 +249,15 @@ public final class TopicAppend {
                 sendDelayed(source, timer, content, layout);
             }
         });
+    }
+
+    /** @param next where to continue in each partition; updated */
+    private void compareStored(
+            Source source, Map<Partition, Long> next, Set<Long> delayed, @Nullable PartitionLayout layout) {
         for (Partition partition : source.catalog.partitions(topic)) {
             Partition name = qualified(source, partition);
             var batches = new Batches();
-            long unused = source.endpoint.readFrom(partition, 0, stored -> {
+            long end = source.endpoint.readFrom(partition, next.getOrDefault(name, 0L), stored -> {
                 var content = MessageContent.of(stored);
                 if (delayed.remove(content.fingerprint())
                         || !isWanted(stored)
@@ -260,10 +268,12 @@ public final class TopicAppend {
                 if (source.catalog.isPacked(partition, stored)) {
                     throw CopiedMessages.codecMissing(stored.id(), topic);
                 }
-                batches.add(
-                        layout.place(name, content.routing(target), stored.id()),
-                        content.copy(to, target, null, content.mark(partition.toString(), stored.offset())));
+                Message routing = content.routing(target);
+                Partition placed = layout.place(name, routing, stored.id());
+                strayCount += layout.isStray(routing, placed) ? 1 : 0;
+                batches.add(placed, content.copy(to, target, null, content.mark(name.toString(), stored.offset())));
             });
+            next.put(name, end);
             batches.sendAll();
         }
     }

@@ -96,7 +96,7 @@ final class TopicCopy {
             cursors.computeIfAbsent(
                     source.toString(), name -> new Cursor(source, sides.from().range(source)));
         }
-        layout = new PartitionLayout(sources, layout.targets(), layout.kind(), layout.match());
+        layout = new PartitionLayout(sources, layout.targets(), layout.kind(), layout.sameNumber());
     }
 
     private String name() {
@@ -113,7 +113,9 @@ final class TopicCopy {
     private OptionalLong check(Partition partition, StoredMessage message, @Nullable CopyMark mark) {
         Cursor cursor = mark == null ? null : cursors.get(mark.source());
         if (cursor != null) {
-            layout.match().onCopyFound(cursor.partition, partition);
+            if (!layout.connects(cursor.partition, partition)) {
+                throw notOurs("message " + message.id() + " was copied with another value of --keep");
+            }
             return OptionalLong.of(cursor.begin);
         }
         if (mark != null && mark.isWaiting()) {

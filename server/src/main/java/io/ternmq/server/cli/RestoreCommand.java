@@ -9,6 +9,7 @@ import io.ternmq.cli.CommandContext;
 import io.ternmq.cli.QueueCommand;
 import io.ternmq.cli.TimeArgument;
 import io.ternmq.cli.TopicRecovery;
+import io.ternmq.cli.copy.Keep;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.ProgressLine;
 import io.ternmq.cli.terminal.UsageException;
@@ -63,6 +64,9 @@ final class RestoreCommand extends QueueCommand {
 
     @Option(names = "--as", paramLabel = "TOPIC", description = "with --topic, recover it under this name")
     private @Nullable String newName;
+
+    @Option(names = "--keep", paramLabel = "numbers|keys", description = Keep.HELP)
+    private @Nullable String keep;
 
     @Option(
             names = "--work-dir",
@@ -147,6 +151,9 @@ final class RestoreCommand extends QueueCommand {
         if (topic == null && (newName != null || workDirectory != null || server.isConnectGiven())) {
             throw new UsageException("--as, --work-dir, --connect: without --topic (expected: --topic TOPIC)");
         }
+        if (topic == null && keep != null) {
+            throw new UsageException("--keep: without --topic (expected: --topic TOPIC)");
+        }
         if (isLogTime && until == null) {
             throw new UsageException("--log-time: without --until (expected: --until TIME)");
         }
@@ -175,7 +182,7 @@ final class RestoreCommand extends QueueCommand {
 
     private int recover(Restore restore, String name, Instant time) throws IOException {
         String target = Objects.requireNonNullElse(newName, name);
-        try (var recovery = new TopicRecovery(context, server, name, target)) {
+        try (var recovery = new TopicRecovery(context, server, name, target, Keep.parse(keep))) {
             Path scratch = workDirectory == null
                     ? Files.createTempDirectory(SCRATCH)
                     : Files.createTempDirectory(workDirectory, SCRATCH);

@@ -114,6 +114,13 @@ public record PartitionFormula(List<Extent> earlier, int shardCount) {
         return formula.toMap(total / formula.shardCount);
     }
 
+    /** Parses the result of {@link #text} for a topic whose total is unknown, and which has at most so many queues a shard. */
+    public static PartitionMap parseReported(String text, int queuesMax) {
+        return text.startsWith("[")
+                ? PartitionMap.parse(text, text.split(",", -1).length)
+                : parse(text).toMap(queuesMax);
+    }
+
     /** @param queues the queues that the topic has in each of its shards, retired ones included */
     public PartitionMap toMap(int queues) {
         PartitionMap map = PartitionMap.uniform(shardsOf(0), earlier.isEmpty() ? queues : earlier.get(0).queues);

@@ -221,7 +221,8 @@ class CopyCommandTest {
             failTwoMailsAndRetryOne(mq);
         }
 
-        List<String> counts = copy(ExitStatus.OK, from, to);
+        String[] keep = keepFor(source, to);
+        List<String> counts = copy(ExitStatus.OK, from, to, keep);
         assertThat(counts)
                 .contains(
                         "messages order.created 60 60",
@@ -232,7 +233,7 @@ class CopyCommandTest {
                         "retries mailer 1 1",
                         "schedules  1 1");
         assertThat(tern.err()).contains("fell due during the cut-over");
-        assertThat(copy(ExitStatus.OK, from, to)).as("a second run").isEqualTo(counts);
+        assertThat(copy(ExitStatus.OK, from, to, keep)).as("a second run").isEqualTo(counts);
 
         try (TernMQ mq = TernMQ.open(to)) {
             List<ReceivedMessage> copied = all(mq, ORDERS);
@@ -267,6 +268,10 @@ class CopyCommandTest {
             });
             assertMailerGetsBothFailuresOnce(mq);
         }
+    }
+
+    private static String[] keepFor(Kind source, String to) {
+        return source == Kind.SHARDS && to.startsWith("jdbc:") ? new String[] {"--keep", "keys"} : new String[0];
     }
 
     static Stream<Arguments> allPairs() {
@@ -409,7 +414,7 @@ class CopyCommandTest {
                 }
             }
         }
-        assertThat(copy(ExitStatus.OK, from, to)).contains("messages long 10001 10001");
+        assertThat(copy(ExitStatus.OK, from, to, "--keep", "keys")).contains("messages long 10001 10001");
         try (TernMQ mq = TernMQ.open(to)) {
             unread.forEach((group, expected) -> {
                 try (Reader reader = mq.reader("long").group(group).open()) {
@@ -502,6 +507,9 @@ class CopyCommandTest {
             mq.admin().putTopic(ORDERS, 3);
         }
         copy(ExitStatus.FAILED, from, uneven);
+        assertThat(tern.err()).contains("3 partitions (expected: the source's 4)", "--keep");
+        copy(ExitStatus.USAGE, from, uneven, "--keep", "both");
+        copy(ExitStatus.FAILED, from, uneven, "--keep", "keys");
         assertThat(tern.err()).contains("3 partitions (expected: a multiple of the source's 4");
 
         copy(ExitStatus.FAILED, from, to, "--topic", "missing");

@@ -16,6 +16,8 @@ import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.UnavailableException;
 import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.TopicAdmin;
 import io.ternmq.junit.TestClock;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.server.HttpApi;
@@ -30,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -77,8 +80,10 @@ class RecoveryCommandsTest {
             tern.succeed("pub orders --body new");
             tern.succeed("backup " + backups);
 
-            tern.succeed(restore);
-            tern.succeed(restore);
+            tern.fail(restore);
+            assertThat(tern.err()).contains("expected: the source's " + 2 * shards, "--as", "--keep");
+            tern.succeed(restore + " --keep keys");
+            tern.succeed(restore + " --keep keys");
             assertThat(tern.out()).contains("\"messages\":21", "\"missing\":0");
             assertThat(tern.err())
                     .contains("retention.time is not set, but was 365d")
@@ -184,6 +189,42 @@ class RecoveryCommandsTest {
         try (TernMQ mq = TernMQ.at("file:" + folder.resolve("new")).using(clock).open()) {
             var reading = EngineMQ.engineOf(mq).serverAdmin().monitor().reading(Set.of(AlertMetric.EXPIRING));
             assertThat(reading.lags().get("billing").retentionPercent()).isBetween(24, 26);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "3, true"})
+    void aGroupContinuesInARecoveredTopicAndSkipsNothingNew(int shards, boolean deletes) throws Exception {
+        Path backups = folder.resolve("backups");
+        try (var server = start("data", shards);
+                TernMQ mq = TernMQ.at("tern://" + server.address())
+                        .set("request.timeout", "30s")
+                        .open()) {
+            var tern = new ServerCommands(server.address());
+            var engine = EngineMQ.engineOf(mq);
+            engine.serverAdmin().topics().createWithTotal("orders", 5, TopicAdmin.Change.NONE);
+            Producer producer = mq.producer().selector(QueueSelectors.inTurn()).open();
+            IntStream.range(0, 20)
+                    .forEach(i -> producer.send(Message.to("orders").body("old")));
+            engine.serverAdmin().groups().put("billing", GroupAdmin.Change.NONE);
+            engine.commit(
+                            "billing",
+                            engine.writable("orders").get().stream()
+                                    .collect(Collectors.toMap(partition -> partition, partition -> 3L)))
+                    .get();
+            engine.serverAdmin().offsets().copy("billing", "billing", null); // makes them durable
+            tern.succeed("backup " + backups);
+            if (deletes) {
+                mq.admin().deleteTopic("orders");
+            } else {
+                mq.admin().purgeTopic("orders");
+                producer.send(Message.to("orders").body("new"));
+            }
+
+            tern.succeed("restore " + backups + " --topic orders");
+            tern.succeed("restore " + backups + " --topic orders");
+
+            assertThat(mq.admin().lag("billing", "orders").messages()).isEqualTo(deletes ? 5 : 4 + 1 + 4);
         }
     }
 

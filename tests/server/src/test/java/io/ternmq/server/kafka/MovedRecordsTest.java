@@ -106,7 +106,14 @@ class MovedRecordsTest {
         KafkaSetup to = SERVERS.get(toShards);
         String topic = create(from, "copy" + fromShards + through, PARTITIONS);
         List<Fields> sent = send(from, records.next(topic, 100));
-        String between = through == null ? from.url() : copy(from.url(), queue(through, topic), topic);
+        String between = through == null ? from.url() : queue(through, topic);
+        if (between.startsWith("jdbc:") && fromShards > 1) {
+            assertThat(tern.run("copy", from.url(), between, "--topic", topic)).isOne();
+            assertThat(tern.err()).contains("cannot keep both", "--keep numbers");
+            run("copy", from.url(), between, "--topic", topic, "--keep", "numbers");
+        } else if (through != null) {
+            copy(from.url(), between, topic);
+        }
         copy(between, to.url(), topic);
         copy(between, to.url(), topic);
 
@@ -114,7 +121,7 @@ class MovedRecordsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 3, 6", "1, 3, 8", "2, 3, 6", "3, 2, 6", "2, 1, 6"})
+    @CsvSource({"1, 3, 6", "1, 3, 8", "2, 3, 6", "3, 2, 5", "2, 1, 6"})
     void aCopiedKeyOfTheJavaApiIsWhereItsNextMessageGoes(int fromShards, int toShards, int partitions) {
         KafkaSetup from = SERVERS.get(fromShards);
         KafkaSetup to = SERVERS.get(toShards);
@@ -125,7 +132,6 @@ class MovedRecordsTest {
                     .forEach(i -> source.send(Message.to(topic).key("k" + i).body("old")));
             copy(from.url(), to.url(), topic);
 
-            assertThat(tern.err().contains("counted differently")).isEqualTo(toShards < fromShards);
             assertThat(target.admin().messages(topic).browse(MessageSelection.ALL))
                     .hasSize(20)
                     .allSatisfy(old -> assertThat(target.send(Message.to(topic).keys(old.keys()))
@@ -135,16 +141,19 @@ class MovedRecordsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, 3, 4", "2, 1, 6"})
+    @CsvSource({"3, 3, 5", "2, 1, 6", "3, 2, 1"})
     void aRestoreAndARecoveryKeepAllFields(int fromShards, int toShards, int partitions) throws Exception {
         KafkaSetup from = SERVERS.get(fromShards);
         KafkaSetup to = SERVERS.get(toShards);
-        String topic = create(from, "restore" + fromShards, partitions);
+        String topic = create(from, "restore" + fromShards + toShards, partitions);
         List<Fields> sent = send(from, records.next(topic, 100));
         String backups = folder.resolve("backups").toString();
         run("backup", backups, "--connect", from.url());
         run("restore", backups, "--topic", topic, "--as", topic + "r", "--connect", to.url());
         assertThat(read(to, topic + "r")).containsExactlyElementsOf(sent);
+        try (var consumer = to.consumer()) {
+            assertThat(consumer.partitionsFor(topic + "r")).hasSize(partitions);
+        }
 
         Path data = folder.resolve("restored");
         run("restore", backups, "--data", data.toString());
