@@ -7,6 +7,7 @@ import io.ternmq.broker.admin.MetadataReplicator;
 import io.ternmq.broker.admin.MetadataShardView;
 import io.ternmq.broker.admin.ShardCountRecorder;
 import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.forward.Forwarder;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.http.api.InitialDefinitions;
 import io.ternmq.node.FindConsumedTopics;
@@ -18,6 +19,7 @@ import io.ternmq.node.ShardRouter;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.messaging.FindUnfinished;
+import io.ternmq.node.messaging.ForwardTransport;
 import io.ternmq.pubsub.QueuedTopics;
 import io.ternmq.server.settings.DataDirectory;
 import io.ternmq.server.settings.LiveSettings;
@@ -80,6 +82,10 @@ public final class ShardServer implements AutoCloseable {
             broker.setPeerConsumption(FindConsumedTopics.peersOf(runtime.node(), plan.number()));
             broker.setLocalReplicas(cluster.copies());
             broker.setClusterAdmin(cluster.operations());
+            var forwarder = new Forwarder(broker, plan.number(), new ForwardTransport(runtime.node()));
+            closers.push(forwarder::close);
+            broker.setArrivals(forwarder);
+            forwarder.start();
             return new ShardServer(runtime, plan, broker, cluster, closers);
         } catch (RuntimeException | Error startFailure) {
             // Closing the shard also releases the data directory, so that the start can be retried.

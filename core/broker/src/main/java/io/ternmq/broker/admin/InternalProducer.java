@@ -12,20 +12,28 @@ import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
-import io.ternmq.shard.Shard;
+import io.ternmq.protocol.send.StoredMessages;
 import io.ternmq.shard.command.Command;
+import io.ternmq.shard.copy.ForwardQueues;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The broker's internal producer, used for resends, audit entries and schedules. It has no event loop, so callbacks
  * run on the shard thread. Thread-safe.
  */
 public final class InternalProducer implements Client {
-    private final Shard shard;
+    private static final int REDIRECTS_MAX = 20;
+    private static final long REDIRECT_NS = 25_000_000;
+
+    private final Broker broker;
     private final HostAddress address;
     private final ProduceService produceService;
     private final LoopReplies replies;
@@ -33,7 +41,7 @@ public final class InternalProducer implements Client {
     private final MemoryLimit.Share memory = new MemoryLimit(Long.MAX_VALUE, Long.MAX_VALUE).newShare();
 
     public InternalProducer(Broker broker, ProduceOptions options) {
-        this.shard = broker.shard();
+        this.broker = broker;
         this.address = options.storeHost();
         this.produceService = new ProduceService(broker, options);
         this.replies = new LoopReplies(broker.replies(), Runnable::run, () -> {});
@@ -41,7 +49,7 @@ public final class InternalProducer implements Client {
     }
 
     private InternalProducer(InternalProducer other, Principal principal) {
-        this.shard = other.shard;
+        this.broker = other.broker;
         this.address = other.address;
         this.produceService = other.produceService;
         this.replies = other.replies;
@@ -53,22 +61,52 @@ public final class InternalProducer implements Client {
         return caller == principal ? this : new InternalProducer(this, caller);
     }
 
-    /** Sends a message and blocks until it is stored. Admin threads only. */
+    /** Sends a message and blocks until it is in its partition. Admin threads only. */
     public SentMessage send(ProduceRequest produceRequest) {
-        CompletableFuture<SentMessage> stored = new CompletableFuture<>();
-        Callback<SentMessage> callback = Callback.of(stored::complete, stored::completeExceptionally);
-        produceService.send(
-                this,
-                produceRequest,
-                ProduceCallback.mapping(
-                        callback,
-                        messages -> new SentMessage(
-                                Objects.requireNonNullElse(
-                                        messages.record(0, new MessageRecord()).property(PropertyNames.UNIQUE_KEY), ""),
-                                produceRequest.topic(),
-                                messages.queueId(0),
-                                messages.offset(0))));
-        return ShardAccess.awaitChange(stored);
+        Accepted accepted = accept(produceRequest);
+        ForwardQueues.StoredAt stored = ShardAccess.awaitChange(arrival(accepted.stored));
+        return new SentMessage(accepted.id, produceRequest.topic(), stored.queueId(), stored.offset());
+    }
+
+    /** Like {@link #send}, but also succeeds if the message is left waiting for a shard that does not respond. */
+    public void sendEventually(ProduceRequest produceRequest) {
+        ForwardQueues.StoredAt accepted = accept(produceRequest).stored;
+        var unused = ShardAccess.awaitChange(arrival(accepted).exceptionally(late -> accepted));
+    }
+
+    private record Accepted(String id, ForwardQueues.StoredAt stored) {}
+
+    private Accepted accept(ProduceRequest produceRequest) {
+        for (int redirects = 0; ; redirects++) {
+            CompletableFuture<Accepted> stored = new CompletableFuture<>();
+            Callback<Accepted> callback = Callback.of(stored::complete, stored::completeExceptionally);
+            int shard = broker.shardNumber();
+            produceService.send(
+                    this, produceRequest, ProduceCallback.mapping(callback, messages -> accepted(messages, shard)));
+            try {
+                return ShardAccess.awaitChange(stored);
+            } catch (RejectedException rejection) {
+                if (rejection.errorCode() != ErrorCode.STALE_ROUTE || redirects == REDIRECTS_MAX) {
+                    throw rejection;
+                }
+                LockSupport.parkNanos(REDIRECT_NS);
+            }
+        }
+    }
+
+    private static Accepted accepted(StoredMessages messages, int shard) {
+        MessageRecord record = messages.record(0, new MessageRecord());
+        boolean isWaiting = record.topic().equals(Names.FORWARD_TOPIC);
+        return new Accepted(
+                Objects.requireNonNullElse(record.property(PropertyNames.UNIQUE_KEY), ""),
+                new ForwardQueues.StoredAt(
+                        shard, isWaiting ? record.queueId() : messages.queueId(0), messages.offset(0), isWaiting));
+    }
+
+    private CompletableFuture<ForwardQueues.StoredAt> arrival(ForwardQueues.StoredAt stored) {
+        return stored.isWaiting()
+                ? broker.arrivals().await(stored.queueId(), stored.offset())
+                : CompletableFuture.completedFuture(stored);
     }
 
     @Override
@@ -98,7 +136,7 @@ public final class InternalProducer implements Client {
 
     @Override
     public boolean submit(Command command) {
-        return shard.submit(command);
+        return broker.shard().submit(command);
     }
 
     @Override

@@ -87,6 +87,11 @@ record ResendRequest(
     }
 
     @Override
+    public boolean isForwardable() {
+        return queueId == ANY_QUEUE;
+    }
+
+    @Override
     public int count() {
         return 1;
     }

@@ -142,7 +142,7 @@ public final class TimedMessages implements TimerAdmin {
             return;
         }
         shard.producer()
-                .send(
+                .sendEventually(
                         deliverAt == null
                                 ? copy
                                 : copy.with(

@@ -25,6 +25,7 @@ import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.delivery.ReadableQueues;
 import io.ternmq.shard.tail.QueueWatch;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -59,6 +60,7 @@ public final class Broker implements AutoCloseable {
     private volatile Cluster cluster = Cluster.NONE;
     private volatile Supplier<List<PeerShard>> peerShards = List::of;
     private volatile @Nullable RecentPeers recentPeers;
+    private volatile @Nullable Arrivals arrivals;
     private volatile @Nullable PeerConsumption peerConsumption;
     private volatile Supplier<List<PeerShardReader>> localReplicas = List::of;
 
@@ -194,6 +196,14 @@ public final class Broker implements AutoCloseable {
     public PeerConsumption peerConsumption() {
         PeerConsumption set = peerConsumption;
         return set == null ? PeerConsumption.NONE : set; // not a default, which every embedded queue would load
+    }
+
+    public void setArrivals(Arrivals newArrivals) {
+        arrivals = newArrivals;
+    }
+
+    public Arrivals arrivals() {
+        return Objects.requireNonNullElseGet(arrivals, Arrivals::never);
     }
 
     public void setLocalReplicas(Supplier<List<PeerShardReader>> newLocalReplicas) {

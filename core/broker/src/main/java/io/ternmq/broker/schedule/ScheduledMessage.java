@@ -31,6 +31,11 @@ record ScheduledMessage(ScheduleStore.TickMessage tick, AppendRule alongside) im
     }
 
     @Override
+    public boolean isForwardable() {
+        return true;
+    }
+
+    @Override
     public int count() {
         return 1;
     }

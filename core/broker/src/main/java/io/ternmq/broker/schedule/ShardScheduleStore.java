@@ -122,7 +122,7 @@ public final class ShardScheduleStore implements ScheduleStore {
     @Override
     public boolean send(String name, Stored before, Stored after, TickMessage message) {
         TickDone done = new TickDone(PROGRESS.key(name), before.progress(), after.progress());
-        return write(() -> producer.send(new ScheduledMessage(message, done)));
+        return write(() -> producer.sendEventually(new ScheduledMessage(message, done)));
     }
 
     @Override

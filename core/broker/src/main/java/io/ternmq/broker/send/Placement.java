@@ -14,6 +14,7 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.DeduplicationRule;
 import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.copy.ForwardQueues;
 import io.ternmq.shard.dedup.ProducerBatchRule;
 import io.ternmq.shard.dedup.RetriedSends;
 import io.ternmq.shard.delay.DelayLevels;
@@ -228,6 +229,38 @@ final class Placement {
         @Override
         public void append(EncodedMessage message, int queueNo, Decision decision) {
             timer.append(message, queueNo, decision);
+            appended(message, decision);
+        }
+
+        @Override
+        public void appended(EncodedMessage message, Decision decision) {
+            changes.appended(message, decision);
+        }
+    }
+
+    /** Returns the command that stores the message in the forward queue for another shard. */
+    SendCommand forwarded(Request request, RecordWriter writer, int destination) {
+        writer.change(
+                properties -> ForwardQueues.address(properties, request.topic().name()));
+        EncodedMessage message = write(request, writer, Names.FORWARD_TOPIC, destination);
+        return command(
+                request,
+                writer,
+                new ForwardWithChanges(destination, writer.alongside()),
+                request.queueNo(),
+                null,
+                message);
+    }
+
+    private record ForwardWithChanges(int destination, AppendRule changes) implements AppendRule {
+        @Override
+        public boolean admits(Command command, Decision decision) {
+            return changes.admits(command, decision);
+        }
+
+        @Override
+        public void append(EncodedMessage message, int queueNo, Decision decision) {
+            decision.append(message, ForwardQueues.ensureQueue(decision, destination));
             appended(message, decision);
         }
 

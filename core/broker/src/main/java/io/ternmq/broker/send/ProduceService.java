@@ -1,5 +1,6 @@
 package io.ternmq.broker.send;
 
+import io.ternmq.broker.core.Arrivals;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.PeerShard;
 import io.ternmq.broker.request.Client;
@@ -17,6 +18,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Partitioner;
@@ -28,6 +30,7 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.command.TopicTotals;
+import io.ternmq.shard.copy.ForwardQueues;
 import io.ternmq.shard.record.MessageId;
 import io.ternmq.shard.retry.ResendRule;
 import io.ternmq.shard.timer.PlaceTimers;
@@ -35,6 +38,7 @@ import io.ternmq.shard.timer.RecallTimer;
 import io.ternmq.shard.timer.TimerKey;
 import io.ternmq.shard.transaction.TransactionEnd;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -57,6 +61,7 @@ public final class ProduceService {
     private final Predicate<String> isOutsidePartitionMap;
     private final DuplicateLookup duplicates;
     private final Placement placement;
+    private final Supplier<Arrivals> arrivals;
     private final RouteCheck routes;
     private final RoundRobin rotation = new RoundRobin();
     // encoder state, one per sending thread
@@ -75,13 +80,22 @@ public final class ProduceService {
                 broker.traffic()::stored,
                 broker::isOutsidePartitionMap,
                 duplicates,
+                broker::arrivals,
                 broker::recentPeerShards);
     }
 
     /** @param consumesInOrder tests whether a group is currently consuming in order */
     public ProduceService(
             Shard shard, ProduceOptions options, Predicate<String> consumesInOrder, StoredListener listener) {
-        this(shard, options, consumesInOrder, listener, topic -> false, DuplicateLookup.NONE, List::of);
+        this(
+                shard,
+                options,
+                consumesInOrder,
+                listener,
+                topic -> false,
+                DuplicateLookup.NONE,
+                Arrivals::never,
+                List::of);
     }
 
     private ProduceService(
@@ -91,7 +105,9 @@ public final class ProduceService {
             StoredListener listener,
             Predicate<String> isOutsidePartitionMap,
             DuplicateLookup duplicates,
+            Supplier<Arrivals> arrivals,
             Supplier<List<PeerShard>> peers) {
+        this.arrivals = arrivals;
         this.routes = new RouteCheck(shard.catalog(), peers);
         this.duplicates = duplicates;
         this.isOutsidePartitionMap = isOutsidePartitionMap;
@@ -110,7 +126,9 @@ public final class ProduceService {
         try {
             client.principal().requireSend(produceRequest.topic());
             Topic topic = topic(produceRequest.topic());
-            requirePartitions(produceRequest, topic);
+            if (topic == null || !isForwardable(produceRequest)) {
+                requirePartitions(produceRequest, topic);
+            }
             if (topic == null) {
                 TopicConfig config =
                         newTopic(produceRequest.topic(), produceRequest.template(), produceRequest.templateQueues());
@@ -175,7 +193,7 @@ public final class ProduceService {
     /** Commits or rolls back a half message. The first decision wins. */
     public void endTransaction(Client client, TransactionEnd end, Callback<TransactionEnd> callback) {
         client.principal().requireAuthenticated();
-        new TransactionEnding(shard.transactions(), duplicates, client, end, callback).start();
+        new TransactionEnding(shard.transactions(), duplicates, arrivals, client, end, callback).start();
     }
 
     private @Nullable Topic topic(String name) {
@@ -216,6 +234,12 @@ public final class ProduceService {
         long nowMs = shard.timeMs();
         SentProperties properties = writer.next(produceRequest, topic, nowMs);
         check(produceRequest, topic, properties);
+        int destination = isForwardable(produceRequest) ? destination(produceRequest, topic, writer, nowMs) : -1;
+        if (destination >= 0) {
+            var request = new Request(client, answer, topic, 0, properties.kind(), nowMs, routes.current(topic));
+            submit(produceRequest, placement.forwarded(request, writer, destination), nowMs);
+            return;
+        }
         Request request = new Request(
                 client,
                 answer,
@@ -231,6 +255,27 @@ public final class ProduceService {
         } else {
             submit(produceRequest, placement.place(request, writer, nowMs), nowMs);
         }
+    }
+
+    private static boolean isForwardable(ProduceRequest produceRequest) {
+        return produceRequest instanceof AtomicProduceRequest atomic && atomic.isForwardable();
+    }
+
+    /** Returns the shard to which the server's own message must be forwarded now, or -1. */
+    private int destination(ProduceRequest produceRequest, Topic topic, RecordWriter writer, long nowMs) {
+        Map<String, String> properties = writer.propertiesMap();
+        Topic routing = shard.catalog().topic(ForwardQueues.routingTopic(topic.name(), properties::get));
+        FeatureLevel level = shard.catalog().featureLevel();
+        boolean stays = writer.delayLevel() > 0
+                || writer.properties().isTransactional()
+                || (writer.properties().isTimed() && placement.dueMs(writer, nowMs) > nowMs)
+                || (Names.isRetryTopic(topic.name()) && routing != null && routing.writeQueues() > 0);
+        int destination = stays ? -1 : ForwardQueues.destination(properties, routing, level);
+        if (destination < 0 && isOutsidePartitionMap.test(topic.name())) {
+            level.require(FeatureLevel.V0_2, "a send to '" + topic.name() + "' from a shard without its partitions");
+            requirePartitions(produceRequest, topic);
+        }
+        return destination;
     }
 
     /** Dead-letters a message that has exhausted its retries. */
@@ -451,7 +496,12 @@ public final class ProduceService {
         boolean isOwnSendByKey = produceRequest instanceof AtomicProduceRequest
                 && (properties.isOrdered() || properties.isKeyed())
                 && produceRequest.queueId() == ProduceRequest.ANY_QUEUE;
-        return isOwnSendByKey ? routes.current(topic) : routes.check(topic, produceRequest.routeSize());
+        // The client ends a transaction in the shard that it has chosen, so the message follows its key only
+        // afterwards.
+        boolean isHalfByKey = properties.isTransactional()
+                && properties.isOrdered()
+                && produceRequest.queueId() == ProduceRequest.ANY_QUEUE;
+        return isOwnSendByKey || isHalfByKey ? routes.current(topic) : routes.check(topic, produceRequest.routeSize());
     }
 
     private boolean isExhausted(ProduceRequest produceRequest, String topic, int reconsumeTimes) {

@@ -1,5 +1,6 @@
 package io.ternmq.broker.send;
 
+import io.ternmq.broker.core.Arrivals;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.protocol.access.Principal;
@@ -10,7 +11,9 @@ import io.ternmq.shard.transaction.CommitGuard;
 import io.ternmq.shard.transaction.TransactionEnd;
 import io.ternmq.shard.transaction.Transactions;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,7 @@ final class TransactionEnding implements CommitGuard {
 
     private final Transactions transactions;
     private final DuplicateLookup duplicates;
+    private final Supplier<Arrivals> arrivals;
     private final Client client;
     private final TransactionEnd end;
     private final @Nullable Predicate<String> mayDecide;
@@ -29,17 +33,25 @@ final class TransactionEnding implements CommitGuard {
     /** Set on the shard thread, before the first command completes. */
     private @Nullable Deferred deferred;
 
+    /** The originals in other shards, once they have responded. */
+    private @Nullable Set<MessageId> originals;
+
+    private int destination = -1;
+    private long forwardOffset;
+
     private record Deferred(String topic, MessageId id) {}
 
     TransactionEnding(
             Transactions transactions,
             DuplicateLookup duplicates,
+            Supplier<Arrivals> arrivals,
             Client client,
             TransactionEnd end,
             Callback<TransactionEnd> callback) {
         Principal principal = client.principal();
         this.transactions = transactions;
         this.duplicates = duplicates;
+        this.arrivals = arrivals;
         this.client = client;
         this.end = end;
         this.mayDecide = principal.mayUseAll() ? null : principal::maySend;
@@ -47,11 +59,16 @@ final class TransactionEnding implements CommitGuard {
     }
 
     void start() {
-        submit(this, callback.after(this::onFirstResult));
+        client.submit(
+                transactions.end(end, mayDecide, this, new LoopCallback<>(client, callback.after(this::onResult))),
+                callback);
     }
 
     @Override
     public Action beforeCommit(Topic topic, MessageId id) {
+        if (originals != null) {
+            return originals.contains(id) ? Action.SKIP : Action.STORE;
+        }
         if (!duplicates.isNeeded(client, topic)) {
             return Action.STORE;
         }
@@ -59,21 +76,23 @@ final class TransactionEnding implements CommitGuard {
         return Action.DEFER;
     }
 
-    private void onFirstResult(TransactionEnd result) {
-        if (deferred == null) {
-            callback.onSuccess(result);
-            return;
-        }
-        duplicates.find(
-                client,
-                deferred.topic,
-                List.of(deferred.id),
-                0,
-                callback.after(
-                        found -> submit((topic, id) -> found.containsKey(id) ? Action.SKIP : Action.STORE, callback)));
+    @Override
+    public void onForwarding(int shard, long offset) {
+        destination = shard;
+        forwardOffset = offset;
     }
 
-    private void submit(CommitGuard guard, Callback<TransactionEnd> next) {
-        client.submit(transactions.end(end, mayDecide, guard, new LoopCallback<>(client, next)), next);
+    private void onResult(TransactionEnd result) {
+        if (destination >= 0) { // the producer's next message must not overtake this one
+            arrivals.get()
+                    .await(client, destination, forwardOffset, callback.after(stored -> callback.onSuccess(result)));
+        } else if (deferred == null || originals != null) {
+            callback.onSuccess(result);
+        } else {
+            duplicates.find(client, deferred.topic, List.of(deferred.id), 0, callback.after(found -> {
+                originals = found.keySet();
+                start();
+            }));
+        }
     }
 }

@@ -84,6 +84,10 @@ final class OpenShard implements MetadataShardView, AutoCloseable {
         adminExecutor = new AdminExecutor(broker, new ProduceOptions(host, "cluster", true), "broker");
     }
 
+    Broker broker() {
+        return broker;
+    }
+
     <T> T ask(Function<AdminService, T> request) {
         return adminExecutor.callAs(Principal.OWNER, request);
     }

@@ -98,6 +98,8 @@ public final class Messaging {
                 AppendMessages.class,
                 AppendLinkedMessages.class,
                 FindOffset.class,
+                ForwardTransport.StoreForwarded.class,
+                ForwardTransport.AwaitForwarded.class,
                 FindUnfinished.class);
     }
 

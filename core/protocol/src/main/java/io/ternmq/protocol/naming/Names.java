@@ -27,6 +27,8 @@ public final class Names {
     /** Holds delayed messages that could not be delivered. */
     public static final String UNDELIVERED_TOPIC = "TERN_UNDELIVERED";
 
+    /** Holds messages on their way to another shard, one queue per destination. */
+    public static final String FORWARD_TOPIC = "TERN_FORWARD";
     /** Receives the traces of clients that have tracing enabled. */
     public static final String TRACE_TOPIC = "RMQ_SYS_TRACE_TOPIC";
 
@@ -62,7 +64,7 @@ public final class Names {
             "CID_RMQ_SYS_TRANS");
 
     private static final Set<String> WRITTEN_BY_BROKER =
-            Set.of(SCHEDULE_TOPIC, TIMER_TOPIC, HALF_TOPIC, DISCARDED_HALF_TOPIC, UNDELIVERED_TOPIC);
+            Set.of(SCHEDULE_TOPIC, TIMER_TOPIC, HALF_TOPIC, DISCARDED_HALF_TOPIC, UNDELIVERED_TOPIC, FORWARD_TOPIC);
     private static final Set<String> SYSTEM_TOPICS = Set.of(
             TEMPLATE_TOPIC,
             SCHEDULE_TOPIC,
@@ -70,7 +72,8 @@ public final class Names {
             TRACE_TOPIC,
             HALF_TOPIC,
             DISCARDED_HALF_TOPIC,
-            UNDELIVERED_TOPIC);
+            UNDELIVERED_TOPIC,
+            FORWARD_TOPIC);
 
     private Names() {}
 

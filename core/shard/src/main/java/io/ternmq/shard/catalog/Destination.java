@@ -1,6 +1,9 @@
 package io.ternmq.shard.catalog;
 
+import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.partition.PartitionMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +15,57 @@ import org.jspecify.annotations.Nullable;
 public final class Destination {
     private static final String FOLLOWS_KEY = "+";
 
+    /** The value for a message whose queue the shard that stores it chooses. */
+    public static final String ANY_QUEUE = FOLLOWS_KEY + 0;
+
     private Destination() {}
+
+    /**
+     * Returns the shard of a message that may follow its key. It stays in this one, if that has partitions, unless all
+     * senders agree on its key's shard.
+     */
+    public static int shard(Map<String, String> properties, Topic topic) {
+        PartitionMap map = topic.map();
+        String stored = properties.get(PropertyNames.REAL_QUEUE_ID);
+        if (map == null
+                || Names.isInternalTopic(topic.name())
+                || topic.config().writeQueues() == 0
+                || (stored != null && !followsKey(stored))) {
+            return topic.shard();
+        }
+        String key = key(properties, topic);
+        boolean isSpread = !topic.isCompacted()
+                || properties.containsKey(PropertyNames.SHARDING_KEY)
+                || topic.partitioning().spreadsCompactedKeys();
+        if (key != null && isSpread && topic.partitioning().isUnified()) {
+            return map.shard(Partitioner.partition(map, key, topic.config().writeQueues(), true));
+        }
+        if (map.hasShard(topic.shard())) {
+            return topic.shard();
+        }
+        return map.shardAt(
+                topic.isCompacted()
+                        ? 0
+                        : Partitioner.hashedShard(key == null ? id(properties) : key, map.shardCount()));
+    }
+
+    /** Chooses the queue of a message that has reached its {@link #shard}. */
+    public static int anyQueue(Map<String, String> properties, Topic topic) {
+        String key = key(properties, topic);
+        if (topic.writeQueues() == 0) {
+            return 0;
+        }
+        if (key != null) {
+            return Partitioner.queue(topic, key);
+        }
+        return topic.isPrioritized()
+                ? Priority.queueId(properties.getOrDefault(PropertyNames.PRIORITY, ""), topic.writeQueues())
+                : Math.floorMod(id(properties).hashCode(), topic.writeQueues());
+    }
+
+    private static String id(Map<String, String> properties) {
+        return properties.getOrDefault(PropertyNames.UNIQUE_KEY, "");
+    }
 
     /** Lets a message follow its key, if the given queue is that key's. */
     public static void followKey(Map<String, String> properties, Topic topic, int queueId) {
@@ -41,10 +94,13 @@ public final class Destination {
         }
     }
 
+    private static @Nullable String key(Map<String, String> properties, Topic topic) {
+        return topic.isPrioritized() ? properties.get(PropertyNames.SHARDING_KEY) : Partitioner.routingKey(properties);
+    }
+
     /** Returns -1 if no key selects the queue. */
     private static int queueOfKey(Map<String, String> properties, Topic topic) {
-        String key =
-                topic.isPrioritized() ? properties.get(PropertyNames.SHARDING_KEY) : Partitioner.routingKey(properties);
+        String key = key(properties, topic);
         return key == null || topic.writeQueues() == 0 ? -1 : Partitioner.unifiedQueue(topic, key);
     }
 }

@@ -42,6 +42,7 @@ public record DeletedTopics(StateTable table) {
         String stored = record.topic();
         boolean waits = stored.equals(Names.TIMER_TOPIC)
                 || stored.equals(Names.SCHEDULE_TOPIC)
+                || stored.equals(Names.FORWARD_TOPIC)
                 || stored.equals(Names.HALF_TOPIC);
         String topic = waits ? record.property(PropertyNames.REAL_TOPIC) : stored;
         return wasDeletedAfter(topic, position)

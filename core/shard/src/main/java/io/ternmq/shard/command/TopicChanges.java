@@ -33,7 +33,7 @@ public final class TopicChanges {
      * Creates or updates a topic whose queues are counted per shard. A topic that gains queues gets that many in every
      * shard, because its keys move anyway at that moment.
      */
-    static Topic put(Decision decision, TopicConfig config) {
+    public static Topic put(Decision decision, TopicConfig config) {
         return put(decision, config, mapFor(decision, config));
     }
 

@@ -96,11 +96,18 @@ public final class DueDelivery {
         String topicName = properties.getOrDefault(PropertyNames.REAL_TOPIC, "");
         Topic topic = decision.state().topics().get(topicName);
         int queueId = Destination.queueId(properties, topic);
+        int shard = ForwardQueues.destination(properties, topic, decision.featureLevel());
         properties.remove(PropertyNames.REAL_QUEUE_ID);
         if (topic == null
-                || !topic.hasQueue(queueId)
+                || (shard < 0 && !topic.hasQueue(queueId))
                 || DeletedTopics.of(decision.state()).contains(record)) {
             dropped.accept(topicName, queueId);
+            return;
+        }
+        if (shard >= 0) {
+            decision.append(
+                    copier.copyWithFallback(record, ForwardQueues.toShard(shard, topicName, record, properties)),
+                    ForwardQueues.ensureQueue(decision, shard));
             return;
         }
         // The delay level or due time stays in the properties, so that consumers can see it.

@@ -7,6 +7,7 @@ import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.copy.DueDelivery;
+import io.ternmq.shard.copy.ForwardQueues;
 import io.ternmq.shard.state.ShardState;
 import java.util.Arrays;
 import java.util.Objects;
@@ -72,9 +73,9 @@ public final class DelayedDelivery {
         return next;
     }
 
-    /** Returns the log position of the oldest pending message, or {@link Long#MAX_VALUE} if there is none. */
+    /** Returns the log position of the oldest message in a level or a forward queue, or {@link Long#MAX_VALUE}. */
     public long firstWaitingPosition() {
-        long first = Long.MAX_VALUE;
+        long first = ForwardQueues.firstPosition(state, log.queues());
         for (int level = 1; level <= queueNos.length; level++) {
             long offset = state.delayCursors().next(level);
             if (log.queues().copy(queueNo(level), offset, 1, entry) > 0) {

@@ -15,7 +15,6 @@ import io.ternmq.shard.timer.TimedDelivery;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -194,8 +193,8 @@ public final class LogPace {
      * separately. It also skips delay-level messages, which block the trim while they are pending.
      */
     private void scan(long position, Expiry.Totals totals) {
-        int[] waiting = Stream.of(Names.TIMER_TOPIC, Names.SCHEDULE_TOPIC, Names.HALF_TOPIC)
-                .map(name -> Objects.requireNonNull(state.topics().get(name)))
+        int[] waiting = Stream.of(Names.TIMER_TOPIC, Names.SCHEDULE_TOPIC, Names.HALF_TOPIC, Names.FORWARD_TOPIC)
+                .flatMap(name -> Stream.ofNullable(state.topics().get(name)))
                 .map(Topic::queueNos)
                 .flatMapToInt(IntStream::of)
                 .sorted()

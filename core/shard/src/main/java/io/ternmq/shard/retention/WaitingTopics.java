@@ -2,19 +2,27 @@ package io.ternmq.shard.retention;
 
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.copy.ForwardQueues;
 import io.ternmq.shard.state.ShardState;
 import java.util.stream.IntStream;
 
-/** The system topics in which delayed and timed messages wait. Their messages are needed until they are delivered. */
+/** The system topics in which delayed, timed and forwarded messages wait, and are needed until their delivery. */
 public final class WaitingTopics {
     private WaitingTopics() {}
 
     public static boolean contains(String topic) {
-        return topic.equals(Names.TIMER_TOPIC) || topic.equals(Names.SCHEDULE_TOPIC);
+        return topic.equals(Names.TIMER_TOPIC)
+                || topic.equals(Names.SCHEDULE_TOPIC)
+                || topic.equals(Names.FORWARD_TOPIC);
     }
 
     /** Returns, by queue id, the offset below which all messages have been delivered. Shard thread only. */
     public static long[] delivered(Topic topic, ShardState state) {
+        if (topic.name().equals(Names.FORWARD_TOPIC)) {
+            return IntStream.range(0, topic.queueCount())
+                    .mapToLong(shard -> ForwardQueues.cursor(state, shard))
+                    .toArray();
+        }
         boolean isTimer = topic.name().equals(Names.TIMER_TOPIC);
         return IntStream.range(0, topic.queueCount())
                 .mapToLong(queueId -> isTimer

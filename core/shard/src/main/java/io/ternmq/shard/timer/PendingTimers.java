@@ -8,6 +8,7 @@ import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.OutcomeCommand;
+import io.ternmq.shard.copy.ForwardQueues;
 import io.ternmq.shard.delay.DelayLevels;
 import io.ternmq.shard.state.TimerSlots;
 import io.ternmq.shard.state.Timers;
@@ -17,8 +18,8 @@ import java.util.Objects;
 
 /**
  * Lists all timed and delay-level messages, one chunk per command, using only the index. Each step of the scan covers
- * one queue: first the timing wheel's slots from coarse to fine, then the delay levels. Timers move only to a finer
- * slot or to the end of their own, so the scan cannot miss one.
+ * one queue: first the timing wheel's slots from coarse to fine, then the delay levels, then the {@link ForwardQueues},
+ * whose messages are overdue. Timers move only to a later step or to the end of their queue, so the scan cannot miss one.
  */
 public final class PendingTimers extends OutcomeCommand<PendingTimers.Chunk> {
     private static final int STEPS = TimerSlots.COUNT + DelayLevels.LEVEL_MAX;
@@ -30,16 +31,14 @@ public final class PendingTimers extends OutcomeCommand<PendingTimers.Chunk> {
     private final List<Long> positions = new ArrayList<>();
     private int step;
     private long offset;
+    private boolean isLast;
 
     /**
      * Pending messages of one queue, and where the scan continues.
      *
      * @param positions their log positions
      */
-    public record Chunk(List<Long> positions, int step, long nextOffset) {
-        public boolean isLast() {
-            return step >= STEPS;
-        }
+    public record Chunk(List<Long> positions, int step, long nextOffset, boolean isLast) {
 
         /** Returns false for delay-level messages, which cannot be recalled. */
         public boolean isTimer() {
@@ -49,6 +48,9 @@ public final class PendingTimers extends OutcomeCommand<PendingTimers.Chunk> {
         /** Returns the destination and due time of one of the chunk's messages. */
         public TimerKey keyOf(MessageRecord record) {
             TimerKey key = TimerKey.of(record);
+            if (step >= STEPS) {
+                return key.dueMs() > 0 ? key : key.due(record.storeTimestamp());
+            }
             return isTimer() ? key : key.due(record.storeTimestamp() + DelayLevels.delayMs(delayLevel(step)));
         }
     }
@@ -76,12 +78,21 @@ public final class PendingTimers extends OutcomeCommand<PendingTimers.Chunk> {
         Timers timers = decision.state().timers();
         Topic wheel = PlaceTimer.topic(decision);
         Topic levels = Objects.requireNonNull(decision.state().topics().get(Names.SCHEDULE_TOPIC));
-        for (; step < STEPS; step++, offset = 0) {
+        Topic forward = decision.state().topics().get(Names.FORWARD_TOPIC);
+        for (; step < STEPS + (forward == null ? 0 : forward.queueCount()); step++, offset = 0) {
             int slot = TimerSlots.COUNT - 1 - step;
-            int queueNo = slot >= 0 ? wheel.queueNo(slot) : levels.queueNo(DelayLevels.queueId(delayLevel(step)));
-            long first = slot >= 0
-                    ? timers.cursor(slot)
-                    : decision.state().delayCursors().next(delayLevel(step));
+            int queueNo;
+            long first;
+            if (slot >= 0) {
+                queueNo = wheel.queueNo(slot);
+                first = timers.cursor(slot);
+            } else if (step < STEPS) {
+                queueNo = levels.queueNo(DelayLevels.queueId(delayLevel(step)));
+                first = decision.state().delayCursors().next(delayLevel(step));
+            } else {
+                queueNo = Objects.requireNonNull(forward).queueNo(step - STEPS);
+                first = ForwardQueues.cursor(decision.state(), step - STEPS);
+            }
             offset = Math.max(offset, Math.max(first, queues.minOffset(queueNo)));
             if (queues.copy(queueNo, offset, entries.capacity(), entries) > 0) {
                 collect(timers, slot);
@@ -92,6 +103,7 @@ public final class PendingTimers extends OutcomeCommand<PendingTimers.Chunk> {
                 return;
             }
         }
+        isLast = true;
     }
 
     private void collect(Timers timers, int slot) {
@@ -107,6 +119,6 @@ public final class PendingTimers extends OutcomeCommand<PendingTimers.Chunk> {
 
     @Override
     protected Chunk result() {
-        return new Chunk(positions, step, offset);
+        return new Chunk(positions, step, offset, isLast);
     }
 }

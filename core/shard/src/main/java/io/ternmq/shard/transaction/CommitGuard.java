@@ -18,4 +18,7 @@ public interface CommitGuard {
     }
 
     Action beforeCommit(Topic topic, MessageId id);
+
+    /** Called if the message enters the forward queue for another shard, at this offset. */
+    default void onForwarding(int destination, long offset) {}
 }

@@ -9,6 +9,7 @@ import io.ternmq.shard.command.DeletedTopics;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.OutcomeCommand;
+import io.ternmq.shard.copy.ForwardQueues;
 import io.ternmq.shard.record.HalfCheck;
 import io.ternmq.shard.record.HalfChecked;
 import io.ternmq.shard.record.HalfDecided;
@@ -114,7 +115,7 @@ final class EndTransaction extends OutcomeCommand<TransactionEnd> {
 
     /** If the commit is not possible now, the transaction stays pending and is checked again. */
     private void commit(HalfMessage half, Decision decision) {
-        HalfMessageCopier.Copy copy = copier.committed(half, decision.state().topics());
+        HalfMessageCopier.Copy copy = copier.committed(half, decision.state());
         if (copy == null) {
             reject(ErrorCode.BUSY, "half message: position " + half.position() + " (expected: one that can be read)");
             return;
@@ -131,13 +132,18 @@ final class EndTransaction extends OutcomeCommand<TransactionEnd> {
             reject(ErrorCode.UNKNOWN_TOPIC, "the topic '" + copy.topic() + "' was deleted after the transaction began");
             return;
         }
+        boolean stays = copy.forwardTo() < 0;
         int queueNo = topic.queueNo(copy.queueId());
         MessageId id = DeduplicationRule.idOf(topic, message);
         CommitGuard.Action action = id == null ? CommitGuard.Action.STORE : guard.beforeCommit(topic, id);
         if (action != CommitGuard.Action.DEFER
                 && decision.admitsWrite(this, topic.isCompacted() ? message.logBytesIn(queueNo) : message.logBytes())) {
             if (action == CommitGuard.Action.STORE) {
-                new DeduplicationRule(AppendRule.NONE, topic, copy.queueId(), id).append(message, queueNo, decision);
+                var once = new DeduplicationRule(AppendRule.NONE, topic, copy.queueId(), id);
+                once.append(message, stays ? queueNo : ForwardQueues.ensureQueue(decision, copy.forwardTo()), decision);
+                if (!stays && once.originalOf(0) == null) {
+                    guard.onForwarding(copy.forwardTo(), message.queueOffset());
+                }
             }
             decision.append(new HalfDecided(half.id(), HalfDecided.Fate.COMMITTED));
         }

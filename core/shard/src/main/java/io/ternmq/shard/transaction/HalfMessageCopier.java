@@ -11,9 +11,10 @@ import io.ternmq.shard.catalog.Destination;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.copy.DueDelivery;
+import io.ternmq.shard.copy.ForwardQueues;
 import io.ternmq.shard.copy.MessageCopier;
 import io.ternmq.shard.record.HalfMessage;
-import io.ternmq.shard.state.TopicTable;
+import io.ternmq.shard.state.ShardState;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -37,9 +38,10 @@ public final class HalfMessageCopier {
      *
      * @param topic empty if the half message names none
      * @param queueId -1 if the half message names none
+     * @param forwardTo the shard for whose forward queue the copy is made; -1 if it stays in this shard
      * @param message the copy, in its own buffer
      */
-    record Copy(String topic, int queueId, EncodedMessage message) {}
+    record Copy(String topic, int queueId, int forwardTo, EncodedMessage message) {}
 
     /**
      * The content of a transaction check.
@@ -96,13 +98,17 @@ public final class HalfMessageCopier {
 
     /** Returns the committed copy, or null if the message is unreadable. */
     @Nullable
-    Copy committed(HalfMessage half, TopicTable topics) {
+    Copy committed(HalfMessage half, ShardState state) {
         return read(half, source -> {
             Map<String, String> properties = MessageCopier.properties(source);
-            MessageCopier.Changes destination =
-                    destination(source, properties, topics.get(DueDelivery.topicOf(source)));
+            Topic topic = state.topics().get(DueDelivery.topicOf(source));
+            MessageCopier.Changes destination = destination(source, properties, topic);
+            int shard = ForwardQueues.destination(properties, topic, state.featureLevel());
             HalfRule.commit(properties);
-            return new Copy(destination.topic(), destination.queueId(), copier.commit(source, destination, half.id()));
+            MessageCopier.Changes changes =
+                    shard < 0 ? destination : ForwardQueues.toShard(shard, destination.topic(), source, properties);
+            return new Copy(
+                    destination.topic(), destination.queueId(), shard, copier.commit(source, changes, half.id()));
         });
     }
 
