@@ -183,7 +183,10 @@ final class DefinitionCopy {
             if (!to.isDatabase()) {
                 // A server persists a plain commit up to a second later. To make the offsets durable now, copy the
                 // group's offsets onto themselves.
-                to.engine().serverAdmin().offsets().copy(group, group, null);
+                ahead.keySet().stream()
+                        .map(Partition::topic)
+                        .distinct()
+                        .forEach(topic -> to.engine().serverAdmin().offsets().copy(group, group, topic));
             }
         }
         return offsets.entrySet().stream()

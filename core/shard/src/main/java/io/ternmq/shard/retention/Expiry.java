@@ -142,7 +142,10 @@ public final class Expiry {
     }
 
     private boolean isNeeded() {
-        return hasOldRetries || state.topics().hasOwnRetention() || state.hasCleanedTopics() || held.sinceMs() != Long.MAX_VALUE;
+        return hasOldRetries
+                || state.topics().hasOwnRetention()
+                || state.hasCleanedTopics()
+                || held.sinceMs() != Long.MAX_VALUE;
     }
 
     /**

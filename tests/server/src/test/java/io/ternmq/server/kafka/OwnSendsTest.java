@@ -60,7 +60,7 @@ class OwnSendsTest {
             for (String key : KEYS) {
                 producer.send(message("failing", key));
                 producer.send(message("grown", key).delay(Duration.ofHours(1)));
-                prepared.add(producer.prepare(message("grown", key)));
+                prepared.add(mq.prepare(message("grown", key)));
                 mq.admin().schedules().put(Schedule.every(key, Duration.ofDays(365), message("uneven", key)));
             }
             admin.topics().growToTotal("grown", 5);
