@@ -65,7 +65,13 @@ public final class InternalProducer implements Client {
     public SentMessage send(ProduceRequest produceRequest) {
         Accepted accepted = accept(produceRequest);
         ForwardQueues.StoredAt stored = ShardAccess.awaitChange(arrival(accepted.stored));
-        return new SentMessage(accepted.id, produceRequest.topic(), stored.queueId(), stored.offset());
+        int number = broker.partitionMap(produceRequest.topic()).partition(stored.shard(), stored.queueId());
+        return new SentMessage(
+                accepted.id,
+                produceRequest.topic(),
+                stored.queueId(),
+                stored.offset(),
+                number < 0 || stored.offset() < 0 ? null : number);
     }
 
     /** Like {@link #send}, but also succeeds if the message is left waiting for a shard that does not respond. */

@@ -70,7 +70,8 @@ final class Resender {
         Partition partition = target.route(selector, properties).partition();
         CompletableFuture<SentMessage> sent = Futures.of(
                         () -> context.parts().appender().append(partition, List.of(copy), target.routeSize(properties)))
-                .thenApply(position -> new SentMessage(copy.id(), topic, partition.id(), position.first()));
+                .thenApply(position ->
+                        new SentMessage(copy.id(), topic, partition.id(), position.first(), partition.id()));
         boolean isStale = context.await(
                 sent.handle((stored, failure) -> failure != null && failure.getCause() instanceof StaleRouteException));
         return isStale && redirectsLeft > 0 ? append(topic, properties, copy, redirectsLeft - 1) : sent;

@@ -75,7 +75,11 @@ class OwnSendsTest {
                 SentMessage resent =
                         admin.messages().resend("failing", id, new MessageAdmin.Edit("uneven", null, null));
                 assertThat(stored(mq, "uneven"))
-                        .anyMatch(message -> message.id().equals(resent.id()));
+                        .anyMatch(message -> message.id().equals(resent.id())
+                                && message.offset() == resent.offset()
+                                && message.partition()
+                                        .broker()
+                                        .equals(admin.shards().get(resent.partitionNumber() == 1 ? 1 : 2)));
             }
 
             await().atMost(PATIENCE).until(() -> stored(mq, "grown").size() >= 2 * KEYS.size());
