@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
                     + " is dropped and UTF-16 is rejected.",
             "While the server is unavailable, lines of standard input are retried until it is back (--retry-for).",
             "With --json it prints a line for each message: topic, broker, queue, offset, id, "
-                    + "offsetId; and recallHandle for a delayed message. If standard input starts with a line of 'tern sub "
+                    + "offsetId, partition; and recallHandle for a delayed message. If standard input starts with a line of 'tern sub "
                     + "--json' or of an export, --json sends those messages with their ids, keys, tags and properties.",
             "With MQTT nothing is retried, --connect may be mqtt://HOST:PORT, and --json prints one object: topic, sent."
         },

@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
             "Consumes a topic as a member of a consumer group, until Ctrl-C. A message counts as "
                     + "consumed once it is printed and, in a pipe, once the next program has read it.",
             "With --json it prints a line for each message: topic, queue, offset, id, offsetId, tag, keys, keyList, bornMs,"
-                    + " storedMs, reconsumeTimes, properties, body (or bodyBase64 where it is not text).",
+                    + " storedMs, reconsumeTimes, partition, properties, body (or bodyBase64 where it is not text).",
             "With MQTT, TOPIC is a filter, --connect may be mqtt://HOST:PORT, a lost connection ends the command, and"
                     + " --json prints topic, qos, retained, properties and body."
         },

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
         name = "create",
         description = {
             "Creates a topic, or updates an existing one. Omitted options keep their values.",
-            "With --json it prints an object: topic, queues, type (if given), created."
+            "With --json it prints an object: topic, queues, type (if given), created, partitions (if in several shards)."
         },
         footer = {
             "  tern topic create orders --partitions 8",
@@ -55,7 +55,12 @@ final class TopicCreateCommand extends QueueCommand {
         Map<String, Object> fields = Fields.of("topic", topic, "queues", view.partitions());
         type.ifPresent(one -> fields.put("type", one));
         fields.put("created", created);
+        boolean isSpread = view.totalPartitions() > view.partitions();
+        if (isSpread) {
+            fields.put("partitions", view.totalPartitions());
+        }
+        String size = isSpread ? view.totalPartitions() + " partitions" : view.partitions() + " queues";
         String purpose = type.map(one -> " for " + one + " messages").orElse("");
-        return printResult(fields, "topic " + topic + " has " + view.partitions() + " queues" + purpose);
+        return printResult(fields, "topic " + topic + " has " + size + purpose);
     }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.cli;
 
+import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.cli.terminal.Listing;
 import java.util.HashMap;
@@ -33,9 +34,16 @@ final class TopicListCommand extends QueueCommand {
                 }
             }
             var listing = new Listing("topic", "queues", "permission");
-            topics.forEach((name, topic) ->
-                    listing.row(name, queueCounts.getOrDefault(name, 0), TopicOptions.permission(topic)));
+            topics.forEach((name, topic) -> listing.row(
+                    name,
+                    hasTotal(topic) ? topic.totalPartitions() : queueCounts.getOrDefault(name, 0),
+                    TopicOptions.permission(topic)));
             return context.print(common, listing);
         });
+    }
+
+    /** Otherwise the counts of the shards add up to the total. */
+    private static boolean hasTotal(TopicView topic) {
+        return topic.readable() && topic.purpose() == TopicAdmin.Purpose.NORMAL && topic.totalPartitions() > 0;
     }
 }

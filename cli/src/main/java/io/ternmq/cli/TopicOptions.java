@@ -189,6 +189,9 @@ final class TopicOptions {
     /** Returns the settings keyed by their JSON names, which are also the option names. */
     static Map<String, Object> fields(ServerAdmin admin, TopicView topic) {
         Map<String, Object> fields = Fields.of("queues", topic.partitions(), "type", topic.type());
+        if (topic.totalPartitions() > 0 && admin.shards().size() > 1) {
+            fields.put("partitions", topic.totalPartitions());
+        }
         if (Lookups.hasSettings(admin)) {
             fields.put("permission", permission(topic));
             fields.put("cleanup", topic.compacted() ? "compaction" : "delete");

@@ -160,13 +160,6 @@ function purgeTopic(topic, reload) {
   });
 }
 
-/** A topic grows to any total, but shrinks only by the same number of queues in each of its shards. */
-function resized({ partitions, totalPartitions }, total) {
-  if (total === totalPartitions) return {};
-  const shards = totalPartitions / partitions;
-  return total < totalPartitions && Number.isInteger(shards) && total % shards === 0 ? { partitions: total / shards } : { totalPartitions: total };
-}
-
 function changeTopic(topic, reload) {
   ask({
     title: t('Edit {name}', { name: topic.name }),
@@ -180,7 +173,7 @@ function changeTopic(topic, reload) {
     action: t('Save'),
     async submit(values) {
       const { partitions, ...others } = values;
-      await put(path`topics/${topic.name}`, { ...others, ...resized(topic, Number(partitions)) });
+      await put(path`topics/${topic.name}`, { ...others, totalPartitions: Number(partitions) === topic.totalPartitions ? undefined : Number(partitions) });
       say(t('Saved {name}', { name: topic.name }));
       reload();
     },

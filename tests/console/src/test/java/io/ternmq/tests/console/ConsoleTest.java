@@ -446,7 +446,8 @@ class ConsoleTest {
             page.sees("The topic is empty");
             page.go(sharded.page("topics/fives?tab=partitions"));
             page.sees("shard-1");
-            assertThat(page.eval("[...document.querySelectorAll('tbody a')].map((a) => a.textContent).join()"))
+            assertThat(page.eval("[...document.querySelectorAll('tbody a')].map((a) => a.textContent).join()")
+                            .asText())
                     .isEqualTo("0,1,2,3,4");
             page.go(sharded.page("groups/billing"));
             page.sees("Skip one");

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kafka's producer writes to five partitions on three shards, and each record's body names its partition and offset. */
 @Tag("slow")
-class PartitionNumbersTest {
+class SamePartitionsTest {
     private static final String TOPIC = "shop.orders";
     private static final String MESSAGES = "topics/" + TOPIC + "/messages";
     private static final List<Integer> NUMBERS = List.of(0, 1, 2, 3, 4);
@@ -55,7 +55,7 @@ class PartitionNumbersTest {
     static void start(@TempDir Path folder) throws Exception {
         int httpPort = NodePorts.find(1).get(0);
         httpUrl = "http://127.0.0.1:" + httpPort;
-        server = KafkaSetup.server(folder, 3, "http.enabled=true", "http.ports=" + httpPort);
+        server = KafkaSetup.server(folder, 3, "http.enabled=true", "http.port=" + httpPort);
         mq = TernMQ.open(server.url());
         for (String topic : List.of(TOPIC, "sent")) {
             tern("topic create " + topic + " --partitions 5");
@@ -143,6 +143,8 @@ class PartitionNumbersTest {
             assertThat(consumer.partitionsFor(TOPIC)).hasSize(5);
         }
         assertThat(rest("topics/" + TOPIC, "").number("totalPartitions", 0)).isEqualTo(5);
+        assertThat(run("topic create five --partitions 5", server.url(), 0).out())
+                .contains("has 5 partitions");
         assertThat(run("topic list", server.url(), 0).out()).containsPattern(TOPIC + " +5 ");
     }
 
@@ -165,11 +167,11 @@ class PartitionNumbersTest {
                 view(
                         "Admin",
                         () -> mq.admin().messages(TOPIC).withKey("k", 100).stream()
-                                .map(PartitionNumbersTest::checked)),
+                                .map(SamePartitionsTest::checked)),
                 view("Reader", () -> {
                     try (Reader reader =
                             mq.reader(TOPIC).startAt(StartAt.EARLIEST).open()) {
-                        return reader.read(100, WAIT).stream().map(PartitionNumbersTest::checked);
+                        return reader.read(100, WAIT).stream().map(SamePartitionsTest::checked);
                     }
                 }),
                 view("consumer", () -> {
@@ -181,7 +183,7 @@ class PartitionNumbersTest {
                     try (consumer) {
                         await().atMost(WAIT).until(() -> handled.size() == 15);
                     }
-                    return handled.stream().map(PartitionNumbersTest::checked);
+                    return handled.stream().map(SamePartitionsTest::checked);
                 }));
     }
 
