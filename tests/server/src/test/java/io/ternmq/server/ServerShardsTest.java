@@ -138,23 +138,15 @@ class ServerShardsTest {
                         "server.shards=2",
                         "broker.port=" + port,
                         "grpc.enabled=false",
-                        "http.port=" + (port - 3),
-                        "log.segment-size=64KiB",
-                        "log.checkpoint-size=64KiB",
-                        "log.retention-size=1MiB");
+                        "http.port=" + (port - 3));
                 TernMQ mq = TernMQ.open("tern://" + fixture.address())) {
             api.text("PUT", "topics/prices", "{\"partitions\": 2, \"compacted\": true}");
-            api.text("PUT", "topics/filler", "{\"partitions\": 1}");
             for (String key : keys) {
                 mq.send(Message.to("prices").key(key).body("first"));
                 api.text("POST", "topics/prices/messages?key=" + key, "{\"body\": \"second\"}");
                 mq.send(Message.to("prices").key(key).body("newest " + key));
             }
-            // Only the part of a log that exceeds the retention size is compacted.
-            String filler = "{\"body\": \"" + "x".repeat(30_000) + "\"}";
-            for (int i = 0; i < 120; i++) {
-                api.text("POST", "topics/filler/messages?broker=" + BROKERS.get(i % 2), filler);
-            }
+            api.text("PUT", "topics/prices", "{\"attributes\": {\"max.compaction.lag.ms\": \"1\"}}");
 
             Awaitility.await()
                     .atMost(Duration.ofMinutes(2))

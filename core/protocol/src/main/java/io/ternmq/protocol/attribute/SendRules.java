@@ -15,6 +15,9 @@ public record SendRules(long bytesMax, boolean usesAppendTime, long beforeMsMax,
     public static final SendRules NONE = new SendRules(Long.MAX_VALUE, false, Long.MAX_VALUE, Long.MAX_VALUE);
 
     public static SendRules of(Map<String, String> attributes) {
+        if (attributes.isEmpty()) {
+            return NONE;
+        }
         long differenceMs = TopicSetting.MESSAGE_TIMESTAMP_DIFFERENCE_MAX_MS.number(attributes);
         var rules = new SendRules(
                 numberOr(TopicSetting.MAX_MESSAGE_BYTES, attributes, Long.MAX_VALUE),
