@@ -213,9 +213,8 @@ final class RestoreCommand extends QueueCommand {
                                 + restore.backup().id());
                 if (!common.json()) {
                     context.out()
-                            .println(
-                                    "Offsets are not recovered. To let a group consume these messages, run: tern group reset"
-                                            + " GROUP --topic " + target + " --to earliest");
+                            .println("To let a group consume all of them again, run: tern group reset"
+                                    + " GROUP --topic " + target + " --to earliest");
                 }
                 return result.missing() == 0 ? ExitStatus.OK : ExitStatus.FAILED;
             } finally {
