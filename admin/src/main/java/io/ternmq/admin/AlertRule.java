@@ -80,7 +80,7 @@ public record AlertRule(
      * times the text's length.
      */
     public static boolean matches(String pattern, String text) {
-        String glob = NameEscaping.unescape(pattern);
+        String glob = NameEscaping.unescapeAny(pattern);
         int at = 0;
         int next = 0;
         int star = -1;

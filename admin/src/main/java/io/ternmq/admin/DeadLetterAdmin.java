@@ -23,7 +23,11 @@ public interface DeadLetterAdmin {
     /** Returns a page of the group's dead letters, with bodies truncated to {@code bodyBytesMax}. */
     @Requires(Role.APPLICATION)
     Page<DeadLetter> list(
-            @Name String group, boolean newestFirst, MessageQuery.Filter filter, Page.Request page, int bodyBytesMax);
+            @Name(Name.Of.GROUP) String group,
+            boolean newestFirst,
+            MessageQuery.Filter filter,
+            Page.Request page,
+            int bodyBytesMax);
 
     /**
      * Searches dead letters, newest first. With a filter, a page may be empty and still have a next page.
@@ -31,10 +35,10 @@ public interface DeadLetterAdmin {
      * @param group null for all groups, which requires the reader role
      */
     @Requires(Role.APPLICATION)
-    Page<DeadLetter> search(@Name @Nullable String group, MessageQuery.Filter filter, Page.Request page);
+    Page<DeadLetter> search(@Name(Name.Of.GROUP) @Nullable String group, MessageQuery.Filter filter, Page.Request page);
 
     @Requires(Role.APPLICATION)
-    DeadLetter get(@Name String group, String id);
+    DeadLetter get(@Name(Name.Of.GROUP) String group, String id);
 
     /**
      * Delivers a dead letter to its group again, under its original topic and with a fresh attempt count. Returns the
@@ -45,17 +49,17 @@ public interface DeadLetterAdmin {
     @Audited(
             value = "dlq retry",
             parameters = {"subject", "id", "*"})
-    DeadLetter retry(@Name String group, String id, MessageAdmin.Edit edit);
+    DeadLetter retry(@Name(Name.Of.GROUP) String group, String id, MessageAdmin.Edit edit);
 
     /** Like {@link #startRedrive}, but delivers the dead letters to their own group only. */
     @Audited("dlq retry")
-    JobAdmin.Job startRetry(@Name String group, Redrive options);
+    JobAdmin.Job startRetry(@Name(Name.Of.GROUP) String group, Redrive options);
 
     /** Like {@link #redriveAt}, but delivers the dead letters to their own group only. */
     @Audited(
             value = "dlq retry",
             parameters = {"subject", "offsets"})
-    List<JobAdmin.StepOutcome> retryAt(@Name String group, Batch batch);
+    List<JobAdmin.StepOutcome> retryAt(@Name(Name.Of.GROUP) String group, Batch batch);
 
     /**
      * Sends a dead letter to its original topic again and marks it as redriven. Returns the dead letter as it was
@@ -64,7 +68,7 @@ public interface DeadLetterAdmin {
     @Audited(
             value = "dlq redrive",
             parameters = {"subject", "id", "*"})
-    DeadLetter redrive(@Name String group, String id, MessageAdmin.Edit edit);
+    DeadLetter redrive(@Name(Name.Of.GROUP) String group, String id, MessageAdmin.Edit edit);
 
     /**
      * The same as {@link #redrive}, but recorded in the audit log as {@code dlq edit}, the action name that the
@@ -73,20 +77,21 @@ public interface DeadLetterAdmin {
     @Audited(
             value = "dlq edit",
             parameters = {"subject", "id", "*"})
-    default DeadLetter edit(@Name String group, String id, MessageAdmin.Edit edit) {
+    default DeadLetter edit(@Name(Name.Of.GROUP) String group, String id, MessageAdmin.Edit edit) {
         return redrive(group, id, edit);
     }
 
     /** Starts a job that redrives many dead letters. Track it through {@link JobAdmin}. */
     @Audited("dlq redrive")
-    JobAdmin.Job startRedrive(@Name String group, Redrive redrive);
+    JobAdmin.Job startRedrive(@Name(Name.Of.GROUP) String group, Redrive redrive);
 
     /**
      * Reads one shard's dead letters from an offset on. The page's cursor is the offset to continue at.
      *
      * @param onlyLeft whether to skip those that were redriven; a page may then be empty and still have a next page
      */
-    Page<DeadLetter> read(@Name String group, long offset, boolean onlyLeft, int countMax, int bodyBytesMax);
+    Page<DeadLetter> read(
+            @Name(Name.Of.GROUP) String group, long offset, boolean onlyLeft, int countMax, int bodyBytesMax);
 
     /**
      * Redrives one shard's dead letters at these offsets, in this order. The call may stop early, but always attempts
@@ -99,17 +104,17 @@ public interface DeadLetterAdmin {
     @Audited(
             value = "dlq redrive",
             parameters = {"subject", "offsets"})
-    List<JobAdmin.StepOutcome> redriveAt(@Name String group, Batch batch);
+    List<JobAdmin.StepOutcome> redriveAt(@Name(Name.Of.GROUP) String group, Batch batch);
 
     /** Deletes all of a group's dead letters and returns the previous counts. */
     @Audited("dlq purge")
-    Summary purge(@Name String group);
+    Summary purge(@Name(Name.Of.GROUP) String group);
 
     /**
      * @param count the retained dead letters
      * @param left the dead letters that have been neither retried nor redriven yet
      */
-    record Summary(@Name String group, long count, long left) {
+    record Summary(@Name(Name.Of.GROUP) String group, long count, long left) {
         public Summary merge(Summary other) {
             return new Summary(group, count + other.count, left + other.left);
         }
@@ -117,7 +122,7 @@ public interface DeadLetterAdmin {
 
     /** @param originTopic its original topic; null if unknown */
     record DeadLetter(
-            @Name String group,
+            @Name(Name.Of.GROUP) String group,
             MessageView message,
             @Name @Nullable String originTopic,
             boolean isRedriven) {}

@@ -82,7 +82,7 @@ public interface DefinitionAdmin {
      * @param retryDelaysMs the delay before each retry; empty for the classic delay levels, which are the default
      */
     record GroupDefinition(
-            @Name String name,
+            @Name(Name.Of.GROUP) String name,
             @Nullable Boolean consumeEnabled,
             @Nullable Boolean broadcastEnabled,
             @Nullable Boolean ordered,

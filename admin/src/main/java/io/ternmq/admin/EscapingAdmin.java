@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,11 +38,11 @@ public final class EscapingAdmin extends ForwardingAdmin implements ServerAdmin 
     /** Returns a record of this package with its names unescaped. */
     @SuppressWarnings("unchecked") // converting a record preserves its class
     public static <T extends Record> T unescaped(T value) {
-        return (T) Objects.requireNonNull(convert(value, false, NameEscaping::unescape));
+        return (T) Objects.requireNonNull(convert(value, null, NameConversion.TO_SHOWN));
     }
 
     public static AdminCall unescapedCall(AdminCall call) {
-        return convertArguments(call, NameEscaping::unescape);
+        return convertArguments(call, NameConversion.TO_SHOWN);
     }
 
     @Override
@@ -54,56 +53,57 @@ public final class EscapingAdmin extends ForwardingAdmin implements ServerAdmin 
     private static @Nullable Object invokeOn(AdminAreas target, AdminCall call) {
         Method method = call.operation().method();
         try {
-            Object result = convertArguments(call, NameEscaping::escape).applyTo(target);
-            return convert(result, method.isAnnotationPresent(Name.class), NameEscaping::unescape);
+            Object result = convertArguments(call, NameConversion.TO_STORED).applyTo(target);
+            return convert(result, method.getAnnotation(Name.class), NameConversion.TO_SHOWN);
         } catch (AdminException rejection) {
             throw new AdminException(rejection.kind(), rejection.code(), NameEscaping.unescape(rejection.detail()));
         }
     }
 
-    private static AdminCall convertArguments(AdminCall call, UnaryOperator<String> rule) {
+    private static AdminCall convertArguments(AdminCall call, NameConversion rule) {
         Parameter[] parameters = call.operation().method().getParameters();
         List<@Nullable Object> arguments = new ArrayList<>();
         for (int i = 0; i < parameters.length; i++) {
-            arguments.add(convert(call.arguments().get(i), parameters[i].isAnnotationPresent(Name.class), rule));
+            arguments.add(convert(call.arguments().get(i), parameters[i].getAnnotation(Name.class), rule));
         }
         return new AdminCall(call.operation(), arguments);
     }
 
-    /** Converts the names in a value. Returns the same instance if no name changes. */
-    private static @Nullable Object convert(@Nullable Object value, boolean isName, UnaryOperator<String> rule) {
+    /** Converts the names in a value. */
+    private static @Nullable Object convert(@Nullable Object value, @Nullable Name marker, NameConversion rule) {
         if (value instanceof String text) {
-            return isName ? rule.apply(text) : text;
+            return marker == null ? text : rule.apply(marker.value(), text);
         }
         if (value instanceof List<?> list) {
             @Nullable Object[] items = list.toArray();
             boolean isChanged = false;
             for (int i = 0; i < items.length; i++) {
-                isChanged |= replace(items, i, isName, rule);
+                isChanged |= replace(items, i, marker, rule);
             }
             return isChanged ? Collections.unmodifiableList(Arrays.asList(items)) : list;
         }
-        if (isName && value instanceof Map<?, ?> map) {
+        if (marker != null && value instanceof Map<?, ?> map) {
             Map<String, @Nullable Object> converted = new LinkedHashMap<>();
-            map.forEach((name, item) -> converted.put(rule.apply((String) name), convert(item, false, rule)));
+            map.forEach((name, item) ->
+                    converted.put(rule.apply(marker.value(), (String) name), convert(item, null, rule)));
             return converted;
         }
-        return value instanceof Record components && !isMqttFilter(value) ? convertRecord(components, rule) : value;
+        if (value instanceof Grant grant) {
+            return new Grant(grant.kind(), rule.pattern(grant.kind(), grant.pattern()), grant.rights());
+        } else if (value instanceof Grant.Resource on) {
+            return new Grant.Resource(on.kind(), rule.pattern(on.kind(), on.pattern()));
+        }
+        return value instanceof Record components ? convertRecord(components, rule) : value;
     }
 
-    private static boolean isMqttFilter(Object value) {
-        return (value instanceof Grant grant && grant.kind() == Grant.Kind.MQTT)
-                || (value instanceof Grant.Resource resource && resource.kind() == Grant.Kind.MQTT);
-    }
-
-    private static Object convertRecord(Record value, UnaryOperator<String> rule) {
+    private static Object convertRecord(Record value, NameConversion rule) {
         RecordComponent[] components = COMPONENTS.get(value.getClass());
         @Nullable Object[] values = new Object[components.length];
         boolean isChanged = false;
         try {
             for (int i = 0; i < values.length; i++) {
                 values[i] = components[i].getAccessor().invoke(value);
-                isChanged |= replace(values, i, components[i].isAnnotationPresent(Name.class), rule);
+                isChanged |= replace(values, i, components[i].getAnnotation(Name.class), rule);
             }
             if (!isChanged) {
                 return value;
@@ -118,9 +118,9 @@ public final class EscapingAdmin extends ForwardingAdmin implements ServerAdmin 
 
     /** Converts one element, and returns whether it has changed. */
     @SuppressWarnings("ReferenceEquality")
-    private static boolean replace(@Nullable Object[] values, int index, boolean isName, UnaryOperator<String> rule) {
+    private static boolean replace(@Nullable Object[] values, int index, @Nullable Name marker, NameConversion rule) {
         Object before = values[index];
-        values[index] = convert(before, isName, rule);
+        values[index] = convert(before, marker, rule);
         return values[index] != before;
     }
 

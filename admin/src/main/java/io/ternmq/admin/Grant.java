@@ -28,9 +28,9 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
             return name().toLowerCase(Locale.ROOT);
         }
 
-        /** Escapes spaces, because they separate the grants in a list and may occur in a topic filter. */
+        /** Escapes spaces, because they separate the grants in a list. */
         private String encode(String pattern) {
-            return this == MQTT ? pattern.replace("%", "%25").replace(" ", "%20") : pattern;
+            return (this == MQTT ? pattern.replace("%", "%25") : pattern).replace(" ", "%20");
         }
 
         private String decode(String text) {

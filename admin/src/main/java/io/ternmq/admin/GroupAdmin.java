@@ -9,34 +9,34 @@ import org.jspecify.annotations.Nullable;
 public interface GroupAdmin {
     /** @param text a case-insensitive substring of the name; empty for all */
     @Requires(Role.APPLICATION)
-    Page<GroupView> list(@Name String text, Sort sort, Page.Request page);
+    Page<GroupView> list(@Name(Name.Of.GROUP) String text, Sort sort, Page.Request page);
 
     /** Returns the group with its offsets per partition. */
     @Requires(Role.APPLICATION)
-    GroupView get(@Name String name);
+    GroupView get(@Name(Name.Of.GROUP) String name);
 
     /** Returns the group's open canary lanes, sorted by topic and name. */
     @Requires(Role.APPLICATION)
-    List<LaneView> lanes(@Name String name);
+    List<LaneView> lanes(@Name(Name.Of.GROUP) String name);
 
     @Audited("group set")
     @Requires(Role.APPLICATION)
-    GroupView put(@Name String name, Change change);
+    GroupView put(@Name(Name.Of.GROUP) String name, Change change);
 
     /** Deletes a group and its offsets, but not its dead letters, and returns its last state. */
     @Audited("group delete")
     @Requires(Role.APPLICATION)
-    GroupView delete(@Name String name);
+    GroupView delete(@Name(Name.Of.GROUP) String name);
 
     /** Deletes a group, and returns whether it existed. */
     @Audited(
             value = "group delete",
             parameters = {"subject", "withOffsets"})
     @Requires(Role.APPLICATION)
-    boolean remove(@Name String name, boolean withOffsets);
+    boolean remove(@Name(Name.Of.GROUP) String name, boolean withOffsets);
 
     @Requires(Role.APPLICATION)
-    Settings settings(@Name String name);
+    Settings settings(@Name(Name.Of.GROUP) String name);
 
     /** Returns the settings of all groups, sorted by name. */
     List<Settings> allSettings();
@@ -76,7 +76,7 @@ public interface GroupAdmin {
      * @param notifyMembers whether members are notified immediately when one joins or leaves
      */
     record Settings(
-            @Name String name,
+            @Name(Name.Of.GROUP) String name,
             boolean consumeEnabled,
             boolean broadcastEnabled,
             boolean ordered,

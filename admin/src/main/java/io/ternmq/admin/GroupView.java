@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param retryDelays the delay before each retry, in ISO 8601; the last one applies to all later retries
  */
 public record GroupView(
-        @Name String name,
+        @Name(Name.Of.GROUP) String name,
         int members,
         long lagMessages,
         long lagSeconds,

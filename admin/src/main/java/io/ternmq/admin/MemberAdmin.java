@@ -6,19 +6,19 @@ import java.util.List;
 public interface MemberAdmin {
     /** Returns the group's consumers, or throws if the group does not exist. */
     @Requires(Role.APPLICATION)
-    List<MemberView> ofGroup(@Name String group);
+    List<MemberView> ofGroup(@Name(Name.Of.GROUP) String group);
 
     /** @param group empty to list the members of all groups */
-    Page<MemberView> list(@Name String group, Page.Request page);
+    Page<MemberView> list(@Name(Name.Of.GROUP) String group, Page.Request page);
 
     /** Asks a member for its runtime status. Throws if it is not connected or does not respond. */
-    ConsumerReport describe(@Name String group, String clientId, boolean withThreads);
+    ConsumerReport describe(@Name(Name.Of.GROUP) String group, String clientId, boolean withThreads);
 
     /** Makes a member consume a message directly, without changing the group's offsets. */
     @Audited(
             value = "member consume",
             parameters = {"subject", "client", "topic", "id"})
-    ConsumerTrial consume(@Name String group, String clientId, @Name String topic, String id);
+    ConsumerTrial consume(@Name(Name.Of.GROUP) String group, String clientId, @Name String topic, String id);
 
     /**
      * Sets how a group's RocketMQ push consumers consume a topic.
@@ -30,7 +30,7 @@ public interface MemberAdmin {
             value = "group mode",
             parameters = {"subject", "topic", "mode", "shared"})
     @Requires(Role.APPLICATION)
-    void setMode(@Name String group, @Name String topic, Mode mode, int shared);
+    void setMode(@Name(Name.Of.GROUP) String group, @Name String topic, Mode mode, int shared);
 
     enum Mode {
         /** Each member reads its assigned partitions and commits offsets (pull). */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param addresses the remote address of each of its connections; null if there is only one shard and connection
  */
 public record MemberView(
-        @Name String group,
+        @Name(Name.Of.GROUP) String group,
         Role role,
         String clientId,
         String address,

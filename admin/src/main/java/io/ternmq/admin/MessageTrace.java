@@ -32,7 +32,7 @@ public record MessageTrace(MessageView message, List<GroupTrace> groups, List<Re
      * @param until when the message is redelivered or its lease expires; null if unknown
      */
     public record GroupTrace(
-            @Name String group,
+            @Name(Name.Of.GROUP) String group,
             Standing standing,
             int attempts,
             List<Failure> failures,
@@ -70,7 +70,7 @@ public record MessageTrace(MessageView message, List<GroupTrace> groups, List<Re
     public record Report(
             Instant time,
             Deed deed,
-            @Name String group,
+            @Name(Name.Of.GROUP) String group,
             @Nullable String client,
             @Nullable Long tookMs,
             @Nullable Boolean isSuccess) {}

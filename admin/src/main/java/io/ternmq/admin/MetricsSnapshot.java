@@ -21,7 +21,8 @@ public record MetricsSnapshot(String broker, String process, List<Family> famili
      * @param suffix appended to the family's name
      * @param labels formatted by {@link #labels}
      */
-    public record Sample(String suffix, @Name String labels, double value) {}
+    public record Sample(
+            String suffix, @Name(Name.Of.LABELS) String labels, double value) {}
 
     /** Formats alternating names and values as Prometheus labels. Each label is preceded by a comma. */
     public static String labels(String... namesAndValues) {

@@ -31,7 +31,7 @@ public interface MonitorAdmin {
      * @param group empty for all
      * @param span how far to look back: up to an hour in steps of 10 s, beyond that in steps of 5 min
      */
-    List<Point> history(HistoryMetric metric, @Name String topic, @Name String group, Duration span);
+    List<Point> history(HistoryMetric metric, @Name String topic, @Name(Name.Of.GROUP) String group, Duration span);
 
     /** Returns one snapshot for each reachable shard. */
     List<MetricsSnapshot> metrics();
@@ -80,7 +80,7 @@ public interface MonitorAdmin {
     record Attention(
             Kind kind,
             Severity severity,
-            @Name @Nullable String group,
+            @Name(Name.Of.GROUP) @Nullable String group,
             @Name @Nullable String topic,
             long messages,
             long seconds,

@@ -12,4 +12,15 @@ import java.lang.annotation.Target;
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.PARAMETER, ElementType.METHOD, ElementType.RECORD_COMPONENT})
-public @interface Name {}
+public @interface Name {
+    Of value() default Of.TOPIC;
+
+    /** What the text holds. */
+    enum Of {
+        /** A topic's name, or a message that contains names. */
+        TOPIC,
+        GROUP,
+        /** The labels of a metric, in Prometheus' notation. */
+        LABELS
+    }
+}

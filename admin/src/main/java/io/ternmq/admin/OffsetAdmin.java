@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public interface OffsetAdmin {
     /** Returns the effect that {@link #reset} would have. */
     @Requires(Role.APPLICATION)
-    Reset preview(@Name String group, Target target);
+    Reset preview(@Name(Name.Of.GROUP) String group, Target target);
 
     /**
      * Resets a group's offsets and notifies its members. Throws if pull consumers are connected, because they would
@@ -22,7 +22,7 @@ public interface OffsetAdmin {
      */
     @Audited("group reset")
     @Requires(Role.APPLICATION)
-    Reset reset(@Name String group, Target target);
+    Reset reset(@Name(Name.Of.GROUP) String group, Target target);
 
     /**
      * Like {@link #reset}, but also works while pull consumers are connected.
@@ -34,7 +34,7 @@ public interface OffsetAdmin {
             value = "group reset",
             parameters = {"subject", "*", "maySkip"})
     @Requires(Role.APPLICATION)
-    Reset forceReset(@Name String group, Target target, boolean maySkip);
+    Reset forceReset(@Name(Name.Of.GROUP) String group, Target target, boolean maySkip);
 
     /**
      * Copies another group's offsets to a group. Partitions without a source offset stay unchanged.
@@ -44,18 +44,18 @@ public interface OffsetAdmin {
     @Audited(
             value = "group copy",
             parameters = {"subject", "source", "topic"})
-    void copy(@Name String group, @Name String source, @Name @Nullable String topic);
+    void copy(@Name(Name.Of.GROUP) String group, @Name(Name.Of.GROUP) String source, @Name @Nullable String topic);
 
     /** Returns the group's leased messages, oldest first. */
     @Requires(Role.APPLICATION)
-    List<Given> inFlight(@Name String group, int countMax);
+    List<Given> inFlight(@Name(Name.Of.GROUP) String group, int countMax);
 
     /** Returns the ordering keys whose messages wait for a delivered one, longest backlog first. */
     @Requires(Role.APPLICATION)
-    List<BlockedKeyView> blockedKeys(@Name String group, int countMax);
+    List<BlockedKeyView> blockedKeys(@Name(Name.Of.GROUP) String group, int countMax);
 
     /** Returns what a group has acknowledged in a partition beyond its committed offset. */
-    Checkpoint checkpoint(@Name String group, @Name String topic, int partition);
+    Checkpoint checkpoint(@Name(Name.Of.GROUP) String group, @Name String topic, int partition);
 
     /**
      * Makes a group skip a poison message. The message must be in flight (leased to a consumer), or be the group's next
@@ -65,7 +65,7 @@ public interface OffsetAdmin {
             value = "group skip",
             parameters = {"subject", "topic", "partition", "offset"})
     @Requires(Role.APPLICATION)
-    void skip(@Name String group, @Name String topic, int partition, long offset);
+    void skip(@Name(Name.Of.GROUP) String group, @Name String topic, int partition, long offset);
 
     enum Edge {
         /** The oldest retained message. */
@@ -106,7 +106,7 @@ public interface OffsetAdmin {
      * @param isDone false for a preview
      */
     record Reset(
-            @Name String group,
+            @Name(Name.Of.GROUP) String group,
             @Name String topic,
             long again,
             long skipped,

@@ -206,7 +206,7 @@ public interface TopicAdmin {
      * @param members the number of connected consumers
      * @param lagSeconds the age of the oldest unconsumed message; 0 if there is no lag
      */
-    record TopicGroup(@Name String group, int members, long lagMessages, long lagSeconds) {
+    record TopicGroup(@Name(Name.Of.GROUP) String group, int members, long lagMessages, long lagSeconds) {
         public TopicGroup merge(TopicGroup other) {
             return new TopicGroup(
                     group,

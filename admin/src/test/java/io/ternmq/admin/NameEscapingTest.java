@@ -88,6 +88,35 @@ class NameEscapingTest {
     }
 
     @Test
+    void everyGroupIsReachedByItsShownNameWhichHasOnlyVisibleCharacters() {
+        List<String> parts = List.of("a", "2F", "/", " ", ".", "\n", "\u202e", "\"", "\\", "*", "$", "订", "😀");
+        Random random = new Random(64);
+        for (int i = 0; i < 5_000; i++) {
+            String name = random.ints(1 + random.nextInt(6), 0, parts.size())
+                    .mapToObj(parts::get)
+                    .collect(Collectors.joining());
+            String stored = NameEscaping.escapeGroup(name);
+            String shown = NameEscaping.unescapeGroup(stored);
+
+            assertThat(NameEscaping.problem("group", stored, 127)).isNull();
+            assertThat(NameEscaping.groupId(stored)).isEqualTo(name);
+            assertThat(shown).doesNotContain("\n", "\u202e").isEqualTo(shown.strip());
+            assertThat(NameEscaping.escapeGroup(shown)).isEqualTo(stored);
+            assertThat(NameEscaping.unescape("%DLQ%" + stored)).isEqualTo("%DLQ%" + shown);
+            assertThat(NameEscaping.escape("%DLQ%" + shown)).isEqualTo("%DLQ%" + stored);
+        }
+    }
+
+    @Test
+    void aStarInANameNeverBecomesAWildcard() {
+        assertThat(NameConversion.TO_STORED.pattern(Grant.Kind.GROUP, "team/*")).isEqualTo("team%2F*");
+        assertThat(NameConversion.TO_STORED.pattern(Grant.Kind.TOPIC, "%DLQ%team/*"))
+                .isEqualTo("%DLQ%team%2F*");
+        assertThat(NameConversion.TO_SHOWN.pattern(Grant.Kind.GROUP, "team%2F%2A"))
+                .isEqualTo("team/%2A");
+    }
+
+    @Test
     void problemsExplainTheStoredForm() {
         assertThat(NameEscaping.problem("group", "a.b", 9)).contains("the escaped form 'a%2Eb'");
         assertThat(NameEscaping.problem("group", NameEscaping.escape("订单"), 9)).contains("18 char", "counts as 3");
@@ -115,7 +144,9 @@ class NameEscapingTest {
             for (RecordComponent component : type.getRecordComponents()) {
                 if (component.getType() == String.class
                         && component.getName().matches("group|topic|.*Topic")
-                        && !component.isAnnotationPresent(Name.class)) {
+                        && (!component.isAnnotationPresent(Name.class)
+                                || component.getName().equals("group")
+                                        != (component.getAnnotation(Name.class).value() == Name.Of.GROUP))) {
                     unmarked.add(type.getName() + "." + component.getName());
                 }
             }

@@ -118,7 +118,8 @@ final class SubCommand extends QueueCommand {
         String stored = NameEscaping.escape(topic);
         if (group != null) {
             return queue.member(
-                    new QueueAccess.Subscription(NameEscaping.escape(group), stored, filter, startAt), this::notice);
+                    new QueueAccess.Subscription(NameEscaping.escapeGroup(group), stored, filter, startAt),
+                    this::notice);
         }
         List<String> wanted = wantedTags();
         return new TopicTail(

@@ -16,6 +16,7 @@ import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,15 +46,24 @@ public final class CoordinatedGroups {
         this.topics = messaging.topics();
     }
 
-    /** Makes this node coordinate the groups whenever it leads the metadata shard. */
-    public static void register(Messaging messaging) {
+    /**
+     * Makes this node coordinate the groups whenever it leads the metadata shard.
+     *
+     * @param retentionMs how long an unused group is kept
+     */
+    public static void register(Messaging messaging, long retentionMs) {
         Node node = messaging.node();
-        var coordinators = new PerShard<>(shard -> new Coordinator(shard, messaging.topics()));
+        var coordinators = new PerShard<>(shard -> new Coordinator(shard, messaging.topics(), retentionMs));
         node.serve(coordinators, GroupRequest.class);
         node.register(ShardOffsets.class);
         node.onLead(shard -> {
             if (shard.number() == 0
-                    && !shard.broker().coordinatedMembers().groups().isEmpty()) {
+                    && (!shard.broker().coordinatedMembers().groups().isEmpty()
+                            || !shard.broker()
+                                    .catalog()
+                                    .table()
+                                    .ids(StateKind.GROUP_LAST_USED)
+                                    .isEmpty())) {
                 coordinators.of(shard).resume();
             }
         });

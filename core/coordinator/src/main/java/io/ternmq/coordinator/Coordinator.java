@@ -41,6 +41,7 @@ public final class Coordinator implements AutoCloseable {
     private final ConsumerRules rules;
     private final AssignableTopics topics;
     private final TopicMatcher matcher;
+    private final GroupExpiry expiry;
     private final Map<String, Long> deadlines = new ConcurrentHashMap<>();
     private final Set<Pending<?>> pending = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isTickScheduled = new AtomicBoolean();
@@ -55,12 +56,14 @@ public final class Coordinator implements AutoCloseable {
         void apply(StoredGroup group, Consumer<GroupReply<T>> reply, long nowMs);
     }
 
-    Coordinator(LocalShard shard, PartitionDirectory directory) {
+    Coordinator(LocalShard shard, PartitionDirectory directory, long retentionMs) {
         this.topics = AssignableTopics.of(directory);
         this.matcher = new TopicMatcher(directory, shard::timeMs);
         this.shard = shard;
         this.broker = shard.broker();
-        this.rules = new ConsumerRules(broker, shard.identity().creation());
+        this.rules = new ConsumerRules(broker, shard.identity().creation(), true);
+        this.expiry = new GroupExpiry(shard, retentionMs);
+        expiry.start();
     }
 
     /** Starts the session timeouts of the members that an earlier leader has stored. */
@@ -200,6 +203,11 @@ public final class Coordinator implements AutoCloseable {
             StoredGroup group = load(decision);
             try {
                 apply(group, decision.nowMs());
+                if (!group.machine().members().isEmpty()) {
+                    GroupExpiry.suspend(decision, name);
+                } else if (group.isUsed()) {
+                    expiry.noteUse(decision, name);
+                }
                 group.store(decision);
             } catch (RuntimeException failure) {
                 // The machine may be ahead of the log, so the next request loads the group again.

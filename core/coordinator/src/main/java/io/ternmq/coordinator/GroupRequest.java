@@ -143,6 +143,7 @@ public sealed interface GroupRequest<T> extends ServiceRequest<GroupReply<T>, Co
             coordinator.run(client, group, callback, (stored, reply, nowMs) -> {
                 if (epoch < 0 && stored.machine().members().isEmpty()) {
                     stored.requireExists();
+                    stored.markUsed();
                 } else {
                     stored.machine().checkCommit(this, nowMs);
                 }

@@ -5,6 +5,7 @@ import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
@@ -13,6 +14,7 @@ import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.CommittedOffset;
+import io.ternmq.shard.state.GroupRows;
 import io.ternmq.shard.state.Progress;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -72,6 +74,8 @@ sealed interface ShardOffsets {
                     }
                 }
             }
+            boolean staysKafkaOnly =
+                    (!committed.isEmpty() || !deleted.isEmpty()) && GroupExpiry.hasOnlyKafkaOffsets(decision, group);
             deleted.forEach((topic, queueIds) -> StateCommands.deleteOffsets(
                     decision,
                     group,
@@ -80,6 +84,9 @@ sealed interface ShardOffsets {
             if (!committed.isEmpty()) {
                 StateCommands.resetOffsets(decision, committed);
                 rows.append(true); // after the offsets, which end the earlier rows
+            }
+            if (staysKafkaOnly) {
+                GroupExpiry.note(decision, GroupRows.KAFKA_ONLY.key(group), true);
             }
             return errors;
         }
@@ -154,6 +161,36 @@ sealed interface ShardOffsets {
                 }
             }
             return found;
+        }
+
+        @Override
+        public boolean isIdempotent() {
+            return true;
+        }
+    }
+
+    /**
+     * Asks whether nothing in the shard keeps a group from expiring.
+     *
+     * @param deletesRetryTopic whether to delete the group's unused retry topic in that case
+     */
+    record CheckGroupExpiry(String group, boolean deletesRetryTopic) implements ShardOffsets, ShardRequest<Boolean> {
+        @Override
+        public void execute(LocalShard shard, Client client, Callback<Boolean> callback) {
+            client.principal().requireOperator();
+            client.submit(
+                    StateCommand.write(new LoopCallback<>(client, callback), decision -> {
+                        boolean mayExpire = GroupExpiry.isKafkaOnly(shard, decision, group);
+                        if (mayExpire && deletesRetryTopic) {
+                            decision.requireSpace(Decision.RECORDS_BYTES);
+                            decision.state()
+                                    .topics()
+                                    .decideDelete(Names.retryTopic(group))
+                                    .ifPresent(decision::append);
+                        }
+                        return mayExpire;
+                    }),
+                    callback);
         }
 
         @Override

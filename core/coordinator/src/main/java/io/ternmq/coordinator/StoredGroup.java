@@ -36,6 +36,7 @@ final class StoredGroup {
     private long rowBytes;
     private GroupMachine machine;
     private boolean exists;
+    private boolean isRequested;
 
     StoredGroup(String name, Decision decision, AssignableTopics topics, Charge memory) {
         this.topics = topics;
@@ -68,6 +69,16 @@ final class StoredGroup {
     boolean refresh(Decision decision) {
         exists = decision.state().groups().get(name) != null;
         return Objects.equals(groupRow, decision.state().table().get(GroupState.STORED.key(name)));
+    }
+
+    /** Notes that a client which is no member commits or tries to join. */
+    void markUsed() {
+        isRequested = true;
+    }
+
+    /** Returns whether the group has had members or such a client since it was last stored. */
+    boolean isUsed() {
+        return isRequested || !stored.isEmpty();
     }
 
     GroupMachine machine() {
@@ -128,6 +139,7 @@ final class StoredGroup {
 
     /** The group was admitted, so its creation has met a limit or an unfinished deletion. */
     private void requireCreated() {
+        markUsed();
         if (!exists) {
             throw new GroupException(
                     GroupError.COORDINATOR_NOT_AVAILABLE, "the group '" + name + "' cannot be created now");
@@ -166,6 +178,7 @@ final class StoredGroup {
         rows.append(current.size() <= stored.size());
         memory.resize(bytes);
         stored = current;
+        isRequested = false;
         storedState = state;
     }
 

@@ -1,8 +1,8 @@
 package io.ternmq.pubsub;
 
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.node.messaging.MqttRecords;
 import io.ternmq.protocol.mqtt.TopicFilter;
-import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.tail.TopicSelection;
 import java.util.Map;
 import java.util.Set;
@@ -79,7 +79,7 @@ final class SubscriptionCounts implements TopicSelection {
 
     /** Truncates a name that is too long to match any topic, to save memory. */
     private static String shortened(String topic) {
-        return topic.substring(0, Math.min(topic.length(), TopicConfig.NAME_CHARS_MAX + 1));
+        return topic.substring(0, Math.min(topic.length(), NameEscaping.STORED_CHARS_MAX + 1));
     }
 
     /** Returns whether any filter starts with a wildcard. */

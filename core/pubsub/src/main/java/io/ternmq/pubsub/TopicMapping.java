@@ -11,7 +11,6 @@ import io.ternmq.protocol.state.StateType;
 import io.ternmq.pubsub.TopicRules.MappingRule;
 import io.ternmq.pubsub.legacy.StoredRulesText;
 import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.TopicConfig;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -118,7 +117,7 @@ public final class TopicMapping {
         if (catalog.topic(own.topic()) != null) {
             return own;
         }
-        if (own.topic().length() > TopicConfig.NAME_CHARS_MAX) {
+        if (own.topic().length() > TopicName.CREATED_CHARS_MAX) {
             return inCommon(Names.DEVICES_TOPIC, name);
         }
         if (!createsTopics || applicationTopics.size() < config.topicsMax() || needsOwnTopic.test(own.topic())) {
@@ -150,7 +149,9 @@ public final class TopicMapping {
                 return rule.filter().covers(filter) ? rule.topic() : null;
             }
         }
-        return own != null && own.length() > TopicConfig.NAME_CHARS_MAX ? Names.DEVICES_TOPIC : own;
+        return own != null && own.length() > TopicName.CREATED_CHARS_MAX && catalog.topic(own) == null
+                ? Names.DEVICES_TOPIC
+                : own;
     }
 
     /**

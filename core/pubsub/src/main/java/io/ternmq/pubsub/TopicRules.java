@@ -3,7 +3,6 @@ package io.ternmq.pubsub;
 import io.ternmq.node.messaging.MqttRecords;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
-import io.ternmq.shard.catalog.TopicConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +36,7 @@ public record TopicRules(List<MappingRule> rules, int topicsMax) {
                     && filter.charAt(0) != TopicFilter.SYSTEM_PREFIX
                     && TopicName.validate(name) == null
                     && name.indexOf(TopicName.SEPARATOR) < 0
-                    && topic.length() <= TopicConfig.NAME_CHARS_MAX
+                    && topic.length() <= TopicName.CREATED_CHARS_MAX
                     && MqttRecords.isForApplications(topic);
             return isValid ? new MappingRule(TopicFilter.of(filter), topic) : null;
         }

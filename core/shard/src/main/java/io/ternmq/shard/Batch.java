@@ -5,6 +5,7 @@ import io.ternmq.log.CommandTooLargeException;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogFailedException;
 import io.ternmq.log.index.Removal;
+import io.ternmq.protocol.legacy.LegacyNames;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
@@ -20,6 +21,7 @@ import io.ternmq.shard.delay.DelayedDelivery;
 import io.ternmq.shard.delivery.Waiters;
 import io.ternmq.shard.lease.Leases;
 import io.ternmq.shard.record.ControlRecord;
+import io.ternmq.shard.record.GroupPut;
 import io.ternmq.shard.record.RecordOutput;
 import io.ternmq.shard.record.TopicDeleted;
 import io.ternmq.shard.record.TopicPut;
@@ -332,6 +334,12 @@ final class Batch implements Decision, StagedChanges.Target {
 
     @Override
     public void append(ControlRecord record) {
+        if (record instanceof TopicPut put) {
+            LegacyNames.requireTopic(put.config().name(), featureLevel());
+        } else if (record instanceof GroupPut put) {
+            LegacyNames.requireGroup(put.config().name(), featureLevel());
+        }
+
         epochs.before(record, this);
         record.encode(recordOutput.clear());
         long position = log.appendControl(record.kind(), recordOutput.buffer(), 0, recordOutput.length());

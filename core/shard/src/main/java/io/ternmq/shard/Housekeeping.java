@@ -40,6 +40,8 @@ final class Housekeeping {
     /** Whether the last write of consumer offsets failed because the disk was full. */
     private boolean waitsForSpace;
 
+    private boolean hasMoreToFlush;
+
     Housekeeping(
             ShardSettings settings,
             CommitLog log,
@@ -99,13 +101,17 @@ final class Housekeeping {
     /** Persists pending consumer offsets and lease changes; deferred while the disk is full. */
     void flushProgress(Consumer<Command> executor) {
         leases.persist(executor);
-        executor.accept(new InternalCommand(this::appendProgress));
+        do {
+            hasMoreToFlush = false;
+            executor.accept(new InternalCommand(this::appendProgress));
+        } while (hasMoreToFlush);
     }
 
     private void appendProgress(Decision decision) {
         waitsForSpace = !decision.hasSpace(progress.recordBytes());
         if (!waitsForSpace) {
             progress.drain().forEach(decision::append);
+            hasMoreToFlush = !progress.isEmpty();
         }
     }
 

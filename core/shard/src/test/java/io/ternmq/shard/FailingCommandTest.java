@@ -2,6 +2,7 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.log.CommandLimits;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.naming.SettingKey;
@@ -167,6 +168,29 @@ class FailingCommandTest {
             assertThat(shard.<Long>ask(outcome ->
                             StateCommands.readProgress(progress -> progress.get(group, topic, queues - 1), outcome)))
                     .isZero();
+        }
+    }
+
+    @Test
+    void commitsOfVeryManyQueuesWithTheLongestNamesAreStored() {
+        int queues = 12_000;
+        String topic = NameEscaping.escape(".".repeat(249));
+        String group = "g".repeat(NameEscaping.GROUP_CHARS_MAX);
+        try (ShardFixture shard = ShardFaultTest.fixture(disk)) {
+            shard.topic(topic, queues);
+            for (int queueId = 0; queueId < queues; queueId++) {
+                var offset = new CommittedOffset(group, topic, queueId, 0);
+                assertThat(shard.shard().submit(StateCommands.commitOffset(offset, new ShardFixture.Answer<>())))
+                        .isTrue();
+            }
+            shard.advance(2_000);
+            shard.restart();
+
+            assertThat(shard.events).isEmpty();
+            assertThat(shard.<Boolean>ask(outcome -> StateCommands.readProgress(
+                            progress -> IntStream.range(0, queues).allMatch(id -> progress.get(group, topic, id) == 0),
+                            outcome)))
+                    .isTrue();
         }
     }
 }

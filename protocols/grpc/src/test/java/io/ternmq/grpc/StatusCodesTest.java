@@ -134,7 +134,7 @@ class StatusCodesTest {
 
     @Test
     void aTopicThatCannotBeIsIllegal() {
-        for (String name : List.of("", "a topic", "TBW102", "x".repeat(128))) {
+        for (String name : List.of("", "a topic", "TBW102", "x".repeat(250))) {
             assertThat(sent(message("x").setTopic(resource(name)))).as(name).isEqualTo(Code.ILLEGAL_TOPIC);
         }
     }

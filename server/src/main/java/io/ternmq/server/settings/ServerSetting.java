@@ -240,6 +240,12 @@ public final class ServerSetting {
             "1",
             "Partitions, in all shards together, of a topic that a Kafka client creates without naming a number.");
 
+    public static final Setting<Long> KAFKA_OFFSETS_RETENTION = define(
+            "kafka.offsets-retention",
+            Quantity.time(SECOND_MS, TEN_YEARS_MS),
+            "7d",
+            "Time after which an unused group is deleted with its offsets, if only Kafka consumers have used it.");
+
     public static final Setting<Boolean> HTTP_ENABLED = define(
             "http.enabled", new YesNo(), "true", "Whether to serve the REST API, metrics and health checks over HTTP.");
 

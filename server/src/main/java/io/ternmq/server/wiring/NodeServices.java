@@ -67,7 +67,7 @@ public final class NodeServices implements AutoCloseable {
         Messaging.register(node);
         node.register(FindOtherGroups.class, FindConsumedTopics.class);
         PubSub.register(messaging);
-        CoordinatedGroups.register(messaging);
+        CoordinatedGroups.register(messaging, plan.offsetsRetentionMs());
         Tunnels.register(node);
         this.listeners = new ListenerDirectory(node, nanoClock);
         this.backups =

@@ -214,10 +214,23 @@ abstract class MessagingContract {
 
     @Test
     void aGroupWithAnImpossibleNameIsRefused() {
-        assertThatThrownBy(() -> mq.consumer("a b?").on(topic, message -> {}).start())
+        assertThatThrownBy(() ->
+                        mq.consumer("g".repeat(1_018)).on(topic, message -> {}).start())
                 .isInstanceOf(InvalidRequestException.class)
-                .hasMessageContaining("group: 'a b?' (expected: ");
-        assertThatThrownBy(() -> mq.receiver("a b?", topic).open()).isInstanceOf(InvalidRequestException.class);
+                .hasMessageContaining("group: a name of 1018 characters (expected: ");
+        assertThatThrownBy(() -> mq.receiver("g".repeat(1_018), topic).open())
+                .isInstanceOf(InvalidRequestException.class);
+    }
+
+    @Test
+    void aGroupsNameMayBeAnyText() {
+        Set<String> bodies = ConcurrentHashMap.newKeySet();
+        mq.send(Message.to(topic).body("x"));
+        mq.consumer("my team/" + topic)
+                .on(topic, message -> bodies.add(message.text()))
+                .start();
+
+        await().until(() -> bodies.contains("x"));
     }
 
     @Test

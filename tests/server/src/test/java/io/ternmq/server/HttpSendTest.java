@@ -62,7 +62,7 @@ class HttpSendTest {
                 ORDERS + "?key=a%20b",
                 "/api/v1/topics/TBW102x/messages",
                 "/api/v1/topics/SCHEDULE_TOPIC_XXXX/messages",
-                "/api/v1/topics/" + "t".repeat(200) + "/messages")) {
+                "/api/v1/topics/" + "t".repeat(250) + "/messages")) {
             assertThat(comparable(ask(post(target, "", "hello"))))
                     .as(target)
                     .isEqualTo(comparable(ask(post(target, LONG_WAY, "hello"))));

@@ -55,6 +55,20 @@ public final class Tombstones {
         return owner.execute(outcome -> StateCommand.write(outcome, decision -> decideDelete(decision, kind, name)));
     }
 
+    /** Deletes a group and its offsets in all shards, if the condition holds in the same command. */
+    public boolean deleteGroupIf(String name, Predicate<Decision> condition) {
+        boolean areNeeded = areNeeded();
+        if (areNeeded) {
+            keepVersionsIncreasing();
+        }
+        return shard.execute(outcome -> StateCommand.write(
+                outcome,
+                decision -> condition.test(decision)
+                        && (areNeeded
+                                ? decideDelete(decision, Deletion.Kind.GROUP_WITH_OFFSETS, name)
+                                : StateCommands.deleteGroup(decision, name, true))));
+    }
+
     private static boolean decideDelete(Decision decision, Deletion.Kind kind, String name) {
         StateKey<Long> key = kind.tombstone(name);
         boolean isTopic = kind == Deletion.Kind.TOPIC;

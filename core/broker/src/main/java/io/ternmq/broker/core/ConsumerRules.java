@@ -1,15 +1,20 @@
 package io.ternmq.broker.core;
 
 import io.ternmq.broker.member.ConsumerGroupView;
+import io.ternmq.protocol.legacy.LegacyNames;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.member.ConsumerKind;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateTable;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.state.GroupRows;
 import io.ternmq.shard.state.HeapBytes;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +22,15 @@ import org.jspecify.annotations.Nullable;
 public final class ConsumerRules {
     private final Broker broker;
     private final CreationRules creation;
+    private final boolean isCoordinator;
 
     public ConsumerRules(Broker broker, CreationRules creation) {
+        this(broker, creation, false);
+    }
+
+    /** @param isCoordinator whether the callers are members of Kafka's consumer groups */
+    public ConsumerRules(Broker broker, CreationRules creation, boolean isCoordinator) {
+        this.isCoordinator = isCoordinator;
         this.broker = broker;
         this.creation = creation;
     }
@@ -72,14 +84,22 @@ public final class ConsumerRules {
         return topic;
     }
 
-    /** Returns the group, auto-creating it if that is enabled; otherwise null if it does not exist. */
+    /**
+     * Returns the group, auto-creating it if that is enabled; otherwise null if it does not exist.
+     *
+     * @throws RejectedException if the name needs a higher feature level
+     */
     public @Nullable GroupConfig find(String name) {
+        if (!isCoordinator) {
+            exemptFromExpiry(name);
+        }
         GroupConfig known = broker.shard().catalog().group(name);
         if (known != null || !creation.groups(name) || !hasMemoryFor(name)) {
             return known;
         }
         try {
             GroupConfig created = GroupConfig.of(name);
+            LegacyNames.requireGroup(name, broker.catalog().featureLevel());
             broker.submitQuietly(StateCommands.putGroupIfAbsent(created, Outcome.ignored()));
             return created;
         } catch (IllegalArgumentException e) {
@@ -96,6 +116,18 @@ public final class ConsumerRules {
             return broker.memory().hasCapacity(MemoryUse.METADATA, HeapBytes.of(GroupConfig.of(group)));
         } catch (IllegalArgumentException invalidName) {
             return true;
+        }
+    }
+
+    /** A consumer of another protocol relies on the group's offsets, even if it never moves them. */
+    private void exemptFromExpiry(String group) {
+        StateTable table = broker.catalog().table();
+        if (table.count(GroupRows.KAFKA_ONLY) > 0 && table.contains(GroupRows.KAFKA_ONLY.key(group))) {
+            broker.submitQuietly(StateCommand.write(Outcome.ignored(), decision -> {
+                decision.requireSpace(Decision.RECORDS_BYTES);
+                decision.delete(GroupRows.KAFKA_ONLY.key(group));
+                return true;
+            }));
         }
     }
 

@@ -7,6 +7,7 @@ import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.broker.admin.TopicSchedules;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.send.ProduceOptions;
+import io.ternmq.protocol.legacy.LegacyNames;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.RejectedException;
@@ -75,6 +76,9 @@ public final class ShardScheduleStore implements ScheduleStore {
     public void checkTopic(String topic) {
         try {
             Names.checkTopic(topic);
+            LegacyNames.requireTopic(topic, shard.catalog().featureLevel());
+        } catch (RejectedException tooLong) {
+            throw tooLong.toAdminException();
         } catch (IllegalArgumentException invalid) {
             throw AdminException.invalid(String.valueOf(invalid.getMessage()));
         }

@@ -3,7 +3,10 @@ package io.ternmq.cluster.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.state.StateType;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -46,7 +49,12 @@ class CatalogImageTest {
 
     private void change(Random random, long position) {
         String name = "name-" + random.nextInt(NAMES);
-        switch (random.nextInt(6)) {
+        switch (random.nextInt(7)) {
+            case 5 -> {
+                StateType<Long> type = Deletion.TOPIC_POSITIONS;
+                FeatureLevel level = random.nextBoolean() ? FeatureLevel.V0_1 : FeatureLevel.V0_2;
+                original.publishState(type.key(name).id(), random.nextBoolean() ? type.encode(position, level) : null);
+            }
             case 0, 1 -> original.publishTopic(name, topic(name, 1 + random.nextInt(8)));
             case 2 -> {
                 original.topicDeleted(name, position);
@@ -66,6 +74,9 @@ class CatalogImageTest {
     private void assertSame(String when) {
         assertThat(topics(copy)).as(when).isEqualTo(topics(original));
         assertThat(copy.groups()).as(when).containsExactlyInAnyOrderElementsOf(original.groups());
+        assertThat(copy.table().all(Deletion.TOPIC_POSITIONS))
+                .as(when)
+                .isEqualTo(original.table().all(Deletion.TOPIC_POSITIONS));
         assertThat(copy.settings()).as(when).isEqualTo(original.settings());
         assertThat(copy.deletedTopics().after(-1))
                 .as(when)

@@ -1,5 +1,7 @@
 package io.ternmq.protocol.message;
 
+import io.ternmq.admin.NameEscaping;
+
 /**
  * Byte layout of a message record, big-endian, as RocketMQ clients decode it.
  * <pre>
@@ -45,7 +47,7 @@ public final class MessageRecordLayout {
     public static final int HOST_BYTES_IPV6 = 16 + Integer.BYTES;
 
     public static final int TOPIC_BYTES_MAX_V1 = 127;
-    public static final int TOPIC_BYTES_MAX = 255;
+    public static final int TOPIC_BYTES_MAX = NameEscaping.STORED_CHARS_MAX;
     /** The properties length is a two-byte field that clients read as signed. */
     public static final int PROPERTIES_BYTES_MAX = Short.MAX_VALUE;
     /** Maximum body size on the wire, after any compression. */

@@ -21,6 +21,9 @@ public record TopicName(String topic, @Nullable String tag) {
     /** Maximum levels of a topic name or filter; the upper bound of the setting {@code mqtt.topic-levels-max}. */
     public static final int LEVELS_MAX = 256;
 
+    /** The longest stored name of a topic that MQTT creates. A longer first level uses its topic only if it exists. */
+    public static final int CREATED_CHARS_MAX = 127;
+
     public static final char SEPARATOR = '/';
 
     private static final String EMPTY = "%";

@@ -50,9 +50,9 @@ public final class Names {
     /** In the database engine, the topic that holds the replies of all request-reply calls. */
     private static final String REPLY_TOPIC = "%REPLY%";
 
-    public static final int TOPIC_CHARS_MAX = 127;
+    /** Kafka's limit. It counts the characters of a name as people write it. */
+    public static final int TOPIC_CHARS_MAX = 249;
 
-    private static final int GROUP_CHARS_MAX = 255;
     private static final Set<String> SYSTEM_GROUPS = Set.of(
             TOOLS_GROUP,
             "FILTERSRV_CONSUMER",
@@ -133,12 +133,18 @@ public final class Names {
     public static void checkTopic(String topic) {
         // retry and dead-letter topics are a prefix plus a group name, so they may be longer
         boolean derived = topic.startsWith(RETRY_PREFIX) || topic.startsWith(DEAD_LETTER_PREFIX);
-        check("topic", topic, derived ? GROUP_CHARS_MAX : TOPIC_CHARS_MAX);
+        boolean isCounted =
+                !derived && topic.length() > TOPIC_CHARS_MAX && topic.length() <= NameEscaping.STORED_CHARS_MAX;
+        String written = isCounted ? NameEscaping.unescape(topic) : "";
+        if (topic.isEmpty() || written.length() > TOPIC_CHARS_MAX) {
+            check("topic", written, TOPIC_CHARS_MAX);
+        }
+        check("topic", topic, NameEscaping.STORED_CHARS_MAX);
     }
 
     /** Throws {@link IllegalArgumentException} if the group name is invalid. */
     public static void checkGroup(String group) {
-        check("group", group, GROUP_CHARS_MAX - RETRY_PREFIX.length());
+        check("group", group, NameEscaping.GROUP_CHARS_MAX);
     }
 
     private static void check(String kind, String name, int charsMax) {

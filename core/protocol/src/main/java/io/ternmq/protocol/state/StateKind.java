@@ -18,6 +18,8 @@ public enum StateKind {
     LANE(14),
     REQUEST_MODE(15),
     REDRIVE_MARKS(16),
+    KAFKA_ONLY(17),
+    GROUP_LAST_USED(18),
 
     SCHEDULE(20),
     SCHEDULE_PROGRESS(21),

@@ -148,9 +148,9 @@ class MessageRecordTest {
         MessageRecordEncoder encoder = new MessageRecordEncoder();
         assertThatThrownBy(() -> encoder.encodedLength(RecordFixture.fields("", BODY, "")))
                 .isInstanceOf(MalformedMessageException.class)
-                .hasMessage("topic: 0 bytes (expected: 1..255 bytes)");
+                .hasMessage("topic: 0 bytes (expected: 1..1024 bytes)");
         assertThatThrownBy(() -> encoder.encodedLength(RecordFixture.fields("t".repeat(256), BODY, "")))
-                .hasMessage("topic: 256 bytes (expected: 1..255 bytes)");
+                .hasMessage("topic: 1025 bytes (expected: 1..1024 bytes)");
         assertThatThrownBy(() -> encoder.encodedLength(RecordFixture.fields("t", BODY, "p".repeat(32768))))
                 .hasMessage("properties: 32768 bytes (expected: 0..32767 bytes)");
         byte[] large = new byte[MessageRecordLayout.BODY_BYTES_MAX + 1];

@@ -239,6 +239,9 @@ public final class Catalog {
 
     /** Publishes a row of the state table; null removes it. Shard thread only. */
     public void publishState(StateId id, @Nullable StateValue value) {
+        if (Objects.equals(table.value(id), value)) {
+            return;
+        }
         table.apply(id, value);
         settingsVersion.incrementAndGet();
     }

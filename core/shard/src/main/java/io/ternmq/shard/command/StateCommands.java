@@ -39,9 +39,9 @@ import org.jspecify.annotations.Nullable;
 /** Factories for commands that read or change topics, groups, offsets and settings. Thread-safe. */
 public final class StateCommands {
     /**
-     * The maximum bytes of the records written for one offset, including the record that deletes the queue's leases.
+     * The maximum bytes, without names, of one offset and of the record that deletes its queue's leases.
      */
-    private static final int OFFSET_BYTES = 1_024;
+    private static final int OFFSET_BYTES = 128;
 
     private StateCommands() {}
 
@@ -216,7 +216,11 @@ public final class StateCommands {
     }
 
     private static void seek(Decision decision, List<CommittedOffset> offsets) {
-        decision.requireSpace(Decision.RECORDS_BYTES + (long) OFFSET_BYTES * offsets.size());
+        decision.requireSpace(Decision.RECORDS_BYTES
+                + offsets.stream()
+                        .mapToLong(offset -> OFFSET_BYTES
+                                + 2L * (offset.group().length() + offset.topic().length()))
+                        .sum());
         offsets.forEach(offset -> clearProgress(decision, offset));
         OffsetsCommitted.inParts(offsets).forEach(decision::append);
     }

@@ -3,6 +3,8 @@ package io.ternmq.shard.state;
 import io.ternmq.protocol.state.StateId;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.state.StateType;
+import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.GroupDeleted;
 import io.ternmq.shard.record.OffsetsCommitted;
@@ -16,20 +18,18 @@ import java.util.Set;
  * Finds the rows of a consumer group that end with what they describe: the group's and its members' with the group, and
  * an offset's metadata whenever that offset is replaced or deleted.
  */
-final class GroupRows {
+public final class GroupRows {
+    /**
+     * By group: all of its offsets in this shard come from Kafka's clients, and no other consumer has used it since. Every
+     * commit ends the row, and only a Kafka client's commit writes it again.
+     */
+    public static final StateType<Boolean> KAFKA_ONLY = StateType.of(StateKind.KAFKA_ONLY, Boolean.class);
+
     private GroupRows() {}
 
     static List<StateId> endedBy(ControlRecord record, StateTable table) {
         if (record instanceof OffsetsCommitted committed) {
-            Set<String> groups = table.firstNames(StateKind.OFFSET_METADATA);
-            return groups.isEmpty()
-                    ? List.of()
-                    : committed.offsets().stream()
-                            .filter(row -> groups.contains(row.group()))
-                            .map(row -> new StateId(
-                                    StateKind.OFFSET_METADATA,
-                                    List.of(row.group(), row.topic(), Integer.toString(row.queueId()))))
-                            .toList();
+            return endedBy(committed, table);
         } else if (record instanceof OffsetsDeleted deleted) {
             return inTopic(table.ids(StateKind.OFFSET_METADATA, deleted.group()), deleted.topic());
         } else if (record instanceof TopicDeleted deleted) {
@@ -37,9 +37,27 @@ final class GroupRows {
         } else if (record instanceof GroupDeleted deleted) {
             List<StateId> ended = new ArrayList<>(table.ids(StateKind.GROUP_MEMBER, deleted.group()));
             ended.add(new StateId(StateKind.GROUP_STATE, List.of(deleted.group())));
+            ended.add(new StateId(StateKind.GROUP_LAST_USED, List.of(deleted.group())));
+            ended.add(KAFKA_ONLY.key(deleted.group()).id());
             return ended;
         }
         return List.of();
+    }
+
+    private static List<StateId> endedBy(OffsetsCommitted committed, StateTable table) {
+        Set<String> withMetadata = table.firstNames(StateKind.OFFSET_METADATA);
+        boolean hasKafkaGroups = table.count(KAFKA_ONLY) > 0;
+        List<StateId> ended = new ArrayList<>();
+        for (CommittedOffset row : committed.offsets()) {
+            if (withMetadata.contains(row.group())) {
+                ended.add(new StateId(
+                        StateKind.OFFSET_METADATA, List.of(row.group(), row.topic(), Integer.toString(row.queueId()))));
+            }
+            if (hasKafkaGroups && table.contains(KAFKA_ONLY.key(row.group()))) {
+                ended.add(KAFKA_ONLY.key(row.group()).id());
+            }
+        }
+        return ended;
     }
 
     /** @param topic empty for any */

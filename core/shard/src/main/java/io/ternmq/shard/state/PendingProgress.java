@@ -27,10 +27,17 @@ public final class PendingProgress {
     /** The approximate number of groups copied per page. */
     private static final int GROUPS_PER_PAGE = 300;
 
-    /** The maximum encoded size of one offset, including its names. */
-    private static final int ROW_BYTES_MAX = 512;
+    /** More than the encoded size of one offset without its names. */
+    private static final int ROW_BYTES = 128;
 
-    private record Key(String group, String topic, int queueId) {}
+    /** Keeps one write within the size limit of a command, however long the names are. */
+    private static final int DRAINED_BYTES_MAX = 4 << 20;
+
+    private record Key(String group, String topic, int queueId) {
+        int rowBytes() {
+            return ROW_BYTES + group.length() + topic.length();
+        }
+    }
 
     private final Progress committed;
     private final Map<Key, Long> pending = new HashMap<>();
@@ -104,6 +111,10 @@ public final class PendingProgress {
         long next = Math.max(begin, get(group, topic, queueId));
         LeasedQueue leases = leased.get(new Key(group, topic, queueId));
         return Math.max(0, end - next - (leases == null ? 0 : leases.acknowledgedFrom(next)));
+    }
+
+    public boolean hasBuffered(String group) {
+        return pending.keySet().stream().anyMatch(key -> key.group.equals(group));
     }
 
     public Set<String> topics(String group) {
@@ -223,14 +234,20 @@ public final class PendingProgress {
 
     /** Returns the maximum size of the records for the buffered commits. */
     public long recordBytes() {
-        return (long) ROW_BYTES_MAX * (1 + pending.size());
+        return ROW_BYTES + pending.keySet().stream().mapToLong(Key::rowBytes).sum();
     }
 
-    /** Removes the buffered commits and returns them as records. */
+    /** Removes as many buffered commits as one command can write, and returns them as records. */
     public List<OffsetsCommitted> drain() {
         List<CommittedOffset> rows = new ArrayList<>(pending.size());
-        pending.forEach((key, offset) -> rows.add(new CommittedOffset(key.group, key.topic, key.queueId, offset)));
-        pending.clear();
+        long bytes = 0;
+        for (var entries = pending.entrySet().iterator(); entries.hasNext() && bytes < DRAINED_BYTES_MAX; ) {
+            Map.Entry<Key, Long> entry = entries.next();
+            Key key = entry.getKey();
+            rows.add(new CommittedOffset(key.group, key.topic, key.queueId, entry.getValue()));
+            bytes += key.rowBytes();
+            entries.remove();
+        }
         resetGrowthIfEmpty();
         return OffsetsCommitted.inParts(rows);
     }

@@ -5,6 +5,7 @@ import io.ternmq.shard.record.OffsetsCommitted;
 import io.ternmq.shard.record.OffsetsDeleted;
 import io.ternmq.shard.record.RecordInput;
 import io.ternmq.shard.record.RecordOutput;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -147,15 +148,28 @@ public final class Progress {
         buckets.get(bucket).entrySet().removeIf(group -> remove(group.getKey(), group.getValue(), topic));
     }
 
-    void write(int bucket, RecordOutput out) {
+    /** @param isCompact whether a row has empty names if they are those of the row before; needs feature level 3 */
+    void write(int bucket, RecordOutput out, boolean isCompact) {
         List<CommittedOffset> rows = buckets.get(bucket).entrySet().stream()
                 .flatMap(group -> rows(group.getKey(), group.getValue()))
                 .toList();
-        new OffsetsCommitted(rows).encode(out);
+        List<CommittedOffset> written = new ArrayList<>(rows);
+        for (int i = 1; isCompact && i < rows.size(); i++) {
+            CommittedOffset row = rows.get(i);
+            CommittedOffset before = rows.get(i - 1);
+            if (row.group().equals(before.group()) && row.topic().equals(before.topic())) {
+                written.set(i, new CommittedOffset("", "", row.queueId(), row.offset()));
+            }
+        }
+        new OffsetsCommitted(written).encode(out);
     }
 
     void restore(RecordInput in) {
-        OffsetsCommitted.decode(in).offsets().forEach(this::apply);
+        CommittedOffset named = null;
+        for (CommittedOffset row : OffsetsCommitted.decode(in).offsets()) {
+            named = named == null || !row.topic().isEmpty() ? row : named;
+            apply(new CommittedOffset(named.group(), named.topic(), row.queueId(), row.offset()));
+        }
     }
 
     private static Stream<CommittedOffset> rows(String group, Map<String, long[]> topics) {

@@ -324,7 +324,7 @@ public final class ShardState {
         } else if (slice < PROGRESS_SLICES) {
             groups.write(slice - GROUP_SLICES, out);
         } else if (slice < CURSOR_SLICE) {
-            progress.write(slice - PROGRESS_SLICES, out);
+            progress.write(slice - PROGRESS_SLICES, out, featureLevel.isAtLeast(FeatureLevel.V0_2));
         } else if (slice == CURSOR_SLICE) {
             delayCursors.write(out);
             if (featureLevel.isAtLeast(FeatureLevel.V0_2)) {

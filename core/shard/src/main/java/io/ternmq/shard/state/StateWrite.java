@@ -53,10 +53,19 @@ public final class StateWrite {
      * @throws RejectedException if the row does not fit
      */
     public void requireCapacity(boolean isForClient) {
-        String problem = settings.problem(
-                before == null, valueBytes() - (before == null ? 0 : before.bytes().length), isForClient);
+        String problem = problem(isForClient);
         if (problem != null) {
             throw new RejectedException(ErrorCode.BUSY, problem);
         }
+    }
+
+    /** Returns whether the row fits the limits for state that clients create. */
+    public boolean fitsForClient() {
+        return problem(true) == null;
+    }
+
+    private @Nullable String problem(boolean isForClient) {
+        return settings.problem(
+                before == null, valueBytes() - (before == null ? 0 : before.bytes().length), isForClient);
     }
 }

@@ -13,8 +13,8 @@ class TopicConfigTest {
         assertThatThrownBy(() -> TopicConfig.of("a b", 1))
                 .hasMessageContaining("'a b'")
                 .hasMessageContaining("expected");
-        assertThatThrownBy(() -> TopicConfig.of("", 1)).hasMessageContaining("1..127");
-        assertThatThrownBy(() -> TopicConfig.of("x".repeat(128), 1)).hasMessageContaining("128");
+        assertThatThrownBy(() -> TopicConfig.of("", 1)).hasMessageContaining("1..249");
+        assertThatThrownBy(() -> TopicConfig.of("x".repeat(250), 1)).hasMessageContaining("250");
     }
 
     @Test

@@ -12,15 +12,11 @@ final class SubscriptionNames {
 
     static final String RETRY_PREFIX = "%RETRY%";
 
-    private static final int TOPIC_CHARS_MAX = 255;
-    /** Leaves space for the retry topic's prefix. */
-    private static final int GROUP_CHARS_MAX = TOPIC_CHARS_MAX - RETRY_PREFIX.length();
-
     private SubscriptionNames() {}
 
     static void check(MemberOptions options) {
-        check("group", options.group(), GROUP_CHARS_MAX);
-        options.topics().keySet().forEach(topic -> check("topic", topic, TOPIC_CHARS_MAX));
+        check("group", options.group(), NameEscaping.GROUP_CHARS_MAX);
+        options.topics().keySet().forEach(topic -> check("topic", topic, NameEscaping.STORED_CHARS_MAX));
     }
 
     private static void check(String what, String name, int charsMax) {

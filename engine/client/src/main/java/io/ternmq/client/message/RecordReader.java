@@ -118,8 +118,9 @@ public final class RecordReader {
         byte[] stored = new byte[buffer.getInt(at - Integer.BYTES, ByteOrder.BIG_ENDIAN)];
         buffer.getBytes(at, stored);
         at += stored.length + MessageRecordLayout.topicLengthBytes(record.magic());
-        // The length field has one or two bytes. Its value is at most 255, so reading the last byte is enough.
-        int topicLength = Byte.toUnsignedInt(buffer.getByte(at - 1));
+        int topicLength = record.magic() == MessageRecordLayout.MAGIC_V1
+                ? buffer.getByte(at - Byte.BYTES)
+                : buffer.getShort(at - Short.BYTES, ByteOrder.BIG_ENDIAN);
         String storedTopic = recordTopic.read(buffer, at, topicLength);
         at += topicLength + Short.BYTES;
         byte[] properties = new byte[start + record.totalSize() - at];

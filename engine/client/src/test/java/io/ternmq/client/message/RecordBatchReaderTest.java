@@ -33,7 +33,7 @@ class RecordBatchReaderTest {
         HostAddress.of(new byte[16], 1),
         HostAddress.of(new byte[16], 2)
     };
-    private static final String[] TOPICS = {"orders", "order", "ordert", "o".repeat(200)};
+    private static final String[] TOPICS = {"orders", "order", "ordert", "o".repeat(300)};
 
     @Test
     void deltasDecodeToTheSameMessagesAsFullRecords() {

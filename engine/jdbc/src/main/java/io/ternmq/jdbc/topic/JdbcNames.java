@@ -5,7 +5,7 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AuditAdmin;
 import io.ternmq.admin.NameEscaping;
 
-/** The naming rules for topics and groups, the same as on a server, and the reserved names. */
+/** The naming rules for topics and groups, with the lengths that fit the schema, and the reserved names. */
 public final class JdbcNames {
 
     /**

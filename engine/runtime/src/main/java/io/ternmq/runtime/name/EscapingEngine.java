@@ -199,7 +199,7 @@ public final class EscapingEngine implements Engine {
 
     @Override
     public CompletableFuture<GroupMember> join(MemberOptions options, Runnable events) {
-        String group = escape(options.group());
+        String group = NameEscaping.escapeGroup(options.group());
         Map<String, String> written = new HashMap<>();
         Map<String, Filter> topics = new HashMap<>();
         options.topics().forEach((topic, filter) -> {
@@ -223,7 +223,7 @@ public final class EscapingEngine implements Engine {
     @Override
     public CompletableFuture<ReadResponse> read(ReadRequest request) {
         Partition from = stored(request.partition());
-        String group = escape(request.group());
+        String group = NameEscaping.escapeGroup(request.group());
         if (Spelling.isPlain(from.topic()) && Spelling.isPlain(group)) {
             return engine.read(request);
         }
@@ -255,7 +255,7 @@ public final class EscapingEngine implements Engine {
 
     @Override
     public CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets, Map<Partition, Integer> epochs) {
-        return engine.commit(escape(group), byStoredName(offsets), byStoredName(epochs));
+        return engine.commit(NameEscaping.escapeGroup(group), byStoredName(offsets), byStoredName(epochs));
     }
 
     private static <V> Map<Partition, V> byStoredName(Map<Partition, V> values) {
@@ -266,7 +266,7 @@ public final class EscapingEngine implements Engine {
 
     @Override
     public CompletableFuture<OptionalLong> committed(String group, Partition partition) {
-        return engine.committed(escape(group), stored(partition));
+        return engine.committed(NameEscaping.escapeGroup(group), stored(partition));
     }
 
     @Override
@@ -291,7 +291,7 @@ public final class EscapingEngine implements Engine {
 
     @Override
     public CompletableFuture<Lag> lag(String group, String topic) {
-        return engine.lag(escape(group), escape(topic));
+        return engine.lag(NameEscaping.escapeGroup(group), escape(topic));
     }
 
     @Override

@@ -42,12 +42,14 @@ record EscapingProtocolAdmin(ProtocolAdmin admin) implements ProtocolAdmin {
 
     @Override
     public CompletableFuture<List<String>> groups() {
-        return admin.groups().thenApply(EscapingProtocolAdmin::shown);
+        return admin.groups()
+                .thenApply(names ->
+                        names.stream().map(NameEscaping::unescapeGroup).sorted().toList());
     }
 
     @Override
     public CompletableFuture<Boolean> deleteGroup(String name) {
-        return admin.deleteGroup(escape(name));
+        return admin.deleteGroup(NameEscaping.escapeGroup(name));
     }
 
     /** Not wrapped, because the schedules API escapes topic names itself. */
@@ -63,6 +65,6 @@ record EscapingProtocolAdmin(ProtocolAdmin admin) implements ProtocolAdmin {
 
     @Override
     public CompletableFuture<Void> reset(String group, String topic, Instant time) {
-        return admin.reset(escape(group), escape(topic), time);
+        return admin.reset(NameEscaping.escapeGroup(group), escape(topic), time);
     }
 }

@@ -123,7 +123,7 @@ public final class RuleEvaluator {
     private static List<RuleViolation> violations(AlertRule rule, List<RuleViolation> found) {
         return found.stream()
                 .map(stored -> new RuleViolation(
-                        NameEscaping.unescape(stored.subject()),
+                        NameEscaping.unescapeAny(stored.subject()),
                         stored.value(),
                         NameEscaping.unescape(stored.text()),
                         stored.canStartAlert()))

@@ -111,7 +111,7 @@ public final class ReceiveResource {
                     Problem.of(400, "invalid", "Invalid request", Objects.requireNonNull(subscription.problem())));
         }
         var take = new HttpMessaging.Take(
-                NameEscaping.escape(call.path("group")),
+                NameEscaping.escapeGroup(call.path("group")),
                 subscription,
                 call.get(COUNT, 1),
                 call.get(WAIT, Duration.ZERO).toMillis(),

@@ -47,6 +47,11 @@ final class BrokerConfigs implements ConfigResource {
                         fixed("log.retention.ms", retentionMs()),
                         fixed("min.insync.replicas", quorum()),
                         fixed("num.partitions", newTopicPartitions),
+                        fixed(
+                                "offsets.retention.minutes",
+                                DurationText.parseStored(setting("kafka.offsets-retention"))
+                                        .map(Duration::toMinutes)
+                                        .orElse(-1L)),
                         fixed("socket.request.max.bytes", KafkaLimits.REQUEST_BYTES_MAX));
     }
 

@@ -36,7 +36,7 @@ public final class GroupConfigs implements ConfigResource {
 
     @Override
     public List<Entry> describe(ServerAdmin admin, AdminCaller caller, String name) {
-        String group = NameEscaping.escape(name);
+        String group = NameEscaping.escapeGroup(name);
         require(caller.principal().mayViewGroup(group), name);
         Map<String, String> values = values(admin, group);
         return DEFAULTS.entrySet().stream()
@@ -55,7 +55,7 @@ public final class GroupConfigs implements ConfigResource {
             String name,
             UnaryOperator<Map<String, String>> edit,
             boolean validateOnly) {
-        String group = NameEscaping.escape(name);
+        String group = NameEscaping.escapeGroup(name);
         require(caller.principal().mayManageGroup(group), name);
         AdminRejection.check(KafkaError.INVALID_REQUEST, () -> Names.checkGroup(group));
         Map<String, String> values = edit.apply(values(admin, group));

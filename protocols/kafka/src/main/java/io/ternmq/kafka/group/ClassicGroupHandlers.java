@@ -45,7 +45,7 @@ final class ClassicGroupHandlers {
         boolean isConsumer = request.protocolType().equals(GroupState.CONSUMER)
                 && !request.protocols().isEmpty();
         var join = new JoinClassic(
-                NameEscaping.escape(request.groupId()),
+                NameEscaping.escapeGroup(request.groupId()),
                 new MemberRef(request.memberId(), request.groupInstanceId()),
                 request.sessionTimeoutMs(),
                 request.rebalanceTimeoutMs(),
@@ -87,7 +87,7 @@ final class ClassicGroupHandlers {
             shares.put(each.memberId(), new Share(each.assignment(), partitions));
         }
         var sync = new SyncClassic(
-                NameEscaping.escape(request.groupId()),
+                NameEscaping.escapeGroup(request.groupId()),
                 new MemberRef(request.memberId(), request.groupInstanceId()),
                 request.generationId(),
                 request.protocolType(),
@@ -104,7 +104,7 @@ final class ClassicGroupHandlers {
 
     void heartbeat(HeartbeatApi.Request request, KafkaExchange<HeartbeatApi.Response> exchange) {
         var renew = new RenewClassic(
-                NameEscaping.escape(request.groupId()),
+                NameEscaping.escapeGroup(request.groupId()),
                 new MemberRef(request.memberId(), request.groupInstanceId()),
                 request.generationId());
         groups.call(
@@ -121,7 +121,7 @@ final class ClassicGroupHandlers {
                         .map(each -> new MemberRef(each.memberId(), each.groupInstanceId()))
                         .toList()
                 : List.of(new MemberRef(request.memberId(), null));
-        var remove = new RemoveMembers(NameEscaping.escape(request.groupId()), members);
+        var remove = new RemoveMembers(NameEscaping.escapeGroup(request.groupId()), members);
         groups.call(exchange.connection(), remove, GroupReplies.respond(exchange, reply -> {
             List<GroupError> errors = Objects.requireNonNullElse(reply.value(), List.of());
             return new LeaveGroupApi.Response(

@@ -87,11 +87,10 @@ final class GroupAdminHandlers {
     private ListGroupsApi.Group listed(String name, GroupState state, Predicate<String> types) {
         boolean isShared = state.phase() == GroupState.Phase.EMPTY && hasShareMembers.test(name);
         if (isShared || (state.protocolType().isEmpty() && !types.test("classic"))) {
-            return new ListGroupsApi.Group(
-                    NameEscaping.unescape(name), "share", isShared ? "Stable" : "Empty", "share");
+            return new ListGroupsApi.Group(NameEscaping.groupId(name), "share", isShared ? "Stable" : "Empty", "share");
         }
         return new ListGroupsApi.Group(
-                NameEscaping.unescape(name),
+                NameEscaping.groupId(name),
                 state.protocolType(),
                 GroupReplies.stateName(state),
                 state.type() == GroupState.Type.CLASSIC ? "classic" : "consumer");
@@ -102,7 +101,7 @@ final class GroupAdminHandlers {
         GroupReplies.<String, DescribeGroupsApi.Group>inTurn(
                 client,
                 GroupReplies.distinct(request.groups()),
-                (id, result) -> groups.call(client, new DescribeCoordinated(NameEscaping.escape(id)), reply -> {
+                (id, result) -> groups.call(client, new DescribeCoordinated(NameEscaping.escapeGroup(id)), reply -> {
                     GroupSnapshot group = reply.value();
                     result.accept(
                             group != null && group.state().type() == GroupState.Type.CLASSIC
@@ -111,7 +110,7 @@ final class GroupAdminHandlers {
                                             group,
                                             GroupReplies.operations(
                                                     client.principal(),
-                                                    NameEscaping.escape(id),
+                                                    NameEscaping.escapeGroup(id),
                                                     request.includeAuthorizedOperations()))
                                     : missing(id, reply, exchange.version()));
                 }),
@@ -163,7 +162,9 @@ final class GroupAdminHandlers {
                 client,
                 GroupReplies.distinct(request.groupsNames()),
                 (id, result) -> delete(
-                        client, NameEscaping.escape(id), error -> result.accept(new DeleteGroupsApi.Result(id, error))),
+                        client,
+                        NameEscaping.escapeGroup(id),
+                        error -> result.accept(new DeleteGroupsApi.Result(id, error))),
                 all -> exchange.respond(new DeleteGroupsApi.Response(0, all)));
     }
 

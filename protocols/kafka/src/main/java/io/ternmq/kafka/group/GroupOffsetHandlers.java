@@ -57,7 +57,7 @@ final class GroupOffsetHandlers {
         }
         groups.commit(
                 exchange.connection(),
-                NameEscaping.escape(request.groupId()),
+                NameEscaping.escapeGroup(request.groupId()),
                 new MemberRef(request.memberId(), request.groupInstanceId()),
                 request.generationIdOrMemberEpoch(),
                 offsets,
@@ -85,7 +85,7 @@ final class GroupOffsetHandlers {
         }
         groups.deleteOffsets(
                 exchange.connection(),
-                NameEscaping.escape(request.groupId()),
+                NameEscaping.escapeGroup(request.groupId()),
                 partitions,
                 GroupReplies.respond(exchange, reply -> {
                     List<GroupError> outcomes = reply.value();
@@ -119,7 +119,7 @@ final class GroupOffsetHandlers {
                 ? request.groups()
                 : List.of(new WantedGroup(request.groupId(), null, -1, request.topics()));
         Map<String, WantedGroup> distinct = new LinkedHashMap<>();
-        wanted.forEach(group -> distinct.putIfAbsent(NameEscaping.escape(group.groupId()), group));
+        wanted.forEach(group -> distinct.putIfAbsent(NameEscaping.escapeGroup(group.groupId()), group));
         GroupReplies.<WantedGroup, GroupOffsets>inTurn(
                 exchange.connection(),
                 distinct.values(),
@@ -134,7 +134,7 @@ final class GroupOffsetHandlers {
     private void fetch(KafkaExchange<?> exchange, WantedGroup group, Consumer<GroupOffsets> result) {
         Map<String, Set<Integer>> wanted = group.topics() == null ? null : byTopic(group.topics());
         KafkaConnection client = exchange.connection();
-        groups.fetchOffsets(client, NameEscaping.escape(group.groupId()), wanted, reply -> {
+        groups.fetchOffsets(client, NameEscaping.escapeGroup(group.groupId()), wanted, reply -> {
             // librdkafka does not repeat this request after COORDINATOR_NOT_AVAILABLE, and then never reads its
             // partitions.
             KafkaError error = reply.error() == GroupError.COORDINATOR_NOT_AVAILABLE

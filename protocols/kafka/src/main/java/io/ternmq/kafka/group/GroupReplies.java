@@ -84,7 +84,7 @@ public final class GroupReplies {
     /** Drops repeated groups, so that a small request cannot ask for a huge response. */
     public static Collection<String> distinct(List<String> groupIds) {
         Map<String, String> byStoredName = new LinkedHashMap<>();
-        groupIds.forEach(id -> byStoredName.putIfAbsent(NameEscaping.escape(id), id));
+        groupIds.forEach(id -> byStoredName.putIfAbsent(NameEscaping.escapeGroup(id), id));
         return byStoredName.values();
     }
 

@@ -43,7 +43,7 @@ final class IncrementalGroupHandlers {
         List<String> topics = request.subscribedTopicNames();
         List<OwnedTopic> owned = request.topicPartitions();
         var renew = new RenewIncremental(
-                NameEscaping.escape(request.groupId()),
+                NameEscaping.escapeGroup(request.groupId()),
                 new MemberRef(request.memberId(), request.instanceId()),
                 request.memberEpoch(),
                 request.rebalanceTimeoutMs(),
@@ -91,7 +91,7 @@ final class IncrementalGroupHandlers {
                 GroupReplies.distinct(request.groupIds()),
                 (id, result) -> groups.call(
                         client,
-                        new DescribeCoordinated(NameEscaping.escape(id)),
+                        new DescribeCoordinated(NameEscaping.escapeGroup(id)),
                         reply -> result.accept(
                                 described(id, reply, client.principal(), request.includeAuthorizedOperations()))),
                 all -> exchange.respond(new ConsumerGroupDescribeApi.Response(0, all)));
@@ -124,7 +124,7 @@ final class IncrementalGroupHandlers {
                 group.members().stream()
                         .map(member -> described((IncrementalMember) member))
                         .toList(),
-                GroupReplies.operations(principal, NameEscaping.escape(id), withOperations));
+                GroupReplies.operations(principal, NameEscaping.escapeGroup(id), withOperations));
     }
 
     private static Group failed(String id, KafkaError error, String message) {

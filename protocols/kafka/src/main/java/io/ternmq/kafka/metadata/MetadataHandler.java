@@ -148,7 +148,11 @@ public final class MetadataHandler implements ApiHandler<Request, Response> {
                                     "topic creation", "the topic '" + name + "' was not created: " + failure.detail());
                         }
                         result.accept(failed(
-                                isDisabled ? KafkaError.UNKNOWN_TOPIC_OR_PARTITION : KafkaError.LEADER_NOT_AVAILABLE,
+                                isDisabled
+                                        ? KafkaError.UNKNOWN_TOPIC_OR_PARTITION
+                                        : failure.errorCode() == ErrorCode.ILLEGAL
+                                                ? KafkaError.INVALID_TOPIC_EXCEPTION
+                                                : KafkaError.LEADER_NOT_AVAILABLE,
                                 name,
                                 NO_ID));
                     });

@@ -62,7 +62,7 @@ final class ShareDescribeHandlers {
                 GroupReplies.distinct(request.groupIds()),
                 (id, result) -> groups.call(
                         client,
-                        new DescribeCoordinated(NameEscaping.escape(id)),
+                        new DescribeCoordinated(NameEscaping.escapeGroup(id)),
                         reply -> result.accept(
                                 described(client.principal(), id, reply, request.includeAuthorizedOperations()))),
                 all -> exchange.respond(new ShareGroupDescribeApi.Response(0, all)));
@@ -70,7 +70,7 @@ final class ShareDescribeHandlers {
 
     private DescribedGroup described(
             Principal principal, String id, GroupReply<GroupSnapshot> reply, boolean withOperations) {
-        String group = NameEscaping.escape(id);
+        String group = NameEscaping.escapeGroup(id);
         List<ShareMember> active = members.of(group);
         GroupSnapshot stored = reply.value();
         // A group is created by its first fetch, which may follow its first heartbeat.
@@ -124,7 +124,7 @@ final class ShareDescribeHandlers {
             KafkaExchange<DescribeShareGroupOffsetsApi.Response> exchange) {
         KafkaConnection client = exchange.connection();
         Map<String, WantedGroup> distinct = new LinkedHashMap<>();
-        request.groups().forEach(group -> distinct.putIfAbsent(NameEscaping.escape(group.groupId()), group));
+        request.groups().forEach(group -> distinct.putIfAbsent(NameEscaping.escapeGroup(group.groupId()), group));
         GroupReplies.<WantedGroup, GroupResult>inTurn(
                 client,
                 distinct.values(),
@@ -133,7 +133,7 @@ final class ShareDescribeHandlers {
     }
 
     private void describeOffsets(KafkaConnection client, WantedGroup wanted, Consumer<GroupResult> result) {
-        groups.fetchOffsets(client, NameEscaping.escape(wanted.groupId()), null, reply -> {
+        groups.fetchOffsets(client, NameEscaping.escapeGroup(wanted.groupId()), null, reply -> {
             List<GroupOffset> found = reply.value();
             if (found == null) {
                 result.accept(new GroupResult(

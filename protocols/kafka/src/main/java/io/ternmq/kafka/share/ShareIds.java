@@ -17,7 +17,7 @@ final class ShareIds {
 
     /** Returns the stored name of a group that the client may consume in. */
     static String group(KafkaConnection client, @Nullable String groupId) {
-        String group = NameEscaping.escape(Objects.requireNonNullElse(groupId, ""));
+        String group = NameEscaping.escapeGroup(Objects.requireNonNullElse(groupId, ""));
         try {
             Names.checkGroup(group);
         } catch (IllegalArgumentException invalid) {

@@ -40,7 +40,7 @@ final class ShareOffsetHandlers {
 
     void alter(AlterShareGroupOffsetsApi.Request request, KafkaExchange<AlterShareGroupOffsetsApi.Response> exchange) {
         KafkaConnection client = exchange.connection();
-        String group = NameEscaping.escape(request.groupId());
+        String group = NameEscaping.escapeGroup(request.groupId());
         List<GroupOffset> offsets = request.topics().stream()
                 .flatMap(topic -> topic.partitions().stream()
                         .map(partition -> new GroupOffset(
@@ -94,7 +94,7 @@ final class ShareOffsetHandlers {
     void delete(
             DeleteShareGroupOffsetsApi.Request request, KafkaExchange<DeleteShareGroupOffsetsApi.Response> exchange) {
         KafkaConnection client = exchange.connection();
-        String group = NameEscaping.escape(request.groupId());
+        String group = NameEscaping.escapeGroup(request.groupId());
         if (client.principal().mayManageGroup(group) && members.isActive(group)) {
             exchange.respond(
                     new DeleteShareGroupOffsetsApi.Response(0, KafkaError.NON_EMPTY_GROUP, NOT_EMPTY, List.of()));

@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.Callback;
@@ -88,7 +89,7 @@ final class QueueRetention {
     static void add(TopicFilter filter, Set<String> names) {
         if (names.size() <= QueuedTopics.NAMES_MAX && !filter.levels().get(0).equals("$SYS")) {
             String topic = Objects.requireNonNullElse(filter.brokerTopic(), QueuedTopics.ALL);
-            names.add(topic.length() <= Names.TOPIC_CHARS_MAX ? topic : Names.DEVICES_TOPIC);
+            names.add(topic.length() <= NameEscaping.STORED_CHARS_MAX ? topic : Names.DEVICES_TOPIC);
         }
     }
 

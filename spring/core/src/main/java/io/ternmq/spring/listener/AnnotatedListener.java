@@ -68,6 +68,9 @@ final class AnnotatedListener {
                 annotation.broadcast(),
                 expressions.flag("autoStartup", annotation.autoStartup()).orElse(defaults.autoStartup()));
         require(
+                !definition.group().contains("${"),
+                "group: '" + definition.group() + "' (expected: a placeholder that has a value)");
+        require(
                 !definition.group().isEmpty(),
                 "no group (expected: @TernListener(group = …), or ternmq.consumer.group, or spring.application.name)");
         readCalls(filter, methods);

@@ -156,7 +156,7 @@ class KafkaCoordinatorTest {
     @Test
     void theRulesOfGroupsApply() throws IOException {
         start("group.auto-create=false");
-        assertThat(join("no spaces", MINUTES_MS).errorCode()).isEqualTo(KafkaError.INVALID_GROUP_ID);
+        assertThat(join("g".repeat(1_018), MINUTES_MS).errorCode()).isEqualTo(KafkaError.INVALID_GROUP_ID);
         assertThat(join("billing", MINUTES_MS).errorCode()).isEqualTo(KafkaError.GROUP_ID_NOT_FOUND);
         assertThat(commit("billing", -1, "")).isEqualTo(KafkaError.GROUP_ID_NOT_FOUND);
 

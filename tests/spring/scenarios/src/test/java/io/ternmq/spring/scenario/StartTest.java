@@ -152,7 +152,7 @@ class StartTest {
             delimiter = '|',
             value = {
                 "topic=or ders | topic: 'or ders' (expected: letters",
-                "group=my group | group: 'my group' (expected: letters",
+                "group=#{'g'.repeat(1018)} | group: a name of 1018 characters",
                 "sql=price >> 5 | filter: SQL92 expression: '>' at 8",
                 "batch=500 | batch: 500 (expected: 1 to 32)",
                 "executor=pool | executor: 'pool' (expected: the name of a bean of type Executor)",

@@ -1,0 +1,139 @@
+package io.ternmq.coordinator;
+
+import io.ternmq.admin.NameEscaping;
+import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.admin.ShardAccess;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.Node;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.state.StateType;
+import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.state.GroupRows;
+import io.ternmq.shard.state.RetentionHold;
+import io.ternmq.shard.state.StateWrite;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the groups that Kafka's clients have stopped using, with their offsets. A group stays unless every shard shows
+ * that nobody else relies on it. It also stays if its next consumer could not create it again as it is. Runs on the
+ * metadata shard's leader, from feature level 3 on. Thread-safe.
+ */
+final class GroupExpiry {
+    /** By group without members: when it was last used, in epoch milliseconds. It may be up to one period earlier. */
+    static final StateType<Long> LAST_USED = StateType.of(StateKind.GROUP_LAST_USED, Long.class);
+
+    private static final Logger LOG = LoggerFactory.getLogger(GroupExpiry.class);
+    private static final long PERIOD_MS_MAX = TimeUnit.MINUTES.toMillis(10);
+    private static final int PERIODS_MIN = 4;
+
+    private final LocalShard shard;
+    private final long retentionMs;
+
+    /** The time between checks, and between updates of a group's row. */
+    private final long periodMs;
+
+    GroupExpiry(LocalShard shard, long retentionMs) {
+        this.shard = shard;
+        this.retentionMs = retentionMs;
+        this.periodMs = Math.min(PERIOD_MS_MAX, retentionMs / PERIODS_MIN);
+    }
+
+    /** Checks the groups periodically, for as long as this node leads the shard. */
+    void start() {
+        shard.adminExecutor().schedulePeriodic(periodMs, this::expire);
+    }
+
+    /** Restarts the group's retention time. */
+    void noteUse(Decision decision, String group) {
+        StateKey<Long> key = LAST_USED.key(group);
+        if (decision.state().table().getOrDefault(key, 0L) + periodMs < decision.nowMs()
+                && decision.state().groups().get(group) != null) {
+            note(decision, key, decision.nowMs());
+        }
+    }
+
+    /** Stops the retention time of a group that has members. */
+    static void suspend(Decision decision, String group) {
+        decision.delete(LAST_USED.key(group));
+    }
+
+    /** Writes a row that expiry needs. Without the level or the room for a new one, the group stays. */
+    static <V> void note(Decision decision, StateKey<V> key, V value) {
+        if (decision.featureLevel().isAtLeast(FeatureLevel.V0_2)) {
+            var write = new StateWrite(decision.state(), key, value);
+            if (write.fitsForClient()) {
+                decision.requireSpace(Decision.RECORDS_BYTES);
+                decision.append(write.record());
+            }
+        }
+    }
+
+    static boolean hasOnlyKafkaOffsets(Decision decision, String group) {
+        return decision.state().table().contains(GroupRows.KAFKA_ONLY.key(group))
+                || decision.progress().topics(group).isEmpty();
+    }
+
+    /** Returns whether a shard has no sign of the group's use by another protocol. */
+    static boolean isKafkaOnly(LocalShard shard, Decision decision, String group) {
+        return hasOnlyKafkaOffsets(decision, group)
+                && !decision.progress().hasBuffered(group)
+                && shard.broker().membership().consumers(group) == null
+                && Stream.of(Names.retryTopic(group), Names.deadLetterTopic(group))
+                        .flatMap(name ->
+                                Stream.ofNullable(decision.state().topics().get(name)))
+                        .flatMapToInt(topic -> IntStream.of(topic.queueNos()))
+                        .allMatch(queueNo -> decision.nextOffset(queueNo) == 0);
+    }
+
+    private void expire(AdminService admin) {
+        Catalog catalog = shard.broker().catalog();
+        for (StateKey<Long> key : catalog.table().keys(LAST_USED)) {
+            String group = key.name(0);
+            // The shard's writer decides again, because a client may have returned meanwhile.
+            Predicate<Decision> isStillDue = decision ->
+                    isDue(decision.state().table(), decision.state().groups().get(group))
+                            && isKafkaOnly(shard, decision, group);
+            if (isDue(catalog.table(), catalog.group(group))
+                    && allShardsAgree(new ShardOffsets.CheckGroupExpiry(group, false))
+                    && allShardsAgree(new ShardOffsets.CheckGroupExpiry(group, true))
+                    && admin.tombstones().deleteGroupIf(group, isStillDue)) {
+                LOG.info(
+                        "Deleted the group '{}' and its offsets: unused for kafka.offsets-retention",
+                        NameEscaping.unescapeGroup(group));
+            }
+        }
+    }
+
+    private boolean isDue(StateTable table, @Nullable GroupConfig group) {
+        if (group == null
+                || !group.equals(GroupConfig.of(group.name()))
+                || !shard.identity().creation().groups(group.name())
+                || !table.ids(StateKind.GROUP_MEMBER, group.name()).isEmpty()) {
+            return false;
+        }
+        Long usedMs = table.get(LAST_USED.key(group.name()));
+        return usedMs != null
+                && shard.broker().shard().retentionAgeMs(usedMs) >= retentionMs + periodMs
+                && shard.timeMs()
+                        >= RetentionHold.expiresMs(shard.broker().catalog(), usedMs, usedMs + retentionMs + periodMs);
+    }
+
+    /** Throws if a shard does not respond. */
+    private boolean allShardsAgree(ShardOffsets.CheckGroupExpiry check) {
+        Node node = shard.node();
+        return node.router().shards().stream()
+                .allMatch(each -> ShardAccess.await(node.callAsync(each, node.internalCaller(), check)));
+    }
+}

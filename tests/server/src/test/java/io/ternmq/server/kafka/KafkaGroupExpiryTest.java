@@ -1,0 +1,129 @@
+package io.ternmq.server.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ternmq.server.HttpApi;
+import io.ternmq.server.NodePorts;
+import io.ternmq.server.ServerFixture;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class KafkaGroupExpiryTest {
+    private static final TopicPartition FIRST = new TopicPartition("orders", 0);
+    private static final TopicPartition SECOND = new TopicPartition("orders", 1);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @TempDir
+    Path folder;
+
+    private ServerFixture server;
+    private HttpApi api;
+    private Admin admin;
+
+    private void start(String setting) throws IOException {
+        server = ServerFixture.start(
+                folder,
+                "grpc.enabled=false",
+                "mqtt.enabled=false",
+                "server.shards=2",
+                "broker.port=" + NodePorts.find(1).get(0),
+                setting);
+        api = new HttpApi(server.server().httpPorts().get(0), "");
+        admin = Admin.create(settings());
+    }
+
+    @AfterEach
+    void stop() {
+        admin.close();
+        server.close();
+    }
+
+    private Map<String, Object> settings() {
+        return new HashMap<>(
+                Map.of("bootstrap.servers", "127.0.0.1:" + server.server().kafkaPort()));
+    }
+
+    private KafkaConsumer<String, String> consumer(String group) {
+        Map<String, Object> settings = settings();
+        settings.putAll(Map.of("group.id", group, "auto.offset.reset", "earliest", "group.protocol", "consumer"));
+        return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+    }
+
+    private List<String> groups() throws Exception {
+        return admin.listGroups().all().get().stream()
+                .map(GroupListing::groupId)
+                .toList();
+    }
+
+    private Map<TopicPartition, OffsetAndMetadata> offsets(String group) throws Exception {
+        return admin.listConsumerGroupOffsets(group)
+                .partitionsToOffsetAndMetadata()
+                .get();
+    }
+
+    private void commit(String group) throws Exception {
+        admin.alterConsumerGroupOffsets(
+                        group, Map.of(FIRST, new OffsetAndMetadata(0), SECOND, new OffsetAndMetadata(0)))
+                .all()
+                .get();
+    }
+
+    private void awaitExpiry(String group) {
+        await().atMost(PATIENCE)
+                .until(() -> !groups().contains(group) && offsets(group).isEmpty());
+    }
+
+    @Test
+    void onlyGroupsThatNobodyElseReliesOnExpire() throws Exception {
+        start("kafka.offsets-retention=7d");
+        admin.createTopics(List.of(new NewTopic("orders", 2, (short) 1))).all().get();
+        List<String> kept = List.of("polled", "taken-over", "configured");
+        try (var producer = new KafkaProducer<>(settings(), new StringSerializer(), new StringSerializer())) {
+            commit("polled");
+            api.text("POST", "groups/polled/take?topic=orders", ""); // finds nothing, and so moves no offset
+            producer.send(new ProducerRecord<>("orders", 1, "key", "value")).get();
+        }
+        api.text("POST", "groups/taken-over/take?topic=orders&wait=30s", "");
+        commit("taken-over");
+        api.text("PUT", "groups/configured", "{\"retriesMax\": 3}");
+        commit("configured");
+        commit("unused");
+        stop();
+        start("kafka.offsets-retention=1s");
+        awaitExpiry("unused");
+
+        try (var member = consumer("active")) {
+            member.subscribe(List.of("orders"));
+            assertThat(member.poll(PATIENCE)).hasSize(1);
+            member.commitSync();
+            commit("later");
+            awaitExpiry("later");
+            assertThat(offsets("active")).containsKey(SECOND);
+        }
+        awaitExpiry("active");
+        for (String group : kept) {
+            assertThat(offsets(group)).as(group).containsKeys(FIRST, SECOND);
+        }
+        assertThat(api.text("GET", "topics?all=true", "")).doesNotContain("%RETRY%unused");
+    }
+}
