@@ -100,6 +100,7 @@ final class CleanerSimulation {
                             Long.toString(lagMs),
                             "delete.retention.ms",
                             Long.toString(tombstoneMs))));
+            check();
             for (int i = 0; i < 400; i++) {
                 step();
                 check();
