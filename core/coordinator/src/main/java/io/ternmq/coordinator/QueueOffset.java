@@ -8,6 +8,11 @@ record QueueOffset(String topic, int queueId, long offset, int leaderEpoch, Stri
         return new QueueOffset(offset.topic(), queueId, offset.offset(), offset.leaderEpoch(), offset.metadata());
     }
 
+    /** Drops an epoch that the partition has not reached, such as another cluster's. A Java client would wait for it. */
+    QueueOffset withEpochUpTo(int currentEpoch) {
+        return leaderEpoch <= currentEpoch ? this : new QueueOffset(topic, queueId, offset, -1, metadata);
+    }
+
     GroupOffset inPartition(int partition) {
         return new GroupOffset(topic, partition, offset, leaderEpoch, metadata);
     }

@@ -9,6 +9,7 @@ import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
+import io.ternmq.shard.catalog.EpochPage;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommand;
@@ -156,7 +157,9 @@ sealed interface ShardOffsets {
                     long offset = decision.progress().get(group, name, queue);
                     if (offset != Progress.NONE) {
                         OffsetMetadata row = decision.state().table().get(OffsetMetadata.key(group, name, queue));
-                        found.add(QueueOffset.ofRow(name, queue, offset, row));
+                        int epoch = EpochPage.history(decision.state().table(), name, queue)
+                                .current();
+                        found.add(QueueOffset.ofRow(name, queue, offset, row).withEpochUpTo(epoch));
                     }
                 }
             }

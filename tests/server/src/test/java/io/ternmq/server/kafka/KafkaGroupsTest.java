@@ -162,7 +162,7 @@ class KafkaGroupsTest {
                 .boxed()
                 .collect(Collectors.toMap(
                         partition -> new TopicPartition(topic, partition),
-                        partition -> new OffsetAndMetadata(0, Optional.of(7), "état " + partition)));
+                        partition -> new OffsetAndMetadata(0, Optional.of(0), "état " + partition)));
     }
 
     @ParameterizedTest

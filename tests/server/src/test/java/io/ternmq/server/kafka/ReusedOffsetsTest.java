@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -39,6 +40,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -130,6 +132,19 @@ class ReusedOffsetsTest {
 
         assertThatThrownBy(() -> member.commitSync(beyond)).isInstanceOf(CommitFailedException.class);
         expect(sent);
+    }
+
+    @Test
+    void aConsumerResumesAtAnOffsetThatWasCommittedWithTheEpochOfAnotherCluster() throws Exception {
+        start("data", Loss.RESTORE);
+        run("topic", "create", TOPIC, "--queues", "1", "--connect", url);
+        List<String> sent = send("kept", 10);
+        var partition = new TopicPartition(TOPIC, 0);
+        kafka(Map.of("group.id", "moved")).commitSync(Map.of(partition, new OffsetAndMetadata(4, Optional.of(7), "")));
+
+        kafka(Map.of("group.id", "moved")).assign(List.of(partition));
+
+        expect(sent.subList(4, 10));
     }
 
     private void lose(Loss loss, String data) throws Exception {
