@@ -121,13 +121,14 @@ public final class Topics implements TopicAdmin {
             return new Page<>(List.of(), null);
         }
         int from = page.after().isEmpty() ? 0 : lastPartition(page.after(), topic) + 1;
-        int to = Math.min(from + page.limit(), topic.queueCount());
+        int count = Math.max(topic.partitionCount(), shard.readableQueues(topic));
+        int to = Math.min(from + page.limit(), count);
         StoreTimes times = new StoreTimes(shard.shard(), shard.scratch());
         return new Page<>(
                 IntStream.range(from, Math.max(from, to))
                         .mapToObj(queueId -> partition(topic, queueId, times))
                         .toList(),
-                to < topic.queueCount() ? Integer.toString(to - 1) : null);
+                to < count ? Integer.toString(to - 1) : null);
     }
 
     private PartitionView partition(Topic topic, int queueId, StoreTimes times) {
@@ -140,8 +141,8 @@ public final class Topics implements TopicAdmin {
                 begin,
                 end,
                 Math.max(0, end - begin),
-                queueId < topic.config().readQueues(),
-                queueId < topic.config().writeQueues(),
+                queueId < topic.readQueues(),
+                queueId < topic.writeQueues(),
                 instant(times.first(queueNo)),
                 instant(times.last(queueNo)),
                 shard.label(),

@@ -112,7 +112,10 @@ class StoredPartitionMapTest {
                         .isEmpty();
                 var send = new ResendRequest("config", Map.of(), new byte[1], 0, 0, 0);
                 assertThatThrownBy(() -> admin.shard().producer().send(send))
-                        .hasMessage("the topic 'config' has no partitions in this shard");
+                        .hasMessageContaining(
+                                level == FeatureLevel.V0_1
+                                        ? "tern upgrade finalize"
+                                        : "has no partitions in this shard");
             });
         }
     }
@@ -178,6 +181,20 @@ class StoredPartitionMapTest {
         }
         assertThat(counts).containsExactly(10, 10, 10);
         assertThat(first.catalog().topics()).extracting(Topic::id).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aNamesakeWithTheSameTotalKeepsTheRoute() {
+        setShardCount(3);
+        first.run(admin -> {
+            admin.topics().createWithTotal("orders", 2, TopicAdmin.Change.NONE);
+            admin.topics().delete("orders");
+            admin.topics().createWithTotal("other", 1, TopicAdmin.Change.NONE);
+        });
+        first.restart();
+        first.run(admin -> admin.topics().createWithTotal("orders", 2, TopicAdmin.Change.NONE));
+
+        assertThat(first.catalog().partitionMap("orders", CURRENT)).hasToString("[0,1]");
     }
 
     @Test

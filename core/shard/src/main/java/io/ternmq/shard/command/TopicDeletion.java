@@ -56,10 +56,9 @@ public final class TopicDeletion {
                 || hasDelayed(decision)
                 || IntStream.of(deleted.queueNos()).anyMatch(queueNo -> decision.nextOffset(queueNo) > 0);
         decision.requireSpace(Decision.RECORDS_BYTES);
-        state.topics()
-                .legacy()
-                .delete(Objects.requireNonNull(state.topics().get(deleted.topic())))
-                .forEach(decision::append);
+        Topic topic = Objects.requireNonNull(state.topics().get(deleted.topic()));
+        state.topics().legacy().delete(topic).forEach(decision::append);
+        FormerPlacement.remember(decision, topic);
         decision.append(deleted);
         long position = decision.lastRecordPosition();
         forgetOldest(decision, DeletedTopics.key(deleted.topic()));
@@ -86,7 +85,10 @@ public final class TopicDeletion {
         if (table.count(Deletion.TOPIC_POSITIONS) >= REMEMBERED_MAX && !table.contains(added)) {
             table.keys(Deletion.TOPIC_POSITIONS).stream()
                     .min(Comparator.comparingLong(key -> table.getOrDefault(key, 0L)))
-                    .ifPresent(decision::delete);
+                    .ifPresent(oldest -> {
+                        decision.delete(oldest);
+                        FormerPlacement.forget(decision, oldest.id().names().get(0));
+                    });
         }
     }
 }

@@ -49,7 +49,8 @@ public final class TopicTotals {
     private static PartitionMap placed(Decision decision, TopicConfig config, int total) {
         long[] loads = loads(decision);
         if (TopicChanges.hasRecords(decision) && !config.isPrioritized()) {
-            return PartitionMap.placed(total, loads);
+            PartitionMap former = FormerPlacement.find(decision, config.name(), total);
+            return former == null ? PartitionMap.placed(total, loads) : former;
         }
         int shards = PartitionTotals.create(total, loads.length).shardCount();
         return PartitionMap.uniform(shards, total / shards);

@@ -81,6 +81,10 @@ public final class RouteRequests {
                 addShard(exchange, local, routes.offersWrites(), listsProxyReads, isRocketMq, allQueues, brokers);
             }
             others.forEach(shard -> addShard(exchange, shard, true, listsProxyReads, isRocketMq, allQueues, brokers));
+            if (isRocketMq && local == null && !routes.partitionMap(topic).hasShard(0)) {
+                // Replies pass through this shard, and a requester registers only with the brokers of its routes.
+                brokers.add(broker(exchange));
+            }
         }
         if (allQueues.isEmpty()) {
             exchange.respond(ResponseCode.TOPIC_NOT_EXIST, "no route for the topic '" + topic + "'");

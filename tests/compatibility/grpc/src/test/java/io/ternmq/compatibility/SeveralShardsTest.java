@@ -38,9 +38,11 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
+import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.selector.SelectMessageQueueByHash;
+import org.apache.rocketmq.client.utils.MessageUtil;
 import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageConst;
@@ -320,6 +322,74 @@ class SeveralShardsTest {
         Waiting.within(Duration.ofMinutes(1))
                 .until(() -> handled.values().stream().mapToInt(List::size).sum() >= KEYS * partitions.size());
         assertThat(handled.values()).hasSize(KEYS).containsOnly(List.of("0", "1", "2"));
+    }
+
+    @Test
+    void keysKeepTheirOrderWhileATopicOutsideTheFirstShardGrowsUnevenly() throws Exception {
+        String topic = topicOutsideTheFirstShard();
+        var producer = clients.producer(topic);
+        List<Integer> totals = List.of(2, 4, 5, 5);
+        for (int round = 0; round < totals.size(); round++) {
+            for (int key = 0; key < KEYS; key++) {
+                producer.send(GrpcClients.message(topic, "" + 2 * round)
+                        .setMessageGroup("key-" + key)
+                        .build());
+                mq.producer()
+                        .timeout(TIMEOUT)
+                        .open()
+                        .send(Message.to(topic).orderingGroup("key-" + key).body("" + (2 * round + 1)));
+            }
+            mq.admin().putTopicWithTotal(topic, totals.get(round), Map.of());
+        }
+
+        Map<String, List<String>> handled = new ConcurrentHashMap<>();
+        var unused = clients.pushConsumer(clients.group("ordered", true, 16), topic, message -> {
+            handled.computeIfAbsent(message.getMessageGroup().orElseThrow(), key -> new CopyOnWriteArrayList<>())
+                    .add(UTF_8.decode(message.getBody()).toString());
+            return ConsumeResult.SUCCESS;
+        });
+
+        Waiting.within(Duration.ofMinutes(1))
+                .until(() -> handled.values().stream().mapToInt(List::size).sum() >= 2 * KEYS * totals.size());
+        assertThat(handled.values()).hasSize(KEYS).containsOnly(List.of("0", "1", "2", "3", "4", "5", "6", "7"));
+        assertThat(admin.examineTopicStats(topic).getOffsetTable()).hasSize(5);
+        assertThat(kafka.partitionsFor(topic)).hasSize(5);
+    }
+
+    @Test
+    void aRequestToATopicOutsideTheFirstShardGetsItsReply() throws Exception {
+        String topic = topicOutsideTheFirstShard();
+        var unused = RemotingClients.consumer(
+                clients, clients.group("responders", false, 16), topic, (requests, context) -> {
+                    try {
+                        remoting.send(MessageUtil.createReplyMessage(requests.get(0), "pong".getBytes(UTF_8)));
+                    } catch (Exception e) {
+                        throw new IllegalStateException(e);
+                    }
+                    return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
+                });
+
+        assertThat(RemotingClients.producer(clients)
+                        .request(remotingMessage(topic, "ping"), TIMEOUT.toMillis())
+                        .getBody())
+                .asString(UTF_8)
+                .isEqualTo("pong");
+    }
+
+    /** Returns a topic with one partition. The topics that land in the first shard make it the fullest. */
+    private String topicOutsideTheFirstShard() {
+        String topic;
+        do {
+            topic = GrpcClients.unique("small");
+            mq.admin().putTopicWithTotal(topic, 1, Map.of());
+        } while (mq.admin()
+                .topic(topic)
+                .orElseThrow()
+                .partitions()
+                .get(0)
+                .broker()
+                .equals(BROKERS.get(0)));
+        return topic;
     }
 
     private void assertOnePartitionForEachBody(String topic, int count) throws Exception {

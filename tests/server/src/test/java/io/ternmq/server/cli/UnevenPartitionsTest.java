@@ -71,6 +71,9 @@ class UnevenPartitionsTest {
         mq.admin().putTopicWithTotal(topic, total + 3, Map.of());
         assertKeysAgree(topic, total + 3);
 
+        assertThat(rest.json("POST", "groups/billing/take?wait=20s&topic=" + topic, "")
+                        .path("items"))
+                .isNotEmpty();
         List<String> bodies = new ArrayList<>();
         try (Reader reader = mq.reader(topic).startAt(StartAt.EARLIEST).open()) {
             await().atMost(PATIENCE).pollInSameThread().until(() -> {
