@@ -109,10 +109,19 @@ final class ShardChooser {
         if (map == null) {
             return router.metadata();
         }
+        ShardHandle shard = next(topic, map);
+        for (int tries = 1; tries < map.shardCount() && !isWritable(shard); tries++) {
+            shard = next(topic, map);
+        }
+        // Consecutive partitions can share a shard, so those turns need not have reached all.
+        return isWritable(shard)
+                ? shard
+                : after(shard, topic).stream().findFirst().orElse(shard);
+    }
+
+    private ShardHandle next(String topic, PartitionMap map) {
         int turn = map.shardCount() == 1 ? 0 : turns.counter(topic).getAndIncrement();
-        ShardHandle shard = router.shard(Math.min(map.shard(Math.floorMod(turn, map.count())), router.count() - 1));
-        List<ShardHandle> others = isWritable(shard) ? List.of() : after(shard, topic);
-        return others.isEmpty() ? shard : others.get(Math.floorMod(turn / map.count(), others.size()));
+        return router.shard(Math.min(map.shard(Math.floorMod(turn, map.count())), router.count() - 1));
     }
 
     /** Returns the fallback shards to try after {@code first} has rejected a message that has neither key nor id. */
