@@ -149,7 +149,7 @@ class MessageRecordTest {
         assertThatThrownBy(() -> encoder.encodedLength(RecordFixture.fields("", BODY, "")))
                 .isInstanceOf(MalformedMessageException.class)
                 .hasMessage("topic: 0 bytes (expected: 1..1024 bytes)");
-        assertThatThrownBy(() -> encoder.encodedLength(RecordFixture.fields("t".repeat(256), BODY, "")))
+        assertThatThrownBy(() -> encoder.encodedLength(RecordFixture.fields("t".repeat(1025), BODY, "")))
                 .hasMessage("topic: 1025 bytes (expected: 1..1024 bytes)");
         assertThatThrownBy(() -> encoder.encodedLength(RecordFixture.fields("t", BODY, "p".repeat(32768))))
                 .hasMessage("properties: 32768 bytes (expected: 0..32767 bytes)");
@@ -161,7 +161,7 @@ class MessageRecordTest {
     @Test
     void theLargestRecordIsAsLargeAsTheLayoutSays() {
         MessageFields fields = RecordFixture.fields(
-                        "t".repeat(255), new byte[MessageRecordLayout.BODY_BYTES_MAX], "p".repeat(32767))
+                        "t".repeat(1024), new byte[MessageRecordLayout.BODY_BYTES_MAX], "p".repeat(32767))
                 .bornHost(RecordFixture.IPV6)
                 .storeHost(RecordFixture.IPV6);
         assertThat(new MessageRecordEncoder().encodedLength(fields)).isEqualTo(MessageRecordLayout.RECORD_BYTES_MAX);
