@@ -35,6 +35,18 @@ public interface Admin {
     Optional<TopicDescription> topic(String name);
 
     /**
+     * Returns the number that each partition has in the whole topic, as Kafka's clients, the console and the commands
+     * show it. A retried message or a dead letter is stored elsewhere, so these numbers do not apply to it.
+     *
+     * @param topic the topic name
+     * @return an immutable snapshot; empty if the topic does not exist, or is on several brokers of RocketMQ or
+     *     TernMQ 0.1, which report no numbers
+     */
+    default Map<Partition, Integer> partitionNumbers(String topic) {
+        throw new UnsupportedException("this implementation does not number partitions");
+    }
+
+    /**
      * Creates a topic, or changes the partition count of an existing one. Ordered consumers still get the messages of
      * each ordering group in order.
      *

@@ -9,25 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param topic the topic name
  * @param broker the name of the broker that hosts it
  * @param id its number on that broker, 0 or more
- * @param number its number in the whole topic, as Kafka's clients, the console and the commands show it. It is
- *     {@link #UNKNOWN_NUMBER} for a retry or a dead letter, with several brokers of RocketMQ or TernMQ 0.1, and until
- *     the client's route lists a new partition. For up to 30 seconds after another client has created the topic anew,
- *     it can come from the earlier route. Equality and order ignore it
  */
-public record Partition(String topic, String broker, int id, int number) implements Comparable<Partition> {
-    /** The {@link #number} of a partition for which it is not known. */
-    public static final int UNKNOWN_NUMBER = -1;
-
-    /**
-     * Names a partition without its {@link #number}.
-     *
-     * @param topic the topic name
-     * @param broker the name of the broker that hosts it
-     * @param id its number on that broker, 0 or more
-     */
-    public Partition(String topic, String broker, int id) {
-        this(topic, broker, id, UNKNOWN_NUMBER);
-    }
+public record Partition(String topic, String broker, int id) implements Comparable<Partition> {
 
     @Override
     public int compareTo(Partition other) {

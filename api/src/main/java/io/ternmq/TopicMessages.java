@@ -30,7 +30,7 @@ public interface TopicMessages {
     /**
      * Looks up a message by its place, such as a Kafka client logs it.
      *
-     * @param partition the {@linkplain Partition#number partition's number}
+     * @param partition the {@linkplain Admin#partitionNumbers partition's number}
      * @param offset 0 or more
      * @return the message; empty if it or the topic does not exist
      * @throws InvalidRequestException if the topic has no such partition

@@ -14,6 +14,8 @@ import io.ternmq.engine.OffsetRange;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -92,19 +94,20 @@ final class ListCommand extends QueueCommand {
             } else if (key != null) {
                 queue.byKey(stored, key, countMax).stream().limit(countMax).forEach(this::show);
             } else {
-                browse(queue, queues(all));
+                Map<Partition, Integer> numbers = queue.partitionNumbers(stored);
+                browse(queue, queues(all, each -> numbers.getOrDefault(each, NumberedPartition.UNKNOWN)));
             }
         }
         return ExitStatus.OK;
     }
 
-    private List<Partition> queues(List<Partition> all) {
+    private List<Partition> queues(List<Partition> all, ToIntFunction<Partition> numbers) {
         if (partition != null) {
-            return List.of(numbered(all, partition));
+            return List.of(numbered(all, numbers, partition));
         }
         List<Partition> chosen = all.stream()
                 .filter(queue -> queueId == null || queue.id() == queueId)
-                .sorted(Comparator.comparingInt(Partition::number))
+                .sorted(Comparator.comparingInt(numbers))
                 .toList();
         if (chosen.isEmpty()) {
             throw new UsageException("--queue: '" + queueId + "' (expected: 0.." + (all.size() - 1) + ")");
@@ -112,13 +115,13 @@ final class ListCommand extends QueueCommand {
         return chosen;
     }
 
-    private static Partition numbered(List<Partition> all, int number) {
+    private static Partition numbered(List<Partition> all, ToIntFunction<Partition> numbers, int number) {
         return all.stream()
-                .filter(each -> number >= 0 && each.number() == number)
+                .filter(each -> number >= 0 && numbers.applyAsInt(each) == number)
                 .findFirst()
                 .orElseThrow(() -> new UsageException("--partition: '" + number + "' (expected: "
                         + NumberedPartition.expected(
-                                all.stream().map(Partition::number).toList()) + ")"));
+                                all.stream().map(numbers::applyAsInt).toList()) + ")"));
     }
 
     private void browse(QueueAccess access, List<Partition> queues) {

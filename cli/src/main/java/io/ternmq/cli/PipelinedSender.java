@@ -2,7 +2,6 @@ package io.ternmq.cli;
 
 import io.ternmq.BusyException;
 import io.ternmq.OutcomeUnknownException;
-import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
@@ -233,7 +232,7 @@ final class PipelinedSender {
             context.out()
                     .println("sent " + receipt.id() + " to "
                             + NameEscaping.unescape(receipt.partition().toString()) + " at offset " + receipt.offset()
-                            + numberText(receipt.partition()));
+                            + numberText(result));
         } else {
             progress.show(() -> String.format("%,d sent", sentCount));
         }
@@ -248,14 +247,13 @@ final class PipelinedSender {
         fields.put("offset", receipt.offset());
         fields.put("id", receipt.id());
         fields.put("offsetId", result.offsetId());
-        fields.put("partition", receipt.partition().number());
+        fields.put("partition", result.partitionNumber());
         receipt.recallHandle().ifPresent(handle -> fields.put("recallHandle", handle));
         return fields;
     }
 
-    private static String numberText(Partition partition) {
-        return partition.number() < 0 || partition.number() == partition.id()
-                ? ""
-                : " of partition " + partition.number();
+    private static String numberText(RawSendResult result) {
+        int number = result.partitionNumber();
+        return number < 0 || number == result.receipt().partition().id() ? "" : " of partition " + number;
     }
 }

@@ -73,7 +73,8 @@ class MessageFormatTest {
                     Instant.EPOCH,
                     Instant.EPOCH,
                     origin);
-            assertThat(MessageFormat.fields(MessageDetails.delivered(message))).containsEntry("topic", shown);
+            assertThat(MessageFormat.fields(MessageDetails.delivered(message, Partition::id)))
+                    .containsEntry("topic", shown);
         });
     }
 

@@ -163,6 +163,11 @@ public final class CliConnection implements AutoCloseable {
                 .expect(connections.to(address), response -> decoder.apply(response.body())));
     }
 
+    /** Returns a queue's partition number in the latest route, without waiting; negative if it is not listed. */
+    int number(Partition queue) {
+        return routeCache.numbers(queue.broker()).of(queue.topic(), queue.id());
+    }
+
     List<String> brokersOf(String topic) {
         return await(routeCache.route(topic)).readable().stream()
                 .map(Partition::broker)
@@ -174,7 +179,7 @@ public final class CliConnection implements AutoCloseable {
     public PullClient.Found<MessageDetails> read(Partition queue, long offset, int countMax) {
         var request = new ReadRequest(ReadRequest.TOOLS_GROUP, queue, offset, Filter.all(), countMax, Duration.ZERO);
         return await(pullClient.read(
-                request, body -> MessageDetails.read(queue.topic(), body, (topic, queueId) -> queue.number())));
+                request, body -> MessageDetails.read(queue.topic(), body, (topic, queueId) -> number(queue))));
     }
 
     public <T> T await(CompletableFuture<T> future) {

@@ -1,6 +1,7 @@
 package io.ternmq.cli.client;
 
 import io.netty.buffer.ByteBuf;
+import io.ternmq.Partition;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.client.message.Bodies;
@@ -15,6 +16,7 @@ import io.ternmq.protocol.partition.PartitionNumbers;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToIntFunction;
 
 /**
  * A stored message with all its metadata.
@@ -93,7 +95,7 @@ public record MessageDetails(
     }
 
     /** Converts a consumed message of a server. A retried message shows its original topic, not the retry topic. */
-    public static MessageDetails delivered(StoredMessage message) {
+    public static MessageDetails delivered(StoredMessage message, ToIntFunction<Partition> numbers) {
         Origin origin = (Origin) message.origin();
         Map<String, String> properties = new LinkedHashMap<>(message.properties());
         properties.putAll(origin.reserved());
@@ -107,7 +109,9 @@ public record MessageDetails(
                 message.attempt() - 1,
                 properties,
                 message.body(),
-                message.partition().number());
+                origin.topic().equals(message.partition().topic())
+                        ? numbers.applyAsInt(message.partition())
+                        : PartitionNumbers.UNKNOWN);
     }
 
     /** Returns the producer-assigned unique key, or the offset id if there is none. */

@@ -76,7 +76,12 @@ public final class MessageSender {
     }
 
     public CompletableFuture<RawSendResult> send(WireMessage message) {
-        return sendClient.send(message);
+        return sendClient
+                .send(message)
+                .thenApply(sent -> new RawSendResult(
+                        sent.receipt(),
+                        sent.offsetId(),
+                        connection.number(sent.receipt().partition())));
     }
 
     /**
@@ -96,9 +101,11 @@ public final class MessageSender {
     }
 
     private static RawSendResult stored(MessageDetails message, Partition queue) {
-        Partition where = new Partition(queue.topic(), queue.broker(), message.queueId(), message.partition());
+        Partition where = new Partition(queue.topic(), queue.broker(), message.queueId());
         return new RawSendResult(
-                new SendReceipt(message.id(), where, message.queueOffset(), Optional.empty()), message.offsetId());
+                new SendReceipt(message.id(), where, message.queueOffset(), Optional.empty()),
+                message.offsetId(),
+                message.partition());
     }
 
     /** Chooses the queue as the Java API would, so that messages with the same key stay in order. */

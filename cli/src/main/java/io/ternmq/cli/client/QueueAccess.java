@@ -13,6 +13,7 @@ import io.ternmq.engine.OffsetRange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -90,6 +91,9 @@ public interface QueueAccess extends AutoCloseable {
 
     /** Returns a topic's readable queues; empty if it does not exist. */
     List<Partition> find(String topic);
+
+    /** Returns the partition numbers of a topic's queues; an unknown one is absent or negative. */
+    Map<Partition, Integer> partitionNumbers(String topic);
 
     default List<Partition> get(String topic) {
         List<Partition> queues = find(topic);

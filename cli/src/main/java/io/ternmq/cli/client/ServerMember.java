@@ -6,16 +6,20 @@ import io.ternmq.ReceivedMessage;
 import io.ternmq.StartAt;
 import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
+import io.ternmq.TernMQException;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.client.offset.OffsetClient;
+import io.ternmq.protocol.partition.PartitionNumbers;
 import io.ternmq.runtime.consume.HandlerStoppedException;
 import io.ternmq.runtime.message.EngineReceivedMessage;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -36,6 +40,7 @@ final class ServerMember implements QueueAccess.Member {
     /** At most one batch for each handler thread. */
     private final Queue<Batch> batches = new ArrayDeque<>();
 
+    private final Set<Partition> seen = new HashSet<>();
     private boolean isDelivered;
     private boolean isWoken;
     private boolean isClosed;
@@ -122,12 +127,28 @@ final class ServerMember implements QueueAccess.Member {
             }
             isDelivered = true;
             ReceivedMessage message = batch.messages.get(batch.acknowledgedCount);
-            return MessageDetails.delivered(((EngineReceivedMessage) message).stored());
+            return MessageDetails.delivered(((EngineReceivedMessage) message).stored(), this::number);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             return null;
         } finally {
             lock.unlock();
+        }
+    }
+
+    private int number(Partition queue) {
+        try {
+            // The consumer has its own routes, and may have learned of a new partition first.
+            if (seen.add(queue) && connection.number(queue) < 0) {
+                connection.routes().invalidate(queue.topic());
+            }
+            var route = connection.routes().route(queue.topic());
+            if (connection.number(queue) < 0) {
+                var unused = connection.await(route);
+            }
+            return connection.number(queue);
+        } catch (TernMQException unavailable) {
+            return PartitionNumbers.UNKNOWN; // the message is still delivered
         }
     }
 

@@ -9,6 +9,7 @@ import io.ternmq.client.send.WireMessage;
 import io.ternmq.engine.OffsetRange;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -81,6 +82,11 @@ public final class ServerQueue implements QueueAccess {
     @Override
     public List<Partition> find(String topic) {
         return connection.readableQueues(topic);
+    }
+
+    @Override
+    public Map<Partition, Integer> partitionNumbers(String topic) {
+        return connection.await(connection.routes().route(topic)).numbers();
     }
 
     @Override

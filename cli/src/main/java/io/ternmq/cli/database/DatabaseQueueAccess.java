@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +85,11 @@ public final class DatabaseQueueAccess implements QueueAccess {
     @Override
     public List<Partition> find(String topic) {
         return await(engine().readable(topic));
+    }
+
+    @Override
+    public Map<Partition, Integer> partitionNumbers(String topic) {
+        return find(topic).stream().collect(Collectors.toMap(queue -> queue, Partition::id));
     }
 
     @Override
@@ -192,7 +199,8 @@ public final class DatabaseQueueAccess implements QueueAccess {
         @Override
         public CompletableFuture<RawSendResult> send() {
             return engine().send(partition, message.routedAmong(routeSize))
-                    .thenApply(receipt -> new RawSendResult(receipt, ""));
+                    .thenApply(receipt ->
+                            new RawSendResult(receipt, "", receipt.partition().id()));
         }
 
         @Override
@@ -208,7 +216,9 @@ public final class DatabaseQueueAccess implements QueueAccess {
                     .thenApply(response -> response.messages().stream()
                             .filter(each -> each.id().equals(message.id()))
                             .map(each -> new RawSendResult(
-                                    new SendReceipt(each.id(), partition, each.offset(), Optional.empty()), ""))
+                                    new SendReceipt(each.id(), partition, each.offset(), Optional.empty()),
+                                    "",
+                                    partition.id()))
                             .findFirst());
         }
     }

@@ -2,7 +2,6 @@ package io.ternmq.cli.rest;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.OutcomeUnknownException;
-import io.ternmq.Partition;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
@@ -11,6 +10,7 @@ import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.cli.client.MessageDetails;
 import io.ternmq.cli.client.OutageReporter;
 import io.ternmq.cli.client.QueueAccess;
@@ -125,7 +125,7 @@ final class RestMember implements QueueAccess.Member {
                 (int) message.number("attempts", 0),
                 properties,
                 Base64.getDecoder().decode(message.text("body", "")),
-                (int) message.number("partitionNumber", Partition.UNKNOWN_NUMBER));
+                (int) message.number("partitionNumber", NumberedPartition.UNKNOWN));
     }
 
     @Override

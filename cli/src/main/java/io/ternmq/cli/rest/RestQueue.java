@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
@@ -70,13 +71,20 @@ public final class RestQueue implements QueueAccess {
         return AdminException.ifFound(() -> Page.all(page -> admin.topics().partitions(topic, page)))
                 .orElse(List.of())
                 .stream()
-                .map(view ->
-                        new Partition(topic, broker(view.broker()), view.partition(), NumberedPartition.numberOf(view)))
+                .map(view -> new Partition(topic, broker(view.broker()), view.partition()))
                 .toList();
     }
 
     private String broker(@Nullable String label) {
         return label == null ? admin.shards().get(0) : label;
+    }
+
+    @Override
+    public Map<Partition, Integer> partitionNumbers(String topic) {
+        return Page.all(page -> admin.topics().partitions(topic, page)).stream()
+                .collect(Collectors.toMap(
+                        view -> new Partition(topic, broker(view.broker()), view.partition()),
+                        NumberedPartition::numberOf));
     }
 
     @Override
@@ -187,7 +195,7 @@ public final class RestQueue implements QueueAccess {
             return result(
                     text(receipt, "broker").orElse(null),
                     (int) receipt.number("partition", 0),
-                    (int) receipt.number("partitionNumber", Partition.UNKNOWN_NUMBER),
+                    (int) receipt.number("partitionNumber", NumberedPartition.UNKNOWN),
                     receipt.number("offset", -1),
                     text(receipt, "handle"));
         }
@@ -195,9 +203,9 @@ public final class RestQueue implements QueueAccess {
         private RawSendResult result(
                 @Nullable String broker, int partition, int number, long offset, Optional<String> handle) {
             return new RawSendResult(
-                    new SendReceipt(
-                            id, new Partition(message.topic(), broker(broker), partition, number), offset, handle),
-                    "");
+                    new SendReceipt(id, new Partition(message.topic(), broker(broker), partition), offset, handle),
+                    "",
+                    number);
         }
     }
 

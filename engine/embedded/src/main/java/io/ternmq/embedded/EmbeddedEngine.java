@@ -60,8 +60,7 @@ final class EmbeddedEngine implements Engine {
     private final CallbackThread creationThread = new CallbackThread("ternmq-create");
 
     private final EmbeddedGroupMembers members;
-    private final EmbeddedMessageDecoder decoder =
-            new EmbeddedMessageDecoder(EmbeddedTopics.BROKER, this::partitionNumber);
+    private final EmbeddedMessageDecoder decoder = new EmbeddedMessageDecoder(EmbeddedTopics.BROKER);
     private final AtomicInteger memberNumber = new AtomicInteger();
     private final EmbeddedTopics topics;
 
@@ -90,7 +89,7 @@ final class EmbeddedEngine implements Engine {
         this.node = node;
         this.readers = readers;
 
-        this.sends = new Sends(node, this::partitionNumber);
+        this.sends = new Sends(node);
         this.members = node.newGroupMembers();
         this.status = new EmbeddedStatus(access, node, isDiskFull);
         this.reads = new Reads(access, node, decoder);
@@ -341,9 +340,5 @@ final class EmbeddedEngine implements Engine {
             time.close();
             node.close();
         }
-    }
-
-    private int partitionNumber(String topic, int queueId) {
-        return EmbeddedTopics.number(topics.find(topic), queueId);
     }
 }

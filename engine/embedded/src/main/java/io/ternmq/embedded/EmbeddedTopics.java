@@ -3,7 +3,6 @@ package io.ternmq.embedded;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
@@ -75,15 +74,9 @@ final class EmbeddedTopics {
                 : partitions(topic, topic.queueCount());
     }
 
-    /** A copied topic keeps the numbers of its source, which may differ from its queue ids. */
-    static int number(@Nullable Topic topic, int queueId) {
-        PartitionMap map = topic == null ? null : topic.map();
-        return map == null ? queueId : map.partition(0, queueId);
-    }
-
     static List<Partition> partitions(Topic topic, int count) {
         return IntStream.range(0, count)
-                .mapToObj(id -> new Partition(topic.name(), BROKER, id, number(topic, id)))
+                .mapToObj(id -> new Partition(topic.name(), BROKER, id))
                 .toList();
     }
 

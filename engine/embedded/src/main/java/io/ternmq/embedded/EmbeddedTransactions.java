@@ -60,7 +60,7 @@ final class EmbeddedTransactions implements AutoCloseable {
     CompletableFuture<HalfMessageHandle> prepare(Partition partition, OutgoingMessage message) {
         String group = options.transactions().orElseThrow().producerGroup();
         return sends.send(partition, message, Map.of(PropertyNames.TRANSACTION_PREPARED, "true"), group, half -> {
-            return new Half(this, sends.receipt(partition, message, half, 0), half.position(0), half.offset(0), group);
+            return new Half(this, Sends.receipt(partition, message, half, 0), half.position(0), half.offset(0), group);
         });
     }
 

@@ -3,7 +3,6 @@ package io.ternmq.embedded;
 import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.engine.OutgoingMessage;
-import io.ternmq.protocol.partition.PartitionNumbers;
 import io.ternmq.protocol.send.StoredMessages;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,10 +13,8 @@ import java.util.function.Function;
 /** Sends the application's messages. An invalid message throws on the sender's thread. Thread-safe. */
 final class Sends {
     private final EmbeddedNode node;
-    private final PartitionNumbers numbers;
 
-    Sends(EmbeddedNode node, PartitionNumbers numbers) {
-        this.numbers = numbers;
+    Sends(EmbeddedNode node) {
         this.node = node;
     }
 
@@ -64,17 +61,10 @@ final class Sends {
         return future;
     }
 
-    SendReceipt receipt(Partition partition, OutgoingMessage message, StoredMessages stored, int i) {
+    static SendReceipt receipt(Partition partition, OutgoingMessage message, StoredMessages stored, int i) {
         return new SendReceipt(
                 message.id(),
-                // Only a duplicate or a priority moves a message to another queue.
-                stored.queueId(i) == partition.id()
-                        ? partition
-                        : new Partition(
-                                partition.topic(),
-                                partition.broker(),
-                                stored.queueId(i),
-                                numbers.of(partition.topic(), stored.queueId(i))),
+                new Partition(partition.topic(), partition.broker(), stored.queueId(i)),
                 stored.offset(i),
                 RecallHandles.of(stored));
     }

@@ -1,5 +1,6 @@
 package io.ternmq.engine;
 
+import io.ternmq.Partition;
 import io.ternmq.TopicDescription;
 import io.ternmq.admin.ScheduleAdmin;
 import java.time.Instant;
@@ -17,6 +18,8 @@ public interface ProtocolAdmin {
     CompletableFuture<List<String>> topics();
 
     CompletableFuture<Optional<TopicDescription>> topic(String name);
+
+    CompletableFuture<Map<Partition, Integer>> partitionNumbers(String topic);
 
     CompletableFuture<Void> putTopic(String name, int partitions, Map<String, String> attributes);
 

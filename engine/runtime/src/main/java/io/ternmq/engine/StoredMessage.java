@@ -79,12 +79,6 @@ public final class StoredMessage {
         this.decoder = decoder;
     }
 
-    /** For a retry, whose queue and offset are not those of the topic that it shows. */
-    public StoredMessage withoutPartitionNumber() {
-        var unnumbered = new Partition(partition.topic(), partition.broker(), partition.id());
-        return new StoredMessage(unnumbered, offset, body, attempt, sentAt, storedAt, decoder);
-    }
-
     public StoredMessage withAttempt(int newAttempt) {
         return new StoredMessage(partition, offset, body, newAttempt, sentAt, storedAt, decoder);
     }

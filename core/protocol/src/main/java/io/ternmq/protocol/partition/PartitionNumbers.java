@@ -8,8 +8,6 @@ public interface PartitionNumbers {
     /** The field of a route's broker that lists the numbers of its queues, for TernMQ's client. */
     String FIELD = "partitionNumbers";
 
-    PartitionNumbers NONE = (topic, queueId) -> UNKNOWN;
-
     /** Returns the number, or {@link #UNKNOWN}. */
     int of(String topic, int queueId);
 }

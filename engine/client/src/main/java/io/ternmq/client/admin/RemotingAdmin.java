@@ -13,6 +13,7 @@ import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.offset.OffsetClient;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
+import io.ternmq.client.route.TopicRoute;
 import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.WireErrors;
@@ -126,6 +127,12 @@ public final class RemotingAdmin implements ProtocolAdmin {
             names.addAll(body.object("clusterAddrTable").names());
             return names;
         });
+    }
+
+    @Override
+    public CompletableFuture<Map<Partition, Integer>> partitionNumbers(String topic) {
+        routes.invalidate(topic);
+        return routes.route(topic).thenApply(TopicRoute::numbers);
     }
 
     @Override

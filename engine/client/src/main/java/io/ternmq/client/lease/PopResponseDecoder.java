@@ -5,7 +5,6 @@ import io.ternmq.client.message.Origin;
 import io.ternmq.client.message.RecordReader;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
-import io.ternmq.protocol.partition.PartitionNumbers;
 import io.ternmq.protocol.receive.LeaseExpiry;
 import io.ternmq.protocol.remoting.ReceiptHandle;
 import io.ternmq.protocol.remoting.RemotingFrame;
@@ -49,10 +48,9 @@ final class PopResponseDecoder {
     }
 
     /** @param nowMs when the response arrived */
-    static List<LeasedMessage> read(
-            String topic, String broker, PartitionNumbers numbers, RemotingFrame response, long nowMs) {
+    static List<LeasedMessage> read(String topic, String broker, RemotingFrame response, long nowMs) {
         PopResponseDecoder header = new PopResponseDecoder(broker, response, nowMs);
-        List<StoredMessage> messages = new RecordReader(topic, broker, numbers).read(response.body());
+        List<StoredMessage> messages = new RecordReader(topic, broker).read(response.body());
         List<LeasedMessage> leases = new ArrayList<>(messages.size());
         for (StoredMessage message : messages) {
             leases.add(header.leased(message));
@@ -60,9 +58,8 @@ final class PopResponseDecoder {
         return leases;
     }
 
-    private LeasedMessage leased(StoredMessage read) {
-        String encoded = mayHaveRetries ? Origin.receiptHandleOf(read) : null;
-        StoredMessage message = encoded == null ? read : read.withoutPartitionNumber();
+    private LeasedMessage leased(StoredMessage message) {
+        String encoded = mayHaveRetries ? Origin.receiptHandleOf(message) : null;
         PopHandle handle = encoded == null ? shared(message) : handle(message, parsed(encoded), false);
         return new LeasedMessage(
                 attempts.isEmpty() ? message : withAttempt(message, handle),

@@ -241,11 +241,7 @@ final class TopicPoller {
                 }
                 int bytes = Math.max(1, response.body().readableBytes());
                 List<LeasedMessage> leases = PopResponseDecoder.read(
-                        topic,
-                        broker,
-                        context.routes().numbers(broker),
-                        response,
-                        context.clock().time());
+                        topic, broker, response, context.clock().time());
                 fittingCount = (int) Math.max(BULK_COUNT, RESPONSE_BYTES * leases.size() / bytes);
                 yield leases;
             }

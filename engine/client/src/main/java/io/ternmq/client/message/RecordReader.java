@@ -10,7 +10,6 @@ import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.PropertyScanner;
 import io.ternmq.protocol.message.SysFlag;
-import io.ternmq.protocol.partition.PartitionNumbers;
 import io.ternmq.protocol.remoting.FrameBody;
 import java.nio.ByteOrder;
 import java.time.Instant;
@@ -32,7 +31,6 @@ public final class RecordReader {
     private final RepeatedText recordTopic = new RepeatedText();
     private final String topic;
     private final String broker;
-    private final PartitionNumbers numbers;
     private final boolean holdsOtherTopics;
     private Partition partition;
     private long sentMs;
@@ -42,11 +40,6 @@ public final class RecordReader {
 
     /** @param topic the requested topic; the record of a retried message carries a different topic name */
     public RecordReader(String topic, String broker) {
-        this(topic, broker, PartitionNumbers.NONE);
-    }
-
-    public RecordReader(String topic, String broker, PartitionNumbers numbers) {
-        this.numbers = numbers;
         this.topic = topic;
         this.broker = broker;
         this.partition = new Partition(topic, broker, -1);
@@ -176,8 +169,7 @@ public final class RecordReader {
      */
     private Partition partition(String originalTopic, int queueId) {
         if (partition.id() != queueId || !partition.topic().equals(originalTopic)) {
-            int number = originalTopic.equals(topic) ? numbers.of(topic, queueId) : PartitionNumbers.UNKNOWN;
-            partition = new Partition(originalTopic, broker, queueId, number);
+            partition = new Partition(originalTopic, broker, queueId);
         }
         return partition;
     }

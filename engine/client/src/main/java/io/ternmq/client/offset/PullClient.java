@@ -98,9 +98,7 @@ public final class PullClient {
     CompletableFuture<Found<StoredMessage>> read(ReadRequest request, int queueNo) {
         ExactTagFilter tags = ExactTagFilter.of(request.filter());
         RecordReader records = new RecordReader(
-                request.partition().topic(),
-                request.partition().broker(),
-                routeCache.numbers(request.partition().broker()));
+                request.partition().topic(), request.partition().broker());
         return read(request, new MatchingMessages(records, tags), queueNo, deadlineNs(request));
     }
 

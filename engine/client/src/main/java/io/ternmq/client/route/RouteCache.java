@@ -249,8 +249,10 @@ public final class RouteCache {
 
     /** Returns the partition numbers of a broker's queues, as the latest routes list them. */
     public PartitionNumbers numbers(String broker) {
-        return (topic, queueId) ->
-                lastRoutes.getOrDefault(topic, TopicRoute.NONE).number(new Partition(topic, broker, queueId));
+        return (topic, queueId) -> lastRoutes
+                .getOrDefault(topic, TopicRoute.NONE)
+                .numbers()
+                .getOrDefault(new Partition(topic, broker, queueId), PartitionNumbers.UNKNOWN);
     }
 
     /** Invalidates a stale route, so that its next use fetches it again. */

@@ -5,12 +5,11 @@ import io.ternmq.client.json.JsonObject;
 import io.ternmq.protocol.partition.PartitionNumbers;
 import io.ternmq.protocol.remoting.HostPort;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.IntUnaryOperator;
 
 /**
  * The route of a topic. Immutable.
@@ -20,13 +19,15 @@ import java.util.function.IntUnaryOperator;
  * @param brokers the addresses by broker name
  * @param cluster the first broker's cluster, or empty
  * @param assumed whether this is the expected route of a topic that the first send will auto-create
+ * @param numbers the number of each partition in the whole topic, where it is known
  */
 public record TopicRoute(
         List<Partition> readable,
         List<Partition> writable,
         Map<String, HostPort> brokers,
         String cluster,
-        boolean assumed) {
+        boolean assumed,
+        Map<Partition, Integer> numbers) {
 
     private static final int READABLE = 4;
     private static final int WRITABLE = 2;
@@ -36,24 +37,25 @@ public record TopicRoute(
     /** RocketMQ's broker id of a master; replicas are numbered from 1. */
     private static final String MASTER = "0";
 
-    static final TopicRoute NONE = new TopicRoute(List.of(), List.of(), Map.of(), "", false);
+    static final TopicRoute NONE = new TopicRoute(List.of(), List.of(), Map.of(), "", false, Map.of());
 
     static TopicRoute read(String topic, JsonObject body) {
         Map<String, HostPort> masters = masters(body);
         List<Partition> readable = new ArrayList<>();
         List<Partition> writable = new ArrayList<>();
+        Map<Partition, Integer> numbers = new HashMap<>();
         for (JsonObject queues : body.objects("queueDatas")) {
             String broker = queues.text("brokerName", "");
             long permission = queues.number("perm", 0);
             if (!masters.containsKey(broker) || isProxy(broker, queues, masters)) {
                 continue;
             }
-            IntUnaryOperator numbers = numbers(queues, masters.size());
+            numbers.putAll(readNumbers(topic, broker, queues, masters.size()));
             if ((permission & READABLE) != 0) {
-                add(readable, topic, broker, queues.number("readQueueNums", 0), numbers);
+                add(readable, topic, broker, queues.number("readQueueNums", 0));
             }
             if ((permission & WRITABLE) != 0) {
-                add(writable, topic, broker, queues.number("writeQueueNums", 0), numbers);
+                add(writable, topic, broker, queues.number("writeQueueNums", 0));
             }
         }
         readable.sort(null);
@@ -62,7 +64,8 @@ public record TopicRoute(
                 .map(broker -> broker.text("cluster", ""))
                 .findFirst()
                 .orElse("");
-        return new TopicRoute(List.copyOf(readable), List.copyOf(writable), masters, cluster, false);
+        return new TopicRoute(
+                List.copyOf(readable), List.copyOf(writable), masters, cluster, false, Map.copyOf(numbers));
     }
 
     /**
@@ -81,9 +84,12 @@ public record TopicRoute(
     TopicRoute asTemplateOf(String topic) {
         List<Partition> partitions = writable.stream()
                 .filter(partition -> partition.id() < ASSUMED_PARTITIONS_MAX)
-                .map(partition -> new Partition(topic, partition.broker(), partition.id(), partition.number()))
+                .map(partition -> new Partition(topic, partition.broker(), partition.id()))
                 .toList();
-        return new TopicRoute(List.of(), partitions, brokers, cluster, true);
+        Map<Partition, Integer> expected = new HashMap<>();
+        numbers.forEach(
+                (partition, number) -> expected.put(new Partition(topic, partition.broker(), partition.id()), number));
+        return new TopicRoute(List.of(), partitions, brokers, cluster, true, Map.copyOf(expected));
     }
 
     private static Map<String, HostPort> masters(JsonObject body) {
@@ -96,26 +102,29 @@ public record TopicRoute(
         return masters;
     }
 
-    private static void add(
-            List<Partition> partitions, String topic, String broker, long count, IntUnaryOperator numbers) {
+    private static void add(List<Partition> partitions, String topic, String broker, long count) {
         for (int id = 0; id < count; id++) {
-            partitions.add(new Partition(topic, broker, id, numbers.applyAsInt(id)));
+            partitions.add(new Partition(topic, broker, id));
         }
     }
 
-    private static IntUnaryOperator numbers(JsonObject queues, int brokerCount) {
-        String listed = queues.text(PartitionNumbers.FIELD, "");
-        if (listed.isEmpty()) {
-            return id -> brokerCount == 1 ? id : Partition.UNKNOWN_NUMBER;
+    private static Map<Partition, Integer> readNumbers(
+            String topic, String broker, JsonObject queues, int brokerCount) {
+        String text = queues.text(PartitionNumbers.FIELD, "");
+        if (text.isEmpty() && brokerCount > 1) {
+            return Map.of();
         }
-        String[] numbers = listed.split(",", -1);
-        return id -> id < numbers.length ? Integer.parseInt(numbers[id]) : Partition.UNKNOWN_NUMBER;
-    }
-
-    /** Returns the {@linkplain Partition#number number} of a partition. */
-    int number(Partition partition) {
-        List<Partition> all = readable.size() < writable.size() ? writable : readable;
-        int index = Collections.binarySearch(all, partition);
-        return index < 0 ? Partition.UNKNOWN_NUMBER : all.get(index).number();
+        String[] listed = text.split(",", -1);
+        long count = text.isEmpty()
+                ? Math.max(queues.number("readQueueNums", 0), queues.number("writeQueueNums", 0))
+                : listed.length;
+        Map<Partition, Integer> numbers = new HashMap<>();
+        for (int id = 0; id < count; id++) {
+            int number = text.isEmpty() ? id : Integer.parseInt(listed[id]);
+            if (number >= 0) {
+                numbers.put(new Partition(topic, broker, id), number);
+            }
+        }
+        return numbers;
     }
 }

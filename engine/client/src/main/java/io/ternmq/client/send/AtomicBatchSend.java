@@ -96,7 +96,7 @@ final class AtomicBatchSend extends Request {
         List<SendReceipt> receipts = new ArrayList<>(messages.size());
         for (int i = 0; i < messages.size(); i++) {
             StoredOffset place = places.get(i);
-            receipts.add(messages.get(i).receipt(place, Optional.empty(), context.routes()));
+            receipts.add(messages.get(i).receipt(place, Optional.empty()));
         }
         return receipts;
     }

@@ -173,8 +173,7 @@ final class BatchSend extends Request implements RequestBatcher {
         List<Runnable> tasks = new ArrayList<>(places.size());
         for (int i = 0; i < places.size(); i++) {
             StoredOffset place = places.get(i);
-            SendReceipt receipt = first.receipt(
-                    ids[i], place, recallHandle, accumulator.context().routes());
+            SendReceipt receipt = first.receipt(ids[i], place, recallHandle);
             Runnable task = listeners.get(i).onStored(receipt);
             if (task != null) {
                 tasks.add(task);

@@ -85,9 +85,7 @@ abstract class PendingSend extends Request {
         SendReceipt receipt;
         try {
             receipt = encoded.receipt(
-                    StoredOffset.of(response, 1).get(0),
-                    Optional.ofNullable(response.get("recallHandle")),
-                    context.routes());
+                    StoredOffset.of(response, 1).get(0), Optional.ofNullable(response.get("recallHandle")));
         } catch (BadFieldException unreadable) {
             fail(new OutcomeUnknownException("cannot " + description() + ": malformed response", unreadable));
             return;

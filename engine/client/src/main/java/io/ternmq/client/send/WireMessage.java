@@ -2,7 +2,6 @@ package io.ternmq.client.send;
 
 import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
-import io.ternmq.client.route.RouteCache;
 import io.ternmq.protocol.remoting.StoredOffset;
 import java.util.Optional;
 
@@ -43,21 +42,16 @@ public record WireMessage(
         return HELD_FIXED_BYTES + bytes();
     }
 
-    SendReceipt receipt(StoredOffset place, Optional<String> recallHandle, RouteCache routes) {
-        return receipt(id, place, recallHandle, routes);
+    SendReceipt receipt(StoredOffset place, Optional<String> recallHandle) {
+        return receipt(id, place, recallHandle);
     }
 
     /** Returns a receipt for the message with the given id, which was sent to the same partition as this one. */
-    SendReceipt receipt(String otherId, StoredOffset place, Optional<String> recallHandle, RouteCache routes) {
+    SendReceipt receipt(String otherId, StoredOffset place, Optional<String> recallHandle) {
         boolean isSameBroker = place.broker().isEmpty();
-        String broker = isSameBroker ? partition.broker() : place.broker();
         Partition stored = isSameBroker && place.queueId() == partition.id()
                 ? partition
-                : new Partition(
-                        partition.topic(),
-                        broker,
-                        place.queueId(),
-                        routes.numbers(broker).of(partition.topic(), place.queueId()));
+                : new Partition(partition.topic(), isSameBroker ? partition.broker() : place.broker(), place.queueId());
         return new SendReceipt(otherId, stored, place.offset(), recallHandle);
     }
 

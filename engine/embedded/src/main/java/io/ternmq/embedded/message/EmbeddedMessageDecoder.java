@@ -8,7 +8,6 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
-import io.ternmq.protocol.partition.PartitionNumbers;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -17,10 +16,8 @@ import java.util.Map;
 public final class EmbeddedMessageDecoder {
 
     private final String broker;
-    private final PartitionNumbers numbers;
 
-    public EmbeddedMessageDecoder(String broker, PartitionNumbers numbers) {
-        this.numbers = numbers;
+    public EmbeddedMessageDecoder(String broker) {
         this.broker = broker;
     }
 
@@ -38,11 +35,7 @@ public final class EmbeddedMessageDecoder {
         String topic = all.getOrDefault(PropertyNames.RETRY_TOPIC, record.topic());
         String id = all.get(PropertyNames.UNIQUE_KEY);
         return new StoredMessage(
-                new Partition(
-                        topic,
-                        broker,
-                        record.queueId(),
-                        topic.equals(record.topic()) ? numbers.of(topic, record.queueId()) : PartitionNumbers.UNKNOWN),
+                new Partition(topic, broker, record.queueId()),
                 record.queueOffset(),
                 id == null ? new OffsetMessageId(record.storeHost(), record.position()).encode() : id,
                 BodyDecompression.decompress(record.sysFlag(), record.body()),

@@ -67,11 +67,7 @@ public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<St
         Partition partition = part.partition();
         String topic = all.getOrDefault(PropertyNames.RETRY_TOPIC, partition.topic());
         return new StoredMessage(
-                new Partition(
-                        topic,
-                        partition.broker(),
-                        partition.id(),
-                        topic.equals(partition.topic()) ? partition.id() : Partition.UNKNOWN_NUMBER),
+                new Partition(topic, partition.broker(), partition.id()),
                 pos,
                 id,
                 body,

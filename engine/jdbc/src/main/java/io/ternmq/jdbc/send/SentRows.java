@@ -30,7 +30,7 @@ public final class SentRows {
      */
     record FirstSend(int no, long offset, Optional<String> handle) {
         SendReceipt receipt(String topic, String id) {
-            return new SendReceipt(id, new Partition(topic, JdbcTopics.BROKER, no, no), offset, handle);
+            return new SendReceipt(id, new Partition(topic, JdbcTopics.BROKER, no), offset, handle);
         }
     }
 

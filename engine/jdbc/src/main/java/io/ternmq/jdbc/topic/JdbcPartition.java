@@ -44,7 +44,7 @@ public record JdbcPartition(int id, Partition partition, List<Span> spans) {
 
     /** Reads a row that starts with the topic name and the partition number. */
     public static Partition partition(ResultSet row) throws SQLException {
-        return new Partition(row.getString(1), JdbcTopics.BROKER, row.getInt(2), row.getInt(2));
+        return new Partition(row.getString(1), JdbcTopics.BROKER, row.getInt(2));
     }
 
     /** Returns the number of the log that receives new messages. */

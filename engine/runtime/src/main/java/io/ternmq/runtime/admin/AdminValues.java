@@ -6,11 +6,9 @@ import io.ternmq.Message;
 import io.ternmq.MessageSelection;
 import io.ternmq.Partition;
 import io.ternmq.ReceivedMessage;
-import io.ternmq.admin.InPartition;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.ServerAdmin;
-import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.ReservedProperties;
 import io.ternmq.runtime.message.Converters;
@@ -40,13 +38,8 @@ final class AdminValues {
         return new Lag(messages, Duration.ofSeconds(seconds));
     }
 
-    static Partition partition(ServerAdmin admin, String topic, InPartition place) {
-        return partition(admin, topic, place, NumberedPartition.numberOf(place));
-    }
-
-    private static Partition partition(ServerAdmin admin, String topic, InPartition place, int number) {
-        String broker = place.broker();
-        return new Partition(topic, broker != null ? broker : admin.shards().get(0), place.partition(), number);
+    static Partition partition(ServerAdmin admin, String topic, @Nullable String broker, int id) {
+        return new Partition(topic, broker != null ? broker : admin.shards().get(0), id);
     }
 
     /**
@@ -57,13 +50,7 @@ final class AdminValues {
         properties.keySet().removeIf(ReservedProperties::contains);
         return new EngineReceivedMessage(
                 new StoredMessage(
-                        partition(
-                                admin,
-                                topic,
-                                view,
-                                topic.equals(view.topic())
-                                        ? NumberedPartition.numberOf(view)
-                                        : Partition.UNKNOWN_NUMBER),
+                        partition(admin, topic, view.broker(), view.partition()),
                         view.offset(),
                         view.id(),
                         view.body(),

@@ -89,7 +89,7 @@ public final class TranslatedAdmin implements Admin {
             return new TopicDescription(
                     name,
                     partitions.stream()
-                            .map(each -> AdminValues.partition(admin, name, each))
+                            .map(each -> AdminValues.partition(admin, name, each.broker(), each.partition()))
                             .toList(),
                     partitions.stream().mapToLong(PartitionView::messages).sum(),
                     // Do not count delayed messages for a dead-letter topic. Metrics poll these topics, and in a
@@ -98,6 +98,23 @@ public final class TranslatedAdmin implements Admin {
                             ? 0
                             : admin.timers().counts().getOrDefault(name, 0L));
         });
+    }
+
+    @Override
+    public Map<Partition, Integer> partitionNumbers(String topic) {
+        if (protocol != null) {
+            return Awaiting.get(protocol.partitionNumbers(topic));
+        }
+        return calls.find(admin -> {
+                    List<PartitionView> partitions =
+                            Page.all(page -> admin.topics().partitions(topic, page));
+                    return partitions.stream()
+                            .filter(each -> NumberedPartition.numberOf(each) >= 0)
+                            .collect(Collectors.toUnmodifiableMap(
+                                    each -> AdminValues.partition(admin, topic, each.broker(), each.partition()),
+                                    NumberedPartition::numberOf));
+                })
+                .orElse(Map.of());
     }
 
     @Override
@@ -211,8 +228,7 @@ public final class TranslatedAdmin implements Admin {
                 .map(key -> {
                     String broker = Objects.requireNonNullElse(
                             key.broker(), admin.shards().get(0));
-                    Partition partition =
-                            new Partition(key.topic(), broker, key.partition(), NumberedPartition.numberOf(key));
+                    Partition partition = new Partition(key.topic(), broker, key.partition());
                     return new BlockedKey(key.orderingKey(), partition, key.offset(), key.attempts(), key.waiting());
                 })
                 .toList());

@@ -2,6 +2,7 @@ package io.ternmq.runtime.name;
 
 import static io.ternmq.admin.NameEscaping.escape;
 
+import io.ternmq.Partition;
 import io.ternmq.TopicDescription;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.ScheduleAdmin;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /** The {@link ProtocolAdmin} of an {@link EscapingEngine}. */
 record EscapingProtocolAdmin(ProtocolAdmin admin) implements ProtocolAdmin {
@@ -21,6 +23,14 @@ record EscapingProtocolAdmin(ProtocolAdmin admin) implements ProtocolAdmin {
     @Override
     public CompletableFuture<List<String>> topics() {
         return admin.topics().thenApply(EscapingProtocolAdmin::shown);
+    }
+
+    @Override
+    public CompletableFuture<Map<Partition, Integer>> partitionNumbers(String topic) {
+        Spelling spelling = Spelling.of(topic);
+        return admin.partitionNumbers(escape(topic))
+                .thenApply(numbers ->
+                        numbers.keySet().stream().collect(Collectors.toUnmodifiableMap(spelling::shown, numbers::get)));
     }
 
     @Override

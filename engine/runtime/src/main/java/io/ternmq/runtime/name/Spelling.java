@@ -40,9 +40,7 @@ public record Spelling(Map<String, String> written) {
     }
 
     private static Partition inTopic(String topic, Partition partition) {
-        return topic.equals(partition.topic())
-                ? partition
-                : new Partition(topic, partition.broker(), partition.id(), partition.number());
+        return topic.equals(partition.topic()) ? partition : new Partition(topic, partition.broker(), partition.id());
     }
 
     Partition shown(Partition partition) {

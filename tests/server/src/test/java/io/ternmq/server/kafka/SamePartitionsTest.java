@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Message;
+import io.ternmq.Partition;
 import io.ternmq.Reader;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.StartAt;
@@ -120,7 +121,7 @@ class SamePartitionsTest {
                     try (Reader reader =
                             mq.reader(TOPIC).startAt(StartAt.LATEST).open()) {
                         return mq.admin().topic(TOPIC).orElseThrow().partitions().stream()
-                                .map(each -> place(each.number(), reader.position(each)))
+                                .map(each -> place(number(each), reader.position(each)))
                                 .toList()
                                 .stream();
                     }
@@ -198,7 +199,7 @@ class SamePartitionsTest {
     }
 
     private static String checked(ReceivedMessage message) {
-        return assertThat(place(message.partition().number(), message.offset()))
+        return assertThat(place(number(message.partition()), message.offset()))
                 .isEqualTo(message.text())
                 .actual();
     }
@@ -234,7 +235,14 @@ class SamePartitionsTest {
         String body = "{\"topic\": \"" + TOPIC + "\", \"partitionNumber\": 3, \"offset\": 3}";
         rest("groups/rest/reset", body);
         rest("groups/rest/skip", body);
-        mq.admin().reset("rest", mq.admin().topic(TOPIC).orElseThrow().partition(2), 1);
+        mq.admin()
+                .reset(
+                        "rest",
+                        mq.admin().partitionNumbers(TOPIC).keySet().stream()
+                                .filter(each -> number(each) == 2)
+                                .findFirst()
+                                .orElseThrow(),
+                        1);
 
         try (var consumer = server.consumer("group.id=rest")) {
             assertThat(NUMBERS.stream()
@@ -250,7 +258,7 @@ class SamePartitionsTest {
     void aReceiptTellsThePartition(String topic) {
         for (int i = 0; i < 6; i++) {
             var receipt = mq.send(Message.to(topic).key("k" + i).body("java"));
-            assertStored(topic, receipt.partition().number(), receipt.offset(), receipt.id());
+            assertStored(topic, number(receipt.partition()), receipt.offset(), receipt.id());
             JsonObject printed =
                     tern("pub " + topic + " --body cli --key k" + i).get(0);
             assertStored(topic, printed.number("partition", -1), printed.number("offset", -1), printed.text("id", ""));
@@ -263,6 +271,10 @@ class SamePartitionsTest {
                         posted.text("id", ""));
             }
         }
+    }
+
+    private static int number(Partition partition) {
+        return mq.admin().partitionNumbers(partition.topic()).getOrDefault(partition, -1);
     }
 
     private static void assertStored(String topic, long partition, long offset, String id) {
