@@ -394,7 +394,11 @@ public final class Authentication implements Authenticator {
     @Override
     public String credentialFingerprint(String name) {
         Account account = state.get().get(Account.key(name));
-        return account == null ? "" : credentials(account);
+        if (account == null) {
+            return "";
+        }
+        // A session that begins during an overlap may come from the old secret, so it ends with the overlap.
+        return credentials(account) + (account.previousAt(clock.time()) == null ? "" : " overlap");
     }
 
     private static String credentials(Account account) {
