@@ -104,7 +104,7 @@ final class CopyCommand extends LeafCommand {
             description = "succeed even if unconsumed ordered messages can be overtaken in the target")
     private boolean allowsReordering;
 
-    @Option(names = "--keep", paramLabel = "numbers|keys", description = Keep.HELP)
+    @Option(names = "--keep", paramLabel = "numbers|keys|all", description = Keep.HELP)
     private @Nullable String keep;
 
     @Option(names = "--follow", description = "keep copying new messages until a line arrives on standard input")

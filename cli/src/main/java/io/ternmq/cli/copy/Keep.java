@@ -1,5 +1,6 @@
 package io.ternmq.cli.copy;
 
+import java.util.function.Consumer;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.cli.terminal.UsageException;
@@ -10,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * place in the route, so the operator decides if a target cannot keep both.
  */
 public enum Keep {
+    /** Like {@link #ALL} where the target allows it, and otherwise like {@link #KEYS}, with a warning. */
+    DEFAULT,
     /** The count, the number and the place in the route; otherwise the copy is rejected. */
     ALL,
     NUMBERS,
@@ -18,25 +21,30 @@ public enum Keep {
 
     public static final String HELP =
             "if the target cannot have the same partitions: keep each message's partition number (for Kafka's"
-                    + " producers), or put it where its key goes (for all others)";
+                    + " producers), or put it where its key goes (for all others; the default, with a warning), or fail (all)";
 
     /** @param option the value of {@code --keep}; null if it is absent */
     public static Keep parse(@Nullable String option) {
         if (option == null) {
-            return ALL;
+            return DEFAULT;
         }
         return switch (option) {
+            case "all" -> ALL;
             case "numbers" -> NUMBERS;
             case "keys" -> KEYS;
-            default -> throw new UsageException("--keep: '" + option + "' (expected: numbers or keys)");
+            default -> throw new UsageException("--keep: '" + option + "' (expected: numbers, keys or all)");
         };
     }
 
-    /** Throws unless the operator has chosen. */
-    void requireChosen(String topic, String problem) {
+    /** Reports that the target cannot keep everything, unless the operator has chosen what to keep. */
+    void onMismatch(String topic, String problem, Consumer<String> notices) {
+        String subject = "topic '" + NameEscaping.unescape(topic) + "' in the target: " + problem;
         if (this == ALL) {
-            throw new InvalidRequestException("topic '" + NameEscaping.unescape(topic) + "' in the target: " + problem
-                    + "; to copy it anyway, add '--keep numbers' if Kafka's producers write it, or else '--keep keys'");
+            throw new InvalidRequestException(subject
+                    + "; to copy it anyway, use '--keep numbers' if Kafka's producers write it, or else '--keep keys'");
+        } else if (this == DEFAULT) {
+            notices.accept(subject + ". Its messages follow their keys, so their partition numbers change; if Kafka's"
+                    + " producers write it, copy it with '--keep numbers' instead");
         }
     }
 }

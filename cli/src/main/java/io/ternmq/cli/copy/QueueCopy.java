@@ -72,7 +72,7 @@ public final class QueueCopy {
             Runnable progress) {
         this.sides = new TopicCopy.Sides(source, from, to, new WaitingCopies());
         this.selected = selected;
-        this.targetTopics = new TargetTopics(to, keep);
+        this.targetTopics = new TargetTopics(to, keep, notices);
         // RocketMQ's clients hash keys in their own way, so a message's partition says nothing about a change.
         this.allowsReordering = allowsReordering || source instanceof RocketMqSource;
         this.notices = notices;

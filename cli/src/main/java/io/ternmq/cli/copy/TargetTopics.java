@@ -1,5 +1,6 @@
 package io.ternmq.cli.copy;
 
+import java.util.function.Consumer;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
 import io.ternmq.admin.AdminException;
@@ -15,7 +16,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Gives the target's topics the partitions of their sources, or rejects them. */
-record TargetTopics(CopyEndpoint to, Keep keep) {
+record TargetTopics(CopyEndpoint to, Keep keep, Consumer<String> notices) {
     private static final String OTHER_ORDER = "its partitions cannot keep both their numbers and their keys";
 
     /**
@@ -35,10 +36,10 @@ record TargetTopics(CopyEndpoint to, Keep keep) {
         boolean isSame = sources.isCountedLike(targets);
         if (kind == PartitionLayout.Kind.KEYED && !isSame) {
             String counts = targets.size() + " partitions (expected: the source's " + sources.size() + ")";
-            keep.requireChosen(
+            keep.onMismatch(
                     topic,
                     (targets.size() == sources.size() ? OTHER_ORDER : counts)
-                            + (exists ? "; delete it, or choose another name with --as" : ""));
+                            + (exists ? ", because it exists (--as names another)" : ""), notices);
             if (keep == Keep.NUMBERS && targets.size() < sources.size()) {
                 throw new InvalidRequestException(name + ": " + counts + "; add partitions");
             }
@@ -86,9 +87,9 @@ record TargetTopics(CopyEndpoint to, Keep keep) {
             return true;
         }
 
-        if (!isPlain
+        if (keep == Keep.ALL && !isPlain
                 && (brokers.size() == 1 || sources.inSameShards(brokers.size()).isEmpty())) {
-            keep.requireChosen(topic, OTHER_ORDER + " (" + problem.get() + ")");
+            keep.onMismatch(topic, OTHER_ORDER + " (" + problem.get() + ")", notices); // before it is created
         }
         return brokers.size() > 1
                 && to.ifSupported(

@@ -65,7 +65,7 @@ final class RestoreCommand extends QueueCommand {
     @Option(names = "--as", paramLabel = "TOPIC", description = "with --topic, recover it under this name")
     private @Nullable String newName;
 
-    @Option(names = "--keep", paramLabel = "numbers|keys", description = Keep.HELP)
+    @Option(names = "--keep", paramLabel = "numbers|keys|all", description = Keep.HELP)
     private @Nullable String keep;
 
     @Option(

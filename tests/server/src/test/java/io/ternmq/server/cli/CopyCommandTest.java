@@ -221,8 +221,7 @@ class CopyCommandTest {
             failTwoMailsAndRetryOne(mq);
         }
 
-        String[] keep = keepFor(source, to);
-        List<String> counts = copy(ExitStatus.OK, from, to, keep);
+        List<String> counts = copy(ExitStatus.OK, from, to);
         assertThat(counts)
                 .contains(
                         "messages order.created 60 60",
@@ -233,7 +232,7 @@ class CopyCommandTest {
                         "retries mailer 1 1",
                         "schedules  1 1");
         assertThat(tern.err()).contains("fell due during the cut-over");
-        assertThat(copy(ExitStatus.OK, from, to, keep)).as("a second run").isEqualTo(counts);
+        assertThat(copy(ExitStatus.OK, from, to)).as("a second run").isEqualTo(counts);
 
         try (TernMQ mq = TernMQ.open(to)) {
             List<ReceivedMessage> copied = all(mq, ORDERS);
@@ -268,10 +267,6 @@ class CopyCommandTest {
             });
             assertMailerGetsBothFailuresOnce(mq);
         }
-    }
-
-    private static String[] keepFor(Kind source, String to) {
-        return source == Kind.SHARDS && to.startsWith("jdbc:") ? new String[] {"--keep", "keys"} : new String[0];
     }
 
     static Stream<Arguments> allPairs() {
@@ -414,7 +409,7 @@ class CopyCommandTest {
                 }
             }
         }
-        assertThat(copy(ExitStatus.OK, from, to, "--keep", "keys")).contains("messages long 10001 10001");
+        assertThat(copy(ExitStatus.OK, from, to)).contains("messages long 10001 10001");
         try (TernMQ mq = TernMQ.open(to)) {
             unread.forEach((group, expected) -> {
                 try (Reader reader = mq.reader("long").group(group).open()) {
@@ -506,7 +501,7 @@ class CopyCommandTest {
         try (TernMQ mq = TernMQ.open(uneven)) {
             mq.admin().putTopic(ORDERS, 3);
         }
-        copy(ExitStatus.FAILED, from, uneven);
+        copy(ExitStatus.FAILED, from, uneven, "--keep", "all");
         assertThat(tern.err()).contains("3 partitions (expected: the source's 4)", "--keep");
         copy(ExitStatus.USAGE, from, uneven, "--keep", "both");
         copy(ExitStatus.FAILED, from, uneven, "--keep", "keys");

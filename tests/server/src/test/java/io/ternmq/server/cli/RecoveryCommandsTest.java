@@ -80,9 +80,10 @@ class RecoveryCommandsTest {
             tern.succeed("pub orders --body new");
             tern.succeed("backup " + backups);
 
-            tern.fail(restore);
+            tern.fail(restore + " --keep all");
             assertThat(tern.err()).contains("expected: the source's " + 2 * shards, "--as", "--keep");
-            tern.succeed(restore + " --keep keys");
+            tern.succeed(restore);
+ assertThat(tern.err()).contains("their partition numbers change");
             tern.succeed(restore + " --keep keys");
             assertThat(tern.out()).contains("\"messages\":21", "\"missing\":0");
             assertThat(tern.err())
