@@ -1,5 +1,6 @@
 package io.ternmq.shard;
 
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.KeySearch;
@@ -29,7 +30,7 @@ class IdLookupTest {
     private static final String TOPIC = "orders";
 
     private final FaultyDisk disk = new FaultyDisk(7);
-    private final ShardFixture shard =
+    private ShardFixture shard =
             new ShardFixture(disk::root, LogSettings.defaults().withKeyRunEntries(255));
     private final ReadScratch scratch = new ReadScratch();
 
@@ -52,6 +53,8 @@ class IdLookupTest {
 
     @Test
     void eachIdHasItsOwnEntryWhileAReplicaRunsAnOlderVersion() {
+ shard.close();
+ shard = new ShardFixture(new FaultyDisk(7)::root, LogSettings.defaults(), FeatureLevel.V0_1);
         shard.withFollowers(ShardFixture.Followers.ONE_OLDER).topic(TOPIC, 1);
 
         send(ids(0, 100));

@@ -1,5 +1,6 @@
 package io.ternmq.cluster;
 
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.FollowerView;
@@ -11,7 +12,7 @@ import io.ternmq.cluster.leader.ClockMonitor;
 import io.ternmq.cluster.leader.DiskMonitor;
 import io.ternmq.cluster.leader.LeaderLog;
 import io.ternmq.cluster.leader.LeadershipTransfer;
-import io.ternmq.cluster.leader.OlderReplicas;
+import io.ternmq.cluster.legacy.OlderReplicas;
 import io.ternmq.cluster.membership.LocalMembership;
 import io.ternmq.cluster.observer.RemoteShard;
 import io.ternmq.cluster.peer.Observers;
@@ -207,6 +208,9 @@ public final class ClusterNode implements AutoCloseable {
      * replicas.
      */
     public @Nullable String olderReplica() {
+        if (catalog().featureLevel().isAtLeast(FeatureLevel.V0_2)) {
+ return null;
+ }
         ClockMonitor.Nodes nodes = local.nodes();
         if (nodes == null) {
             return "the replicas are unknown";

@@ -1,5 +1,7 @@
 package io.ternmq.shard;
 
+import java.util.function.Supplier;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.log.CommandLimits;
 import io.ternmq.log.CommandTooLargeException;
 import io.ternmq.log.CommitLog;
@@ -50,7 +52,7 @@ final class Batch implements Decision, StagedChanges.Target {
     private final Leases leases;
     private final PartitionEpochs epochs;
     private final ShardMemory memory;
-    private final BooleanSupplier areReplicasUpgraded;
+    private final Supplier<FeatureLevel> featureLevel;
     private final Consumer<Throwable> errorHandler;
     private final IntArrayList appendedQueues = new IntArrayList();
     private final RecordOutput recordOutput = new RecordOutput();
@@ -90,10 +92,10 @@ final class Batch implements Decision, StagedChanges.Target {
             Leases leases,
             PartitionEpochs epochs,
             ShardMemory memory,
-            BooleanSupplier areReplicasUpgraded,
+            Supplier<FeatureLevel> featureLevel,
             Consumer<Throwable> errorHandler) {
         this.memory = memory;
-        this.areReplicasUpgraded = areReplicasUpgraded;
+        this.featureLevel = featureLevel;
         this.log = log;
         this.state = state;
         this.progress = progress;
@@ -270,8 +272,8 @@ final class Batch implements Decision, StagedChanges.Target {
     }
 
     @Override
-    public boolean areReplicasUpgraded() {
-        return areReplicasUpgraded.getAsBoolean();
+    public FeatureLevel featureLevel() {
+        return featureLevel.get();
     }
 
     @Override

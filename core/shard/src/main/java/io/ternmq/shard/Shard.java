@@ -308,9 +308,13 @@ public final class Shard implements AutoCloseable {
         return log.queues();
     }
 
-    /** Returns whether all replicas, if there are any, run a version that looks up id ranges. Thread-safe. */
-    public boolean areReplicasUpgraded() {
-        return loop.areReplicasUpgraded();
+    /** Returns the level of the formats that this shard may write. Thread-safe. */
+    public FeatureLevel featureLevel() {
+        return loop.featureLevel();
+    }
+
+    public boolean isReplicated() {
+        return loop.isReplicated();
     }
 
     public ProducerSequences producerSequences() {

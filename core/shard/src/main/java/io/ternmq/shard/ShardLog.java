@@ -1,5 +1,6 @@
 package io.ternmq.shard;
 
+import io.ternmq.shard.legacy.ReplicaVersions;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.EntryCommitter;
 import io.ternmq.log.storage.LogDirectory;
@@ -144,7 +145,7 @@ public final class ShardLog implements AutoCloseable {
      * @param committer waits for the quorum
      */
     public void commitBy(EntryCommitter committer) {
-        versions = new ReplicaVersions(committer, state.settings());
+        versions = new ReplicaVersions(committer, state);
         log.setCommitter(versions);
         replicated = true;
     }
@@ -194,8 +195,8 @@ public final class ShardLog implements AutoCloseable {
         return recentSends == null ? null : new RetriedSends(recentSends, log);
     }
 
-    boolean areReplicasUpgraded() {
-        return versions == null || versions.areReplicasUpgraded();
+    FeatureLevel writableLevel() {
+        return versions == null ? state.featureLevel() : versions.level();
     }
 
     /** Returns null outside a cluster. */

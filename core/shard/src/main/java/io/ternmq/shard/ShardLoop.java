@@ -1,5 +1,6 @@
 package io.ternmq.shard;
 
+import io.ternmq.shard.legacy.ReplicaVersions;
 import io.ternmq.log.CommitLog;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.upgrade.FeatureLevel;
@@ -131,7 +132,7 @@ final class ShardLoop {
         this.state = opened.state();
         this.committer = committer;
         this.retriedSends = opened.retriedSends();
-        this.producerSequences = new ProducerSequences(opened::areReplicasUpgraded);
+        this.producerSequences = new ProducerSequences();
         this.mailbox = mailbox;
         this.catalog = catalog;
         this.clock = new ShardClock(clock, nanoClock, log.lastTimeMs());
@@ -180,7 +181,7 @@ final class ShardLoop {
                 leases,
                 epochs,
                 memory,
-                opened::areReplicasUpgraded,
+                opened::writableLevel,
                 listener::commandFailed);
     }
 
@@ -350,8 +351,13 @@ final class ShardLoop {
     }
 
     /** Thread-safe. */
-    boolean areReplicasUpgraded() {
-        return opened.areReplicasUpgraded();
+    boolean isReplicated() {
+ return opened.isReplicated();
+}
+
+    /** Thread-safe. */
+    FeatureLevel featureLevel() {
+        return opened.writableLevel();
     }
 
     ProducerSequences producerSequences() {

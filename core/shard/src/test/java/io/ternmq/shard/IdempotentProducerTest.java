@@ -1,5 +1,6 @@
 package io.ternmq.shard;
 
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.LogSettings;
@@ -31,7 +32,7 @@ class IdempotentProducerTest {
     private static final String TOPIC = "orders";
 
     private final FaultyDisk disk = new FaultyDisk(1);
-    private final ShardFixture shard = new ShardFixture(disk::root, LogSettings.defaults());
+    private ShardFixture shard = new ShardFixture(disk::root, LogSettings.defaults());
 
     IdempotentProducerTest() {
         shard.topic(TOPIC, 2);
@@ -40,6 +41,12 @@ class IdempotentProducerTest {
     @AfterEach
     void close() {
         shard.close();
+    }
+
+    private void startAtTheOldLevel() {
+        shard.close();
+        shard = new ShardFixture(new FaultyDisk(1)::root, LogSettings.defaults(), FeatureLevel.V0_1);
+        shard.topic(TOPIC, 2);
     }
 
     /** Returns the base offset or the error code. */
@@ -187,7 +194,15 @@ class IdempotentProducerTest {
     }
 
     @Test
+    void aFinalizedShardNeedsNoResponseFromItsReplicas() {
+        shard.withFollowers(ShardFixture.Followers.ONE_SILENT);
+
+        assertThat(send(1, 0, 0, "a")).isEqualTo(0L);
+    }
+
+    @Test
     void olderReplicaKeepsProducersWaiting() {
+startAtTheOldLevel();
         shard.withFollowers(ShardFixture.Followers.ONE_OLDER).restart();
 
         assertThat(send(1, 0, 0, "a")).isEqualTo(ErrorCode.BUSY);
@@ -196,6 +211,7 @@ class IdempotentProducerTest {
 
     @Test
     void newLeaderRemembersThatASilentReplicaWasUpgraded() {
+startAtTheOldLevel();
         shard.withFollowers(ShardFixture.Followers.ONE_SILENT);
         assertThat(send(1, 0, 0, "a")).isEqualTo(ErrorCode.BUSY);
 
@@ -207,6 +223,7 @@ class IdempotentProducerTest {
 
     @Test
     void olderReplicaThatJoinsLaterEndsTheUpgradedState() {
+startAtTheOldLevel();
         shard.withFollowers(ShardFixture.Followers.UPGRADED).work();
 
         shard.withFollowers(ShardFixture.Followers.ONE_OLDER);

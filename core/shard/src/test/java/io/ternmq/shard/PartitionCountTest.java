@@ -1,5 +1,7 @@
 package io.ternmq.shard;
 
+import io.ternmq.log.LogSettings;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.storage.FaultyDisk;
@@ -20,7 +22,7 @@ class PartitionCountTest {
 
     @Test
     void aChangeIsRejectedUntilAllReplicasAreKnownToBeUpgraded() {
-        try (ShardFixture shard = new ShardFixture(new FaultyDisk(1)::root)) {
+        try (ShardFixture shard = new ShardFixture(new FaultyDisk(1)::root, LogSettings.defaults(), FeatureLevel.V0_1)) {
             shard.withFollowers(ShardFixture.Followers.ONE_SILENT).topic("orders", 2);
             assertThat(shard.tell(ShardFixture.put("orders", 3, Map.of())).errorCode)
                     .isEqualTo(ErrorCode.BUSY);

@@ -108,7 +108,7 @@ public final class ProduceService {
             Supplier<Arrivals> arrivals,
             Supplier<List<PeerShard>> peers) {
         this.arrivals = arrivals;
-        this.routes = new RouteCheck(shard.catalog(), peers);
+        this.routes = new RouteCheck(shard, peers);
         this.duplicates = duplicates;
         this.isOutsidePartitionMap = isOutsidePartitionMap;
         this.shard = shard;
@@ -321,7 +321,7 @@ public final class ProduceService {
         long[] sendHashes = new long[shard.retriedSends() == null || produceRequest.isAppend() ? 0 : count];
         UnsafeBuffer records = new UnsafeBuffer(0, 0);
         answer.allocate(records, (int) expectedBytes);
-        boolean usesIdRanges = shard.areReplicasUpgraded();
+        boolean usesIdRanges = shard.featureLevel().isAtLeast(FeatureLevel.V0_1);
         Request request = null;
         PlaceTimers timers = null;
         int end = 0;

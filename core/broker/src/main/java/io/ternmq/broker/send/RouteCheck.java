@@ -1,5 +1,7 @@
 package io.ternmq.broker.send;
 
+import io.ternmq.shard.Shard;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.broker.core.PeerShard;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.Fences;
@@ -7,7 +9,7 @@ import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceRequest;
-import io.ternmq.shard.ReplicaVersions;
+import io.ternmq.shard.legacy.ReplicaVersions;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
@@ -24,11 +26,13 @@ import org.jspecify.annotations.Nullable;
 final class RouteCheck {
 
     private final Catalog catalog;
+    private final boolean isReplicated;
     private final Supplier<List<PeerShard>> peers;
 
     /** @param peers the other shards, sorted by number */
-    RouteCheck(Catalog catalog, Supplier<List<PeerShard>> peers) {
-        this.catalog = catalog;
+    RouteCheck(Shard shard, Supplier<List<PeerShard>> peers) {
+        this.catalog = shard.catalog();
+ this.isReplicated = shard.isReplicated();
         this.peers = peers;
     }
 
@@ -99,7 +103,7 @@ final class RouteCheck {
     private boolean isSpreading(Catalog metadata, Topic shared) {
         return !metadata.equals(catalog)
                 && metadata.shardCount() == 0
-                && ReplicaVersions.areUpgraded(catalog)
+                && isReplicated && ReplicaVersions.levelOf(catalog).isAtLeast(FeatureLevel.V0_1)
                 && shared.partitioning().isUnified();
     }
 

@@ -1,5 +1,6 @@
 package io.ternmq.cluster.leader;
 
+import io.ternmq.cluster.legacy.UpgradeTakeover;
 import io.ternmq.cluster.config.FollowerView;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.ReplicaPlacement;

@@ -1,5 +1,6 @@
 package io.ternmq.cluster.raft;
 
+import io.ternmq.cluster.legacy.FollowerVersions;
 import io.ternmq.cluster.config.NodeIdentity;
 import io.ternmq.cluster.peer.PeerRpc;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import io.ternmq.cluster.config.DifferentSettingsException;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.leader.LeaderLocator;
 import io.ternmq.cluster.leader.LeaderMonitor;
-import io.ternmq.cluster.leader.UpgradeTakeover;
+import io.ternmq.cluster.legacy.UpgradeTakeover;
 import io.ternmq.cluster.observer.RemoteShard;
 import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.peer.Peers;

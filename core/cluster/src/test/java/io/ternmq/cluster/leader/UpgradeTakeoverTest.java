@@ -1,5 +1,7 @@
 package io.ternmq.cluster.leader;
 
+import io.ternmq.cluster.legacy.UpgradeTakeover;
+import io.ternmq.cluster.legacy.OlderReplicas;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.cluster.config.NodeAddress;

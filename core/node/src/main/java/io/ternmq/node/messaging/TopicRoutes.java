@@ -1,5 +1,6 @@
 package io.ternmq.node.messaging;
 
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.broker.admin.ShardedTopics;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.PeerShard;
@@ -12,7 +13,7 @@ import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.partition.PartitionMap;
-import io.ternmq.shard.ReplicaVersions;
+import io.ternmq.shard.legacy.ReplicaVersions;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
@@ -161,7 +162,7 @@ public final class TopicRoutes {
     }
 
     private static boolean isUpgraded(ShardHandle shard) {
-        return !shard.isReplicated() || ReplicaVersions.areUpgraded(shard.catalog());
+        return !shard.isReplicated() || ReplicaVersions.levelOf(shard.catalog()).isAtLeast(FeatureLevel.V0_1);
     }
 
     /** Returns the configuration that a topic has, or will soon have, in a shard. */

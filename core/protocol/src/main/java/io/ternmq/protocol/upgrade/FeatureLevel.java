@@ -8,6 +8,8 @@ import io.ternmq.protocol.request.RejectedException;
  * the previous version can open the data until then.
  */
 public enum FeatureLevel {
+    /** Without record batches, producer state and fences. A cluster leaves it by itself, once all replicas can. */
+    EARLY(1),
     /** The formats of version 0.1. */
     V0_1(2),
     /** The formats of version 0.2. */
@@ -29,7 +31,7 @@ public enum FeatureLevel {
             }
         }
         throw new IllegalArgumentException(
-                "feature level: " + number + " (expected: " + V0_1.number + " to " + NEWEST.number + ")");
+                "feature level: " + number + " (expected: " + EARLY.number + " to " + NEWEST.number + ")");
     }
 
     /** Returns the number that is stored, and shown to operators. */

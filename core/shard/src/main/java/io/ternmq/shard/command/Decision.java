@@ -46,12 +46,7 @@ public interface Decision {
     long minOffset(int queueNo);
 
     /** Returns the level of the formats that the command may write. */
-    default FeatureLevel featureLevel() {
-        return state().featureLevel();
-    }
-
-    /** Returns whether no replica of the shard runs an earlier version. */
-    boolean areReplicasUpgraded();
+    FeatureLevel featureLevel();
 
     /** Returns whether a client may write that many bytes; if not, the command has been rejected. */
     boolean admitsWrite(Command command, long bytes);

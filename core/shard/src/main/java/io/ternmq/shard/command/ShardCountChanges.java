@@ -1,5 +1,6 @@
 package io.ternmq.shard.command;
 
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -29,7 +30,7 @@ public final class ShardCountChanges {
             return true;
         }
         decision.requireSpace(Decision.RECORDS_BYTES);
-        if (stored.latest() == 0 && count > 1 && decision.areReplicasUpgraded() && !spread(decision, count)) {
+        if (stored.latest() == 0 && count > 1 && decision.featureLevel().isAtLeast(FeatureLevel.V0_1) && !spread(decision, count)) {
             return false;
         }
         if (TopicChanges.hasRecords(decision)) {

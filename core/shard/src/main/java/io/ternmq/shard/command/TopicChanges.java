@@ -71,7 +71,7 @@ public final class TopicChanges {
                         && map != null
                         && before.activeCount(config.writeQueues()) != map.activeCount(config.writeQueues()));
         boolean isFenced = movesKeys && definesTopic(decision, existing);
-        if (isFenced && !decision.areReplicasUpgraded()) {
+        if (isFenced && !decision.featureLevel().isAtLeast(FeatureLevel.V0_1)) {
             throw new RejectedException(
                     ErrorCode.BUSY,
                     "the partition count of the topic '" + config.name() + "' cannot change while a node runs an"

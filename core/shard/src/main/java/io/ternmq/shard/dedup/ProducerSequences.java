@@ -1,5 +1,6 @@
 package io.ternmq.shard.dedup;
 
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -24,12 +25,6 @@ public final class ProducerSequences {
     public static final long IDLE_MS_MIN = TimeUnit.MINUTES.toMillis(15);
 
     final BatchOrder order = new BatchOrder();
-
-    private final BooleanSupplier areReplicasUpgraded;
-
-    public ProducerSequences(BooleanSupplier areReplicasUpgraded) {
-        this.areReplicasUpgraded = areReplicasUpgraded;
-    }
 
     /**
      * Returns the stored batch that this one repeats, or null if it is the producer's next one.
@@ -67,7 +62,7 @@ public final class ProducerSequences {
      */
     private void checkUnknown(Decision decision, ProducerSequence sequence, boolean isRetry) {
         // Existing state proves the upgrade even if a replica is down.
-        if (decision.state().producers().isEmpty() && !areReplicasUpgraded.getAsBoolean()) {
+        if (decision.state().producers().isEmpty() && !decision.featureLevel().isAtLeast(FeatureLevel.V0_1)) {
             throw new RejectedException(
                     ErrorCode.BUSY,
                     "idempotent producers: a replica is down or runs an earlier version; upgrade all replicas, and let them run at the same time once");

@@ -80,12 +80,13 @@ public final class ShardState {
     private final Map<String, Long> deletedTopics = new LinkedHashMap<>();
     private final Map<String, Long> deletedGroups = new LinkedHashMap<>();
     private final StateEffects effects;
-    private FeatureLevel featureLevel = FeatureLevel.V0_1;
+    private volatile FeatureLevel featureLevel = FeatureLevel.V0_1;
 
     public ShardState(StateEffects effects) {
         this.effects = effects;
     }
 
+    /** Returns the stored level. Thread-safe. */
     public FeatureLevel featureLevel() {
         return featureLevel;
     }

@@ -1,5 +1,7 @@
 package io.ternmq.server.wiring.cluster;
 
+import io.ternmq.shard.legacy.ReplicaVersions;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.broker.admin.ShardCountRecorder;
 import io.ternmq.cluster.ClusterNode;
 import io.ternmq.cluster.config.NodeAddress;
@@ -43,18 +45,12 @@ public final class ShardAddition implements AutoCloseable {
 
     private static final String OK = "ok";
 
-    /** A shard number that every node has, so the check only shows that the node can add shards. */
-    private static final int VERSION_CHECK = 0;
-
     private final NodeRuntime runtime;
     private final NodeConfig config;
     private final List<NodeShard> shards;
     private final Starter starter;
     private final Thread thread = new Thread(this::run, "tern-shard-addition");
     private final AtomicInteger begunCount = new AtomicInteger();
-
-    /** The nodes that were seen to run a version that can add shards. They need not be up when a shard is added. */
-    private final Set<NodeAddress> upgraded = ConcurrentHashMap.newKeySet();
 
     private volatile boolean isClosed;
 
@@ -104,16 +100,11 @@ public final class ShardAddition implements AutoCloseable {
     }
 
     private void run() {
-        long versionsDueNs = runtime.nanoClock().nanoTime();
         for (int started = shards.size(); !isClosed; ) {
             try {
                 if (startIfAdded(started)) {
                     started++;
                     continue;
-                }
-                if (runtime.nanoClock().nanoTime() - versionsDueNs >= 0) {
-                    nodes().stream().filter(node -> !upgraded.contains(node)).forEach(this::learnVersion);
-                    versionsDueNs = runtime.nanoClock().nanoTime() + RETRY_NS;
                 }
                 LockSupport.parkNanos(ROUND_NS);
             } catch (IOException | RuntimeException failure) {
@@ -163,12 +154,9 @@ public final class ShardAddition implements AutoCloseable {
                 .toList();
     }
 
-    private void learnVersion(NodeAddress node) {
-        try {
-            String unused = check(node, VERSION_CHECK);
-        } catch (IOException unreachable) {
-            LOG.debug("{} does not respond", node, unreachable);
-        }
+    /** Returns whether the levels of the node's shards show that its version can add one, even while it is down. */
+    private boolean canAddShards(NodeAddress node) {
+        return shards.stream().anyMatch(shard -> shard.members().contains(node) && ReplicaVersions.levelOf(shard.catalog()).isAtLeast(FeatureLevel.V0_1));
     }
 
     /** Returns why the node cannot take the shard; null if it can. */
@@ -177,10 +165,8 @@ public final class ShardAddition implements AutoCloseable {
                 ? respond(number)
                 : metadata().checkShard(node, number);
         if (response == null) {
-            upgraded.remove(node);
             return "it runs an earlier version; finish the upgrade";
         }
-        upgraded.add(node);
         return response.equals(OK) ? null : response;
     }
 
@@ -220,7 +206,7 @@ public final class ShardAddition implements AutoCloseable {
             try {
                 problem = check(node, number);
             } catch (IOException unreachable) {
-                problem = upgraded.contains(node)
+                problem = canAddShards(node)
                         ? null
                         : "it does not respond, so its version is unknown; start it, or remove it from the cluster";
             }

@@ -1,5 +1,6 @@
-package io.ternmq.cluster.leader;
+package io.ternmq.cluster.legacy;
 
+import io.ternmq.cluster.leader.LeaderBalance;
 import io.ternmq.cluster.peer.NodeStatus;
 import org.agrona.concurrent.EpochClock;
 

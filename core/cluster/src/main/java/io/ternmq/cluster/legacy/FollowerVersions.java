@@ -1,4 +1,4 @@
-package io.ternmq.cluster.raft;
+package io.ternmq.cluster.legacy;
 
 import io.ternmq.cluster.config.NodeIdentity;
 import io.ternmq.cluster.config.NodeMembership;
@@ -16,12 +16,12 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /** Asks followers whether they read record batches, and remembers their last responses. Thread-safe. */
-final class FollowerVersions {
+public final class FollowerVersions {
     private final Set<RaftPeerId> upgraded = ConcurrentHashMap.newKeySet();
     private final Set<RaftPeerId> older = ConcurrentHashMap.newKeySet();
 
     /** Completes with whether the follower reads record batches, or fails if it is unreachable. */
-    CompletableFuture<Boolean> probe(RaftPeerId leader, RaftPeer follower, @Nullable NodeIdentity identity) {
+public CompletableFuture<Boolean> probe(RaftPeerId leader, RaftPeer follower, @Nullable NodeIdentity identity) {
         return CompletableFuture.supplyAsync(() -> ask(leader, follower, identity), PeerThreads.serial());
     }
 
@@ -42,7 +42,7 @@ final class FollowerVersions {
     }
 
     /** Responds to a leader's probe. That leader is upgraded, which it can no longer report once it has failed. */
-    String respond(String leaderId) {
+public String respond(String leaderId) {
         if (!leaderId.isEmpty()) {
             upgraded.add(RaftPeerId.valueOf(leaderId));
             older.remove(RaftPeerId.valueOf(leaderId));
@@ -50,13 +50,13 @@ final class FollowerVersions {
         return LevelQuery.response();
     }
 
-    boolean hasOlderMember(RaftServer.Division member) {
+public boolean hasOlderMember(RaftServer.Division member) {
         return !older.isEmpty()
                 && member.getRaftConf().getCurrentPeers().stream().anyMatch(peer -> older.contains(peer.getId()));
     }
 
     /** Returns whether all other members have reported to this process that they read record batches. */
-    boolean areAllUpgraded(RaftServer.Division member) {
+public boolean areAllUpgraded(RaftServer.Division member) {
         for (RaftPeer peer : member.getRaftConf().getCurrentPeers()) {
             if (!peer.getId().equals(member.getId()) && !upgraded.contains(peer.getId())) {
                 return false;

@@ -1,4 +1,4 @@
-package io.ternmq.cluster.leader;
+package io.ternmq.cluster.legacy;
 
 import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.peer.NodeStatus;
