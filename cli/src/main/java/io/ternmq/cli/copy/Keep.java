@@ -1,9 +1,9 @@
 package io.ternmq.cli.copy;
 
-import java.util.function.Consumer;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.cli.terminal.UsageException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**

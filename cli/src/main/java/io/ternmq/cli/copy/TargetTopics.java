@@ -1,6 +1,5 @@
 package io.ternmq.cli.copy;
 
-import java.util.function.Consumer;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
 import io.ternmq.admin.AdminException;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Gives the target's topics the partitions of their sources, or rejects them. */
@@ -39,7 +39,8 @@ record TargetTopics(CopyEndpoint to, Keep keep, Consumer<String> notices) {
             keep.onMismatch(
                     topic,
                     (targets.size() == sources.size() ? OTHER_ORDER : counts)
-                            + (exists ? ", because it exists (--as names another)" : ""), notices);
+                            + (exists ? ", because it exists (--as names another)" : ""),
+                    notices);
             if (keep == Keep.NUMBERS && targets.size() < sources.size()) {
                 throw new InvalidRequestException(name + ": " + counts + "; add partitions");
             }
@@ -87,7 +88,8 @@ record TargetTopics(CopyEndpoint to, Keep keep, Consumer<String> notices) {
             return true;
         }
 
-        if (keep == Keep.ALL && !isPlain
+        if (keep == Keep.ALL
+                && !isPlain
                 && (brokers.size() == 1 || sources.inSameShards(brokers.size()).isEmpty())) {
             keep.onMismatch(topic, OTHER_ORDER + " (" + problem.get() + ")", notices); // before it is created
         }

@@ -109,7 +109,8 @@ public final class TopicAppend {
                 .orElse(settings);
         NumberedPartitions all = findPartitions(having);
         isCreated |= existing.isEmpty();
-        PartitionLayout layout = new TargetTopics(to, keep, notices).layOut(target, effective, all, existing.isPresent());
+        PartitionLayout layout =
+                new TargetTopics(to, keep, notices).layOut(target, effective, all, existing.isPresent());
         List<Partition> targets = layout.targets();
         present = readTarget(!isCreated && DefinitionCopy.isCompacted(effective), MessageContent::fingerprint);
         appended = new HashMultiset(LongStream.empty());

@@ -1,6 +1,5 @@
 package io.ternmq.shard;
 
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.KeySearch;
@@ -9,6 +8,7 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.attribute.Deduplication;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.record.QueuesTrimmed;
@@ -53,8 +53,8 @@ class IdLookupTest {
 
     @Test
     void eachIdHasItsOwnEntryWhileAReplicaRunsAnOlderVersion() {
- shard.close();
- shard = new ShardFixture(new FaultyDisk(7)::root, LogSettings.defaults(), FeatureLevel.V0_1);
+        shard.close();
+        shard = new ShardFixture(new FaultyDisk(7)::root, LogSettings.defaults(), FeatureLevel.V0_1);
         shard.withFollowers(ShardFixture.Followers.ONE_OLDER).topic(TOPIC, 1);
 
         send(ids(0, 100));

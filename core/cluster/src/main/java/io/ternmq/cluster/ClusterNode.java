@@ -1,6 +1,5 @@
 package io.ternmq.cluster;
 
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.FollowerView;
@@ -40,6 +39,7 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.OwnerOnly;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.tail.FoundRecord;
 import io.ternmq.shard.tail.LogTail;
@@ -209,8 +209,8 @@ public final class ClusterNode implements AutoCloseable {
      */
     public @Nullable String olderReplica() {
         if (catalog().featureLevel().isAtLeast(FeatureLevel.V0_2)) {
- return null;
- }
+            return null;
+        }
         ClockMonitor.Nodes nodes = local.nodes();
         if (nodes == null) {
             return "the replicas are unknown";

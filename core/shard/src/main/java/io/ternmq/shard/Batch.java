@@ -1,7 +1,5 @@
 package io.ternmq.shard;
 
-import java.util.function.Supplier;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.log.CommandLimits;
 import io.ternmq.log.CommandTooLargeException;
 import io.ternmq.log.CommitLog;
@@ -12,6 +10,7 @@ import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendCommand;
 import io.ternmq.shard.command.AwaitMessages;
@@ -32,8 +31,8 @@ import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.timer.TimedDelivery;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.agrona.collections.IntArrayList;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.ternmq.shard;
 
-import io.ternmq.shard.legacy.ReplicaVersions;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.EntryCommitter;
 import io.ternmq.log.storage.LogDirectory;
@@ -13,6 +12,7 @@ import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.dedup.RecentSends;
 import io.ternmq.shard.dedup.RetriedSends;
+import io.ternmq.shard.legacy.ReplicaVersions;
 import io.ternmq.shard.state.Progress;
 import io.ternmq.shard.state.ShardState;
 import java.io.IOException;

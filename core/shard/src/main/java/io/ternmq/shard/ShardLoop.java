@@ -1,6 +1,5 @@
 package io.ternmq.shard;
 
-import io.ternmq.shard.legacy.ReplicaVersions;
 import io.ternmq.log.CommitLog;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.upgrade.FeatureLevel;
@@ -21,6 +20,7 @@ import io.ternmq.shard.delay.DelayedDelivery;
 import io.ternmq.shard.delivery.Deadlines;
 import io.ternmq.shard.delivery.Waiters;
 import io.ternmq.shard.lease.Leases;
+import io.ternmq.shard.legacy.ReplicaVersions;
 import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.retention.HeldTopics;
 import io.ternmq.shard.retention.PeerGroups;
@@ -352,8 +352,8 @@ final class ShardLoop {
 
     /** Thread-safe. */
     boolean isReplicated() {
- return opened.isReplicated();
-}
+        return opened.isReplicated();
+    }
 
     /** Thread-safe. */
     FeatureLevel featureLevel() {

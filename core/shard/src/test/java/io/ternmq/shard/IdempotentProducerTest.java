@@ -1,6 +1,5 @@
 package io.ternmq.shard;
 
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.LogSettings;
@@ -10,6 +9,7 @@ import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.send.BatchLink;
 import io.ternmq.protocol.send.ProducerSequence;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.EncodedMessage;
@@ -202,7 +202,7 @@ class IdempotentProducerTest {
 
     @Test
     void olderReplicaKeepsProducersWaiting() {
-startAtTheOldLevel();
+        startAtTheOldLevel();
         shard.withFollowers(ShardFixture.Followers.ONE_OLDER).restart();
 
         assertThat(send(1, 0, 0, "a")).isEqualTo(ErrorCode.BUSY);
@@ -211,7 +211,7 @@ startAtTheOldLevel();
 
     @Test
     void newLeaderRemembersThatASilentReplicaWasUpgraded() {
-startAtTheOldLevel();
+        startAtTheOldLevel();
         shard.withFollowers(ShardFixture.Followers.ONE_SILENT);
         assertThat(send(1, 0, 0, "a")).isEqualTo(ErrorCode.BUSY);
 
@@ -223,7 +223,7 @@ startAtTheOldLevel();
 
     @Test
     void olderReplicaThatJoinsLaterEndsTheUpgradedState() {
-startAtTheOldLevel();
+        startAtTheOldLevel();
         shard.withFollowers(ShardFixture.Followers.UPGRADED).work();
 
         shard.withFollowers(ShardFixture.Followers.ONE_OLDER);

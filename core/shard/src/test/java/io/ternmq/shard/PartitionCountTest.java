@@ -1,11 +1,11 @@
 package io.ternmq.shard;
 
-import io.ternmq.log.LogSettings;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.TopicTotals;
 import java.util.Map;
@@ -22,7 +22,8 @@ class PartitionCountTest {
 
     @Test
     void aChangeIsRejectedUntilAllReplicasAreKnownToBeUpgraded() {
-        try (ShardFixture shard = new ShardFixture(new FaultyDisk(1)::root, LogSettings.defaults(), FeatureLevel.V0_1)) {
+        try (ShardFixture shard =
+                new ShardFixture(new FaultyDisk(1)::root, LogSettings.defaults(), FeatureLevel.V0_1)) {
             shard.withFollowers(ShardFixture.Followers.ONE_SILENT).topic("orders", 2);
             assertThat(shard.tell(ShardFixture.put("orders", 3, Map.of())).errorCode)
                     .isEqualTo(ErrorCode.BUSY);

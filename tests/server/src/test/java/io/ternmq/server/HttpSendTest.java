@@ -157,7 +157,7 @@ class HttpSendTest {
         int end = answer.indexOf("\r\n\r\n");
         String body = answer.substring(end)
                 .replaceAll("\"id\":\"[0-9A-F]{32}\"", "ID")
-                .replaceAll("\"(partition|offset)\":\\d+", "$1");
+                .replaceAll("\"(partition|partitionNumber|offset)\":\\d+", "$1");
         return new TreeSet<>(List.of(answer.substring(0, end)
                         .toLowerCase(Locale.ROOT)
                         .replaceAll("content-length: \\d+", "length")

@@ -1,7 +1,5 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.shard.Shard;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.broker.core.PeerShard;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.Fences;
@@ -9,11 +7,13 @@ import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceRequest;
-import io.ternmq.shard.legacy.ReplicaVersions;
+import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.legacy.ReplicaVersions;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ final class RouteCheck {
     /** @param peers the other shards, sorted by number */
     RouteCheck(Shard shard, Supplier<List<PeerShard>> peers) {
         this.catalog = shard.catalog();
- this.isReplicated = shard.isReplicated();
+        this.isReplicated = shard.isReplicated();
         this.peers = peers;
     }
 
@@ -103,7 +103,8 @@ final class RouteCheck {
     private boolean isSpreading(Catalog metadata, Topic shared) {
         return !metadata.equals(catalog)
                 && metadata.shardCount() == 0
-                && isReplicated && ReplicaVersions.levelOf(catalog).isAtLeast(FeatureLevel.V0_1)
+                && isReplicated
+                && ReplicaVersions.levelOf(catalog).isAtLeast(FeatureLevel.V0_1)
                 && shared.partitioning().isUnified();
     }
 

@@ -1,10 +1,10 @@
 package io.ternmq.cluster.leader;
 
-import io.ternmq.cluster.legacy.UpgradeTakeover;
 import io.ternmq.cluster.config.FollowerView;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.ReplicaPlacement;
 import io.ternmq.cluster.config.ShardSpec;
+import io.ternmq.cluster.legacy.UpgradeTakeover;
 import io.ternmq.cluster.peer.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderBalance {
     private static final long INTERVAL_MS = 500;
-    static final long LAG_BATCHES_MAX = 100;
+    public static final long LAG_BATCHES_MAX = 100;
 
     private final ShardSpec shard;
     private final BooleanSupplier isSpread;

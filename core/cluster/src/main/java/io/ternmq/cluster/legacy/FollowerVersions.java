@@ -21,7 +21,7 @@ public final class FollowerVersions {
     private final Set<RaftPeerId> older = ConcurrentHashMap.newKeySet();
 
     /** Completes with whether the follower reads record batches, or fails if it is unreachable. */
-public CompletableFuture<Boolean> probe(RaftPeerId leader, RaftPeer follower, @Nullable NodeIdentity identity) {
+    public CompletableFuture<Boolean> probe(RaftPeerId leader, RaftPeer follower, @Nullable NodeIdentity identity) {
         return CompletableFuture.supplyAsync(() -> ask(leader, follower, identity), PeerThreads.serial());
     }
 
@@ -42,7 +42,7 @@ public CompletableFuture<Boolean> probe(RaftPeerId leader, RaftPeer follower, @N
     }
 
     /** Responds to a leader's probe. That leader is upgraded, which it can no longer report once it has failed. */
-public String respond(String leaderId) {
+    public String respond(String leaderId) {
         if (!leaderId.isEmpty()) {
             upgraded.add(RaftPeerId.valueOf(leaderId));
             older.remove(RaftPeerId.valueOf(leaderId));
@@ -50,13 +50,13 @@ public String respond(String leaderId) {
         return LevelQuery.response();
     }
 
-public boolean hasOlderMember(RaftServer.Division member) {
+    public boolean hasOlderMember(RaftServer.Division member) {
         return !older.isEmpty()
                 && member.getRaftConf().getCurrentPeers().stream().anyMatch(peer -> older.contains(peer.getId()));
     }
 
     /** Returns whether all other members have reported to this process that they read record batches. */
-public boolean areAllUpgraded(RaftServer.Division member) {
+    public boolean areAllUpgraded(RaftServer.Division member) {
         for (RaftPeer peer : member.getRaftConf().getCurrentPeers()) {
             if (!peer.getId().equals(member.getId()) && !upgraded.contains(peer.getId())) {
                 return false;

@@ -1,7 +1,7 @@
 package io.ternmq.cluster.raft;
 
-import io.ternmq.cluster.legacy.FollowerVersions;
 import io.ternmq.cluster.config.NodeIdentity;
+import io.ternmq.cluster.legacy.FollowerVersions;
 import io.ternmq.cluster.peer.PeerRpc;
 import java.io.IOException;
 import java.util.function.Consumer;

@@ -1,6 +1,5 @@
 package io.ternmq.node.messaging;
 
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.broker.admin.ShardedTopics;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.PeerShard;
@@ -13,11 +12,12 @@ import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.partition.PartitionMap;
-import io.ternmq.shard.legacy.ReplicaVersions;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.legacy.ReplicaVersions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.ternmq.shard.command;
 
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.AddedShard;
 import io.ternmq.shard.catalog.ShardCount;
 import io.ternmq.shard.catalog.Topic;
@@ -30,7 +30,10 @@ public final class ShardCountChanges {
             return true;
         }
         decision.requireSpace(Decision.RECORDS_BYTES);
-        if (stored.latest() == 0 && count > 1 && decision.featureLevel().isAtLeast(FeatureLevel.V0_1) && !spread(decision, count)) {
+        if (stored.latest() == 0
+                && count > 1
+                && decision.featureLevel().isAtLeast(FeatureLevel.V0_1)
+                && !spread(decision, count)) {
             return false;
         }
         if (TopicChanges.hasRecords(decision)) {

@@ -1,10 +1,10 @@
 package io.ternmq.shard.dedup;
 
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProducerSequence;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.record.ProducerBatchStored;
@@ -13,7 +13,6 @@ import io.ternmq.shard.state.HeapBytes;
 import io.ternmq.shard.state.ProducerState;
 import io.ternmq.shard.state.ProducerTable;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether an idempotent producer's batch is new, repeated or out of order. Shard thread only. */

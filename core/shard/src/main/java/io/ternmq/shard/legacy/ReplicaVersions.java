@@ -1,13 +1,12 @@
 package io.ternmq.shard.legacy;
 
-import io.ternmq.shard.state.ShardState;
-import io.ternmq.protocol.upgrade.FeatureLevel;
-import io.ternmq.shard.Shard;
 import io.ternmq.log.EntryCommitter;
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.state.Settings;
+import io.ternmq.shard.state.ShardState;
 import java.nio.ByteBuffer;
 
 /**
@@ -25,7 +24,7 @@ public final class ReplicaVersions implements EntryCommitter {
     private volatile boolean isStored;
 
     public ReplicaVersions(EntryCommitter committer, ShardState state) {
- this.state = state;
+        this.state = state;
         this.committer = committer;
         this.isStored = state.settings().get(KEY) != null;
     }
@@ -54,7 +53,8 @@ public final class ReplicaVersions implements EntryCommitter {
 
     @Override
     public boolean areReplicasUpgraded() {
-        return state.featureLevel().isAtLeast(FeatureLevel.V0_2) || (isStored ? !committer.hasOlderReplica() : committer.areReplicasUpgraded());
+        return state.featureLevel().isAtLeast(FeatureLevel.V0_2)
+                || (isStored ? !committer.hasOlderReplica() : committer.areReplicasUpgraded());
     }
 
     /** Returns whether {@link #persist} has something to store. */

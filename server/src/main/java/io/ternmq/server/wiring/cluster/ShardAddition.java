@@ -1,19 +1,19 @@
 package io.ternmq.server.wiring.cluster;
 
-import io.ternmq.shard.legacy.ReplicaVersions;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.broker.admin.ShardCountRecorder;
 import io.ternmq.cluster.ClusterNode;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.node.LocalShard;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.server.settings.DataDirectory;
 import io.ternmq.server.settings.NewShard;
 import io.ternmq.server.settings.NodeConfig;
 import io.ternmq.server.wiring.NodeRuntime;
 import io.ternmq.shard.catalog.AddedShard;
 import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.legacy.ReplicaVersions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,8 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -156,7 +154,9 @@ public final class ShardAddition implements AutoCloseable {
 
     /** Returns whether the levels of the node's shards show that its version can add one, even while it is down. */
     private boolean canAddShards(NodeAddress node) {
-        return shards.stream().anyMatch(shard -> shard.members().contains(node) && ReplicaVersions.levelOf(shard.catalog()).isAtLeast(FeatureLevel.V0_1));
+        return shards.stream()
+                .anyMatch(shard -> shard.members().contains(node)
+                        && ReplicaVersions.levelOf(shard.catalog()).isAtLeast(FeatureLevel.V0_1));
     }
 
     /** Returns why the node cannot take the shard; null if it can. */

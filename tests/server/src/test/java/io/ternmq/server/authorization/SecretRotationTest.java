@@ -1,8 +1,5 @@
 package io.ternmq.server.authorization;
 
-import java.net.http.HttpResponse.BodyHandlers;
-import java.net.http.HttpClient;
-import java.net.CookieManager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -10,6 +7,9 @@ import io.ternmq.Credentials;
 import io.ternmq.Message;
 import io.ternmq.server.cli.CommandRun;
 import java.io.IOException;
+import java.net.CookieManager;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -94,15 +94,21 @@ class SecretRotationTest {
     void aSessionOfTheOldSecretEndsWithTheOverlap() throws Exception {
         try (var scene = new Scene(server, Scene.Right.GRANTED)) {
             rotate(scene);
-            HttpClient browser = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).cookieHandler(new CookieManager()).build();
-            String login = "{\"user\": \"%s\", \"password\": \"%s\"}".formatted(scene.user.accessKey(), scene.user.secretKey());
+            HttpClient browser = HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .cookieHandler(new CookieManager())
+                    .build();
+            String login = "{\"user\": \"%s\", \"password\": \"%s\"}"
+                    .formatted(scene.user.accessKey(), scene.user.secretKey());
             browser.send(server.request("POST", "/login", login).build(), BodyHandlers.discarding());
             var read = server.request("GET", scene.userPath(), "").build();
-            assertThat(browser.send(read, BodyHandlers.discarding()).statusCode()).isEqualTo(200);
+            assertThat(browser.send(read, BodyHandlers.discarding()).statusCode())
+                    .isEqualTo(200);
 
             server.clockAheadMs.addAndGet(OVERLAP.toMillis());
 
-            assertThat(browser.send(read, BodyHandlers.discarding()).statusCode()).isEqualTo(401);
+            assertThat(browser.send(read, BodyHandlers.discarding()).statusCode())
+                    .isEqualTo(401);
         }
     }
 

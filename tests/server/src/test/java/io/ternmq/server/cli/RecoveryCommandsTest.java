@@ -83,7 +83,7 @@ class RecoveryCommandsTest {
             tern.fail(restore + " --keep all");
             assertThat(tern.err()).contains("expected: the source's " + 2 * shards, "--as", "--keep");
             tern.succeed(restore);
- assertThat(tern.err()).contains("their partition numbers change");
+            assertThat(tern.err()).contains("their partition numbers change");
             tern.succeed(restore + " --keep keys");
             assertThat(tern.out()).contains("\"messages\":21", "\"missing\":0");
             assertThat(tern.err())

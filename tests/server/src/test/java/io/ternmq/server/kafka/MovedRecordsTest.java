@@ -108,7 +108,8 @@ class MovedRecordsTest {
         List<Fields> sent = send(from, records.next(topic, 100));
         String between = through == null ? from.url() : queue(through, topic);
         if (between.startsWith("jdbc:") && fromShards > 1) {
-            assertThat(tern.run("copy", from.url(), between, "--topic", topic, "--keep", "all")).isOne();
+            assertThat(tern.run("copy", from.url(), between, "--topic", topic, "--keep", "all"))
+                    .isOne();
             assertThat(tern.err()).contains("cannot keep both", "--keep numbers");
             run("copy", from.url(), between, "--topic", topic, "--keep", "numbers");
         } else if (through != null) {

@@ -1,11 +1,10 @@
-package io.ternmq.cluster.leader;
+package io.ternmq.cluster.legacy;
 
-import io.ternmq.cluster.legacy.UpgradeTakeover;
-import io.ternmq.cluster.legacy.OlderReplicas;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeMembership;
+import io.ternmq.cluster.leader.LeaderBalance;
 import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.peer.NodeStatus.Phase;
 import io.ternmq.cluster.storage.AppliedIndex;
