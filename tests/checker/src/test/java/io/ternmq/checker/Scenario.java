@@ -2,6 +2,7 @@ package io.ternmq.checker;
 
 import io.ternmq.checker.fault.Fault;
 import io.ternmq.checker.fault.Schedule;
+import io.ternmq.checker.fault.Setup;
 import io.ternmq.checker.testbed.ServerTarget;
 import io.ternmq.checker.workload.Workload;
 import java.util.Collection;
@@ -31,7 +32,12 @@ record Scenario(Deployment target, long seed, int rounds, List<Fault> faults, Li
     Set<Workload> workloads() {
         Set<Workload> served = named.isEmpty() ? EnumSet.allOf(Workload.class) : EnumSet.copyOf(named);
         served.removeIf(workload -> !target.serves(workload));
-        return named.isEmpty() ? Workload.draw(seed, served) : served;
+        Set<Workload> drawn = EnumSet.noneOf(Workload.class);
+        drawn.addAll(named.isEmpty() ? Workload.draw(seed, served) : served);
+        if (upgrades() && (target.setup == Setup.CLUSTER || target.setup == Setup.SERVER)) {
+            drawn.add(Workload.PARTITION_COUNTS); // finalizing converts its topic's map and fences
+        }
+        return drawn;
     }
 
     Schedule schedule() {

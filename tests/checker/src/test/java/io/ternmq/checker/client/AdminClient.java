@@ -32,6 +32,9 @@ public interface AdminClient extends Client {
     /** The one topic that needs equally many partitions in each shard. */
     String PRIORITY_TOPIC = "prioritized";
 
+    /** The ordered topic whose partition count keeps changing. */
+    String REPARTITIONED_TOPIC = "repartitioned";
+
     void createTopic(String topic, Map<String, String> attributes) throws Exception;
 
     void deleteTopic(String topic) throws Exception;

@@ -39,6 +39,9 @@ final class Upgrades {
             } else {
                 machine.release();
             }
+            if (fault.target instanceof ServerTarget && !fault.target.servers().contains(machine)) {
+                continue; // the spare machine is off
+            }
             Testbed.insist("restart " + machine, fault.target::isInSync);
             Time.letPass(Duration.ofSeconds(2));
         }

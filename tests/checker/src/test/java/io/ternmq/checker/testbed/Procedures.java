@@ -9,6 +9,7 @@ import io.ternmq.checker.history.Recorder;
 import io.ternmq.checker.history.Time;
 import io.ternmq.checker.history.Trait;
 import io.ternmq.checker.history.Type;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +27,9 @@ public final class Procedures {
     private static final Duration CRASH_POINT_TIMEOUT = Duration.ofSeconds(8);
 
     private static final int SHARDS_MAX = 4;
+
+    /** More than the workload sets, and a multiple of no shard count. */
+    private static final int FINALIZED_TOTAL = 29;
 
     private final ServerTarget target;
     private final Random random;
@@ -135,13 +139,30 @@ public final class Procedures {
         awaitMembers();
     }
 
-    /** Finalizes an upgrade while a leader is about to crash. */
+    /** Finalizes an upgrade while a leader is about to crash, and then gives a topic an uneven partition count. */
     public void finalizeUpgrade() {
         Machine victim = target.leader(random);
         victim.setCrashPoint(1 + random.nextInt(20 * target.layout().shards()), random.nextBoolean());
         Testbed.insist(
                 "finalize the upgrade", () -> target.finalizeUpgrade(members.get(random.nextInt(members.size()))));
         victim.awaitCrashPoint(CRASH_POINT_TIMEOUT);
+        String topic = AdminClient.REPARTITIONED_TOPIC;
+        Testbed.insist("grow " + topic, () -> {
+            Recorder.Call call = target.testbed()
+                    .recorder()
+                    .invoke(Operation.of("run", Type.SET_PARTITIONS)
+                            .topic(topic)
+                            .value(FINALIZED_TOTAL));
+            try {
+                target.restClient(List.of(members.get(random.nextInt(members.size()))))
+                        .setTotalPartitions(topic, FINALIZED_TOTAL);
+                call.complete(Outcome.OK);
+                return true;
+            } catch (IOException e) {
+                call.complete(Outcome.UNKNOWN);
+                return false;
+            }
+        });
         awaitMembers();
     }
 

@@ -33,7 +33,7 @@ final class Topics {
     static final String DEDUPLICATED = "deduplicated";
     static final String UNTIL_CONSUMED = "until-consumed";
     static final String EXPIRING = "expiring";
-    static final String REPARTITIONED = "repartitioned";
+    static final String REPARTITIONED = AdminClient.REPARTITIONED_TOPIC;
     static final String PRIORITIZED = AdminClient.PRIORITY_TOPIC;
     static final String BATCHES = "batches";
     static final String COMPACTED = "compacted";
