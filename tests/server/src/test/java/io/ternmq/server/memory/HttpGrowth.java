@@ -27,8 +27,10 @@ final class HttpGrowth {
     static final Dimension SCHEDULES =
             new Dimension("HTTP schedules", BUSY + BUDGET, server -> schedules(server, 8_000, 7_000));
 
-    static final Dimension SCHEDULE_BODIES =
-            new Dimension("HTTP schedule bodies", BUSY + BUDGET, server -> schedules(server, 64_000, 1));
+    static final Dimension SCHEDULE_BODIES = new Dimension(
+            "HTTP schedule bodies",
+            BUSY + BUDGET + "|413 .*bytes in all schedules",
+            server -> schedules(server, 64_000, 1));
 
     static final Dimension GRANTS = new Dimension("HTTP grants", BUSY + BUDGET, HttpGrowth::grants);
 
