@@ -1,5 +1,6 @@
 package io.ternmq.admin;
 
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
@@ -68,7 +69,7 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
         if (kind == Kind.MQTT && rights.contains(Right.MANAGE)) {
             throw new IllegalArgumentException("rights on mqtt " + pattern + ": manage (expected: send or receive)");
         }
-        rights = Set.copyOf(rights);
+        rights = Collections.unmodifiableSet(EnumSet.copyOf(rights));
     }
 
     public boolean matches(String name) {

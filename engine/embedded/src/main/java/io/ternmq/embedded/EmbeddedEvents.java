@@ -94,7 +94,7 @@ final class EmbeddedEvents implements ShardListener {
     @Override
     public void clockJumped(long unseenMs) {
         LOG.info(
-                "The system clock has jumped {} ahead since '{}' last observed it; retention of existing "
+                "{} passed while '{}' was closed, or in a jump of the clock; retention of existing "
                         + "data is extended by the same amount",
                 Duration.ofMillis(unseenMs),
                 address);

@@ -13,6 +13,7 @@ import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.attribute.RetentionAliases;
+import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.legacy.PartitionFormula;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.RejectedException;
@@ -191,6 +192,7 @@ public final class Topics implements TopicAdmin {
     public TopicView putWithTotal(String name, int partitions, Change change) {
         Topic existing = shard.find(name);
         TopicConfig config = config(name, existing == null ? null : existing.config(), change);
+        requireQuorum(config);
         Topic topic = shard.changeTopic(
                 name,
                 outcome -> StateCommand.write(outcome, decision -> TopicTotals.put(decision, config, partitions)));
@@ -204,6 +206,7 @@ public final class Topics implements TopicAdmin {
         }
         TopicConfig config = config(name, null, change);
         requireNoSystemTopic(name);
+        requireQuorum(config);
         // The shard checks again, because another request may have created the topic since.
         Optional<Topic> created = shard.changeTopic(name, outcome -> command.apply(config, outcome));
         return view(created.orElseThrow(() -> alreadyExists(name)), backlog.recent());
@@ -266,7 +269,24 @@ public final class Topics implements TopicAdmin {
 
     private Topic set(TopicConfig config) {
         requireNoSystemTopic(config.name());
+        requireQuorum(config);
         return shard.changeTopic(config.name(), outcome -> StateCommands.putTopic(config, outcome));
+    }
+
+    private void requireQuorum(TopicConfig config) {
+        String key = TopicSetting.MIN_INSYNC_REPLICAS.key();
+        String value = config.attributes().get(key);
+        Topic existing = shard.find(config.name());
+        if (value == null
+                || (existing != null
+                        && value.equals(existing.config().attributes().get(key)))) {
+            return;
+        }
+        String problem = TopicSetting.quorumProblem(
+                value, shard.broker().replicas().followers().size() + 1);
+        if (problem != null) {
+            throw AdminErrors.illegal(problem);
+        }
     }
 
     private static void requireNoSystemTopic(String name) {

@@ -146,4 +146,13 @@ public enum TopicSetting {
         double ratio = Double.parseDouble(value);
         return ratio >= 0 && ratio <= 1;
     }
+
+    /** Returns why a cluster cannot keep this value of {@link #MIN_INSYNC_REPLICAS}; null if it can. */
+    public static @Nullable String quorumProblem(String value, int replicas) {
+        int quorum = replicas / 2 + 1;
+        return replicas > 1 && MIN_INSYNC_REPLICAS.problem(value) == null && Long.parseLong(value.strip()) > quorum
+                ? MIN_INSYNC_REPLICAS.key() + ": " + value + " (expected: at most " + quorum
+                        + ", because a send waits for a majority of the replicas)"
+                : null;
+    }
 }

@@ -32,7 +32,8 @@ public final class Attributes {
             MessageType.ATTRIBUTE,
             Deduplication.WINDOW,
             TopicRetention.TIME,
-            TopicRetention.SIZE);
+            TopicRetention.SIZE,
+            "or one of Kafka's topic settings");
     private static final List<String> GROUP_ATTRIBUTES = List.of(
             GroupRates.MESSAGES,
             GroupRates.BYTES,
@@ -85,7 +86,8 @@ public final class Attributes {
         String value = topic.attributes().getOrDefault(CleanupPolicy.ATTRIBUTE, "");
         String name = topic.name();
         if (CleanupPolicy.parse(value) == null) {
-            return CleanupPolicy.ATTRIBUTE + ": " + value + " (expected: DELETE or COMPACTION)";
+            return CleanupPolicy.ATTRIBUTE + ": " + value
+                    + " (expected: DELETE or COMPACTION, or both as compact,delete)";
         }
         if (Names.isInternalTopic(name) && CleanupPolicy.parse(value) == CleanupPolicy.COMPACTION_AND_DELETE) {
             return CleanupPolicy.ATTRIBUTE + ": " + value + " (expected: one policy, since " + name + " is internal)";

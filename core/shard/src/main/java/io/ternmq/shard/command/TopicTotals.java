@@ -108,8 +108,9 @@ public final class TopicTotals {
         if (before.activeCount(queues) != total) {
             throw new RejectedException(
                     ErrorCode.ILLEGAL,
-                    "partitions: " + total + " (expected: " + before.activeCount(queues) + ", or at least "
-                            + before.count() + ", since a topic shrinks by one limit for all its shards)");
+                    "partitions: " + total + " (expected: "
+                            + (queues == 1 ? "at least " : before.activeCount(queues - 1) + " or ")
+                            + before.activeCount(queues) + ", since a topic shrinks by one limit for all its shards)");
         }
         return TopicChanges.put(decision, config.withQueues(queues), before);
     }

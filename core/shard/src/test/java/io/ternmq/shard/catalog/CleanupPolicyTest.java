@@ -36,7 +36,8 @@ class CleanupPolicyTest {
 
     @Test
     void anUnknownWordIsAProblemAndMeansDelete() {
-        assertThat(problem(topic("shred"))).isEqualTo("cleanup.policy: shred (expected: DELETE or COMPACTION)");
+        assertThat(problem(topic("shred")))
+                .isEqualTo("cleanup.policy: shred (expected: DELETE or COMPACTION, or both as compact,delete)");
         assertThat(topic("shred").isCompacted()).isFalse();
     }
 

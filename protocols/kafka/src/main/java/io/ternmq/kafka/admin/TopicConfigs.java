@@ -178,11 +178,9 @@ final class TopicConfigs implements ConfigResource {
     /** A single server takes the declarations that were written for a cluster, so that it can stand in for one. */
     private void checkAgainstServer(TopicSetting setting, String value, List<String> ignored) {
         if (setting == TopicSetting.MIN_INSYNC_REPLICAS && Long.parseLong(value) > broker.quorum()) {
-            if (broker.replicationFactor() > 1 && level.get().isAtLeast(FeatureLevel.V0_2)) {
-                throw AdminRejection.invalidConfig(
-                        setting.key(),
-                        value,
-                        "at most " + broker.quorum() + ", because a send waits for a majority of the replicas");
+            String problem = TopicSetting.quorumProblem(value, broker.replicationFactor());
+            if (problem != null && level.get().isAtLeast(FeatureLevel.V0_2)) {
+                throw new AdminRejection(KafkaError.INVALID_CONFIG, problem);
             }
             ignored.add(setting.key() + " (a partition has one replica)");
         } else if (setting == TopicSetting.MAX_MESSAGE_BYTES && Long.parseLong(value) > setting.number(Map.of())) {

@@ -164,6 +164,11 @@ class KafkaTopicSettingsTest {
                     Map.of("cleanup.policy", "compact", "max.compaction.lag.ms", "1", "min.insync.replicas", "2"));
             assertThatThrownBy(() -> set(client, "table", Map.of("min.insync.replicas", "3")))
                     .hasMessageContaining("at most 2");
+            try (TernMQ own =
+                    TernMQ.at(cluster.url()).set("request.timeout", "30s").open()) {
+                assertThatThrownBy(() -> own.admin().putTopic("table", 1, Map.of("min.insync.replicas", "3")))
+                        .hasMessageContaining("at most 2");
+            }
             try (var producer = cluster.producer()) {
                 for (int i = 0; i < 100; i++) {
                     var unused = producer.send(
