@@ -164,12 +164,20 @@ class MovedRecordsTest {
     }
 
     @Test
-    void anAppendToTooFewPartitionsIsRejected() throws Exception {
+    void anAppendThatMustKeepAllPartitionsRejectsTooFew() throws Exception {
         String topic = create(SERVERS.get(1), "narrow", PARTITIONS);
         create(SERVERS.get(2), topic, 2);
         send(SERVERS.get(1), records.next(topic, 50));
 
-        assertThat(tern.run("copy", SERVERS.get(1).url(), SERVERS.get(2).url(), "--topic", topic, "--append"))
+        assertThat(tern.run(
+                        "copy",
+                        SERVERS.get(1).url(),
+                        SERVERS.get(2).url(),
+                        "--topic",
+                        topic,
+                        "--append",
+                        "--keep",
+                        "all"))
                 .isOne();
         assertThat(tern.err()).contains("2 partitions (expected: the source's 6");
         assertThat(read(SERVERS.get(2), topic)).isEmpty();
