@@ -82,7 +82,7 @@ final class GroupDescribeCommand extends QueueCommand {
         return table;
     }
 
-    private static Listing queues(ServerAdmin admin, GroupView view) {
+    private Listing queues(ServerAdmin admin, GroupView view) {
         var table = new Listing("topic", "partition", "broker", "queue", "end", "offset", "lag", "reader");
         if (view.topics().stream()
                 .flatMap(topic -> Stream.ofNullable(topic.partitions()).flatMap(List::stream))
@@ -90,7 +90,8 @@ final class GroupDescribeCommand extends QueueCommand {
             table.omit("reader");
         }
         for (GroupView.TopicProgress topic : view.topics()) {
-            for (GroupView.PartitionProgress queue : Lookups.byNumber(
+            for (GroupView.PartitionProgress queue : Lookups.inOutputOrder(
+                    common.json(),
                     Objects.requireNonNullElse(topic.partitions(), List.<GroupView.PartitionProgress>of()))) {
                 long offset = Objects.requireNonNullElse(queue.offset(), queue.endOffset() - queue.lagMessages());
                 table.row(

@@ -88,7 +88,7 @@ final class GroupResetCommand extends QueueCommand {
 
     private void print(ServerAdmin admin, OffsetAdmin.Reset reset) {
         var queues = new Listing("partition", "broker", "queue", "offset");
-        Lookups.byNumber(reset.partitions())
+        Lookups.inOutputOrder(common.json(), reset.partitions())
                 .forEach(queue -> queues.row(
                         NumberedPartition.numberOf(queue),
                         Lookups.broker(admin, queue.broker()),

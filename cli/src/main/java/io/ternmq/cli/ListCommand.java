@@ -12,7 +12,6 @@ import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.engine.OffsetRange;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToIntFunction;
@@ -107,7 +106,6 @@ final class ListCommand extends QueueCommand {
         }
         List<Partition> chosen = all.stream()
                 .filter(queue -> queueId == null || queue.id() == queueId)
-                .sorted(Comparator.comparingInt(numbers))
                 .toList();
         if (chosen.isEmpty()) {
             throw new UsageException("--queue: '" + queueId + "' (expected: 0.." + (all.size() - 1) + ")");

@@ -84,10 +84,13 @@ final class Lookups {
         return broker == null ? admin.shards().get(0) : broker;
     }
 
-    static <T extends InPartition> List<T> byNumber(List<T> partitions) {
-        return partitions.stream()
-                .sorted(Comparator.comparingInt(NumberedPartition::numberOf))
-                .toList();
+    /** A table goes by number. JSON stays in the order of the shards, on which scripts may rely. */
+    static <T extends InPartition> List<T> inOutputOrder(boolean isJson, List<T> partitions) {
+        return isJson
+                ? partitions
+                : partitions.stream()
+                        .sorted(Comparator.comparingInt(NumberedPartition::numberOf))
+                        .toList();
     }
 
     static boolean hasSettings(ServerAdmin admin) {

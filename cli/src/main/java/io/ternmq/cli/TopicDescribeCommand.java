@@ -38,8 +38,8 @@ final class TopicDescribeCommand extends QueueCommand {
             TopicView view = Lookups.topic(admin, topic);
             long waiting = Lookups.ifPermitted(() -> admin.timers().counts().getOrDefault(topic, 0L), 0L);
             var queues = new Listing("partition", "broker", "queue", "first", "end", "messages");
-            for (PartitionView queue :
-                    Lookups.byNumber(Page.all(page -> admin.topics().partitions(topic, page)))) {
+            for (PartitionView queue : Lookups.inOutputOrder(
+                    common.json(), Page.all(page -> admin.topics().partitions(topic, page)))) {
                 if (queue.readable() || queue.messages() > 0) {
                     queues.row(
                             NumberedPartition.numberOf(queue),
