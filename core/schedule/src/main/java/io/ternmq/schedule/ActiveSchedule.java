@@ -24,6 +24,9 @@ final class ActiveSchedule {
     private final Ticks ticks;
     private ScheduleProgress progress;
     private ScheduleStore.Stored stored;
+    /** The progress before the schedule restarted at an earlier time. It counts again once the clock has passed it. */
+    private long formerDoneMs;
+
     private long dueMs;
     private boolean catchingUp;
     private @Nullable String waiting;
@@ -34,9 +37,18 @@ final class ActiveSchedule {
         this.stored = stored;
         this.progress = stored.progress();
         if (progress.doneMs() > nowMs + CLOCK_BACK_MS_MAX) {
+            formerDoneMs = progress.doneMs();
             progress = new ScheduleProgress(nowMs, progress.sent(), progress.last());
         }
         planNext();
+    }
+
+    /** Takes over what the replaced instance knows beyond the stored progress, and returns this one. */
+    ActiveSchedule replacing(@Nullable ActiveSchedule before) {
+        if (before != null) {
+            formerDoneMs = Math.max(formerDoneMs, before.formerDoneMs);
+        }
+        return this;
     }
 
     ScheduleDefinition schedule() {
@@ -58,6 +70,9 @@ final class ActiveSchedule {
 
     /** Returns the fire time whose message is due now, possibly a missed one; {@link Ticks#NEVER} if none is due. */
     long tick(long nowMs) {
+        if (formerDoneMs > progress.doneMs() && nowMs >= formerDoneMs) {
+            progress = progress.upTo(formerDoneMs);
+        }
         long first = ticks.after(progress.doneMs());
         if (first >= nowMs - LATE_MS) {
             catchingUp = false;

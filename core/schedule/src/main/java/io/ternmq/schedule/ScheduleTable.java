@@ -60,7 +60,7 @@ final class ScheduleTable {
             if (known == null
                     || !known.schedule().isSame(definition)
                     || !known.stored().progress().equals(stored.progress())) {
-                running.put(name, restore(definition, stored, nowMs));
+                running.put(name, restore(definition, stored, nowMs).replacing(known));
             }
             unreadable.remove(name);
         } catch (RuntimeException e) { // for example, a time zone unknown to this JVM
@@ -172,7 +172,7 @@ final class ScheduleTable {
                 && !before.schedule().paused();
         Stored stored = new Stored(definition.schedule(true), continues ? progress : progress.upTo(nowMs));
         require(store.put(definition.name(), stored));
-        ActiveSchedule now = new ActiveSchedule(definition, ticks, stored, nowMs);
+        ActiveSchedule now = new ActiveSchedule(definition, ticks, stored, nowMs).replacing(before);
         running.put(definition.name(), now);
         return now.view(nowMs);
     }
