@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The first of two real shards sends to a topic that lies in the second, over a faulty link. */
+/** The first of two real shards sends to a topic that is in the second, over a faulty link. */
 class ForwardingTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

@@ -12,7 +12,7 @@ public record FollowerView(NodeAddress address, long behind, long behindMs, long
     /** Like Kafka's {@code replica.lag.time.max.ms}. */
     private static final long LAG_MS_MAX = 5_000;
 
-    /** Returns whether clients are told that it keeps up with the leader. */
+    /** Returns whether clients are told that it is an in-sync replica. */
     public boolean isInSync() {
         return silentMs <= LAG_MS_MAX && (behind == 0 || behindMs <= LAG_MS_MAX);
     }

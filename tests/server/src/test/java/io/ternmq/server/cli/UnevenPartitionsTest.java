@@ -50,7 +50,7 @@ class UnevenPartitionsTest {
         mq = TernMQ.at("tern://" + server.address())
                 .set("request.timeout", "30s")
                 .open();
-        // It lies in the first shard, which the extra partitions of all later topics therefore avoid.
+        // It is in the first shard, which the extra partitions of all later topics therefore avoid.
         tern.succeed("topic create old --partitions 13");
         tern.succeed("upgrade finalize");
     }
