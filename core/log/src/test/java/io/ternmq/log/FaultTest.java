@@ -2,10 +2,10 @@ package io.ternmq.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.fixtures.Seeds;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -15,12 +15,10 @@ import org.junit.jupiter.api.Test;
 class FaultTest {
     @Test
     void fsyncedAndPublishedEntriesSurviveOnceAndOnlyASuffixIsLost() {
-        Long only = Long.getLong("ternmq.seed");
-        long count = Long.getLong("ternmq.seeds", 200);
-        LongStream seeds = only == null ? LongStream.range(0, count) : LongStream.of(only);
+        List<Long> seeds = Seeds.range(200).boxed().toList();
         Set<String> met = new HashSet<>();
         seeds.forEach(seed -> live(seed).forEach(report -> met.add(report.replaceAll(" .*", ""))));
-        if (only == null && count >= 100) {
+        if (seeds.size() >= 100) {
             assertThat(met).contains("flipped", "unreadable", "damaged", "deleted", "failed", "full");
         }
     }

@@ -2,6 +2,7 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.fixtures.Seeds;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.attribute.Deduplication;
 import io.ternmq.protocol.message.PropertyNames;
@@ -59,7 +60,7 @@ class CheckpointEquivalenceTest {
     }
 
     static LongStream seeds() {
-        return LongStream.range(0, Integer.getInteger("ternmq.seeds", 8));
+        return Seeds.range(8);
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package io.ternmq.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.admin.NameEscaping;
+import io.ternmq.fixtures.Seeds;
 import io.ternmq.log.CommandLimits;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.naming.SettingKey;
@@ -33,7 +34,7 @@ class FailingCommandTest {
 
     @Test
     void whereverCommandsFailTheOthersOfTheirBatchAreStoredAndNothingOfThemIsSeen() {
-        for (long seed = 0; seed < Long.getLong("ternmq.seeds", 40); seed++) {
+        for (long seed : Seeds.range(40).toArray()) {
             live(new Random(seed), new FaultyDisk(seed), "seed " + seed);
         }
     }

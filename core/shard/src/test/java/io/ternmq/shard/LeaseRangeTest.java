@@ -2,6 +2,7 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.fixtures.Seeds;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.PropertyNames;
@@ -31,7 +32,7 @@ class LeaseRangeTest {
 
     @Test
     void noConsumerOrOperatorCanTellRangesFromSingleLeases() {
-        for (long seed = 0; seed < Long.getLong("ternmq.seeds", 20); seed++) {
+        for (long seed : Seeds.range(20).toArray()) {
             try (Script ranged = new Script(seed, true);
                     Script single = new Script(seed, false)) {
                 for (int step = 0; step < 150; step++) {

@@ -2,6 +2,7 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.fixtures.Seeds;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.PropertyNames;
@@ -19,7 +20,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,13 +110,13 @@ class ParkedKeyLeaseTest {
         assertThat(billing.committed(0)).isEqualTo(sentCount);
     }
 
-    static IntStream seeds() {
-        return IntStream.range(0, Integer.getInteger("ternmq.seeds", 2));
+    static LongStream seeds() {
+        return Seeds.range(2);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void crashesNeitherLoseNorReorderParkedMessages(int seed) {
+    void crashesNeitherLoseNorReorderParkedMessages(long seed) {
         Random random = new Random(seed);
         if (seed % 2 == 0) {
             shard.inCluster();

@@ -2,6 +2,7 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.fixtures.Seeds;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.request.ErrorCode;
@@ -125,7 +126,7 @@ class ShardFaultTest {
 
     @Test
     void replicasCompactAlikeAndNeverTooEarlyDespiteCrashes() {
-        seeds().filter(seed -> seed % 4 == 0 || Long.getLong("ternmq.seed") != null)
+        seeds().filter(seed -> seed % 4 == 0 || Seeds.isFirstGiven())
                 .forEach(seed -> simulate(seed, () -> {
                     try {
                         new CleanerSimulation(seed).run();
@@ -136,8 +137,7 @@ class ShardFaultTest {
     }
 
     private static LongStream seeds() {
-        Long only = Long.getLong("ternmq.seed");
-        return only == null ? LongStream.range(0, Long.getLong("ternmq.seeds", 40)) : LongStream.of(only);
+        return Seeds.range(40);
     }
 
     private static void simulate(long seed, Runnable simulation) {

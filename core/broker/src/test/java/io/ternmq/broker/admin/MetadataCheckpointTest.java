@@ -2,6 +2,7 @@ package io.ternmq.broker.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.fixtures.Seeds;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -29,7 +30,7 @@ class MetadataCheckpointTest {
     private Path directory;
 
     static LongStream seeds() {
-        return LongStream.range(0, Integer.getInteger("ternmq.seeds", 5));
+        return Seeds.range(5);
     }
 
     @ParameterizedTest

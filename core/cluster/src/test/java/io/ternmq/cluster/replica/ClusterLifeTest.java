@@ -1,5 +1,6 @@
 package io.ternmq.cluster.replica;
 
+import io.ternmq.fixtures.Seeds;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,10 +14,7 @@ class ClusterLifeTest {
 
     @Test
     void nothingAcknowledgedIsLostOrDoubledAndAllNodesHaveTheSame() throws IOException {
-        Long only = Long.getLong("ternmq.seed");
-        long first = only == null ? 0 : only;
-        long count = only == null ? Integer.getInteger("ternmq.seeds", SEEDS) : 1;
-        for (long seed = first; seed < first + count; seed++) {
+        for (long seed : Seeds.range(SEEDS).toArray()) {
             try {
                 new ClusterLife(seed).run();
             } catch (AssertionError | RuntimeException e) {

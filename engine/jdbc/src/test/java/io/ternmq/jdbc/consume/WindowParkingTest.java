@@ -2,6 +2,7 @@ package io.ternmq.jdbc.consume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.fixtures.Seeds;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.sql.ClaimCheckpoint;
 import io.ternmq.protocol.message.PropertyNames;
@@ -42,13 +43,13 @@ class WindowParkingTest {
                 .isEqualTo(1_000_000);
     }
 
-    static IntStream seeds() {
-        return IntStream.range(0, Integer.getInteger("ternmq.seeds", 4));
+    static LongStream seeds() {
+        return Seeds.range(4);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void newOwnersOfEitherVersionNeitherLoseNorReorderParkedMessages(int seed) {
+    void newOwnersOfEitherVersionNeitherLoseNorReorderParkedMessages(long seed) {
         Random random = new Random(seed);
         for (int step = 0; step < 600; step++) {
             String slow = "hot" + step / 200;
