@@ -145,14 +145,14 @@ class DatabaseRepartitionTest {
     void anOperatorsCommitAndAScheduleFollowTheirKeys(DatabaseKind kind) throws SQLException {
         DatabaseServer database = DatabaseServer.shared(kind);
         try (TernMQ mq = TernMQ.at(database.url())
-                        .set("prefix", "own_")
+                        .set("prefix", "rerouted_")
                         .transactions("shop", message -> TransactionChecker.Decision.UNKNOWN)
                         .open();
                 Connection pausing = database.connect();
                 Statement statement = pausing.createStatement()) {
             mq.admin().putTopic("own", 1);
             pausing.setAutoCommit(false);
-            statement.execute("SELECT 1 FROM own_chore WHERE name = 'move' FOR UPDATE");
+            statement.execute("SELECT 1 FROM rerouted_chore WHERE name = 'move' FOR UPDATE");
             for (int key = 0; key < 4; key++) {
                 var unused = mq.prepare(message("own", key, 0));
                 mq.admin().schedules().put(Schedule.every("s" + key, Duration.ofDays(365), message("own", key, 1)));
@@ -165,9 +165,10 @@ class DatabaseRepartitionTest {
 
             await().atMost(PATIENCE)
                     .until(() -> mq.admin().topic("own").orElseThrow().messages() == 8);
+            Producer producer = mq.producer().timeout(PATIENCE).open();
             assertThat(mq.admin().messages("own").browse(MessageSelection.ALL).toList())
                     .allSatisfy(stored -> assertThat(stored.partition())
-                            .isEqualTo(mq.send(Message.to("own")
+                            .isEqualTo(producer.send(Message.to("own")
                                             .orderingGroup(
                                                     stored.orderingGroup().orElseThrow()))
                                     .partition()));

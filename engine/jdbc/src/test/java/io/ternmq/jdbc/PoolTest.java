@@ -120,7 +120,7 @@ class PoolTest {
                     });
                 }
             };
-            try (TernMQ mq = open(checking, "state_")) {
+            try (TernMQ mq = open(checking, "conn_state_")) {
                 mq.send(Message.to("orders").body("paid"));
                 new Delivered(mq, "orders").awaitAll("paid");
                 int before = returned.size();
