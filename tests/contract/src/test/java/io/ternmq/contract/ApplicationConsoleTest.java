@@ -8,6 +8,7 @@ import io.ternmq.Message;
 import io.ternmq.Retry;
 import io.ternmq.TernMQ;
 import io.ternmq.UnavailableException;
+import io.ternmq.fixtures.FreePorts;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.web.TernConsole;
 import java.io.IOException;
@@ -60,7 +61,7 @@ class ApplicationConsoleTest {
     void showsWhatTheApplicationDoesAndClosesWithItsQueue(String engine) throws IOException, InterruptedException {
         TernConsole console;
         try (TernMQ mq = open(engine)) {
-            console = TernConsole.of(mq).port(0).start();
+            console = TernConsole.of(mq).port(FreePorts.take()).start();
             assertThat(console.url()).hasHost("127.0.0.1");
             mq.consumer("billing")
                     .on("orders", order -> {
@@ -68,7 +69,7 @@ class ApplicationConsoleTest {
                     })
                     .retry(Retry.classic().attempts(1))
                     .start();
-            mq.send(Message.to("orders").body("two books"));
+            PatientSends.of(mq).send(Message.to("orders").body("two books"));
 
             assertThat(get(console, "/", "").body()).contains("TernMQ");
             await().atMost(Duration.ofSeconds(25)).untilAsserted(() -> {
@@ -107,7 +108,7 @@ class ApplicationConsoleTest {
             assertThat(get(console, "/api/v1/topics", TOKEN).statusCode()).isEqualTo(200);
 
             console.close();
-            mq.send(Message.to("orders").body("the queue stays open"));
+            PatientSends.of(mq).send(Message.to("orders").body("the queue stays open"));
             TernConsole again = TernConsole.of(mq).port(0).start();
             assertThat(get(again, "/api/v1/topics", "").body()).contains("orders");
         }

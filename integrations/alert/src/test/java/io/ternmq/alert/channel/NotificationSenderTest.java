@@ -18,6 +18,7 @@ import jakarta.mail.internet.MimeMessage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -150,13 +151,16 @@ class NotificationSenderTest {
     }
 
     @Test
-    void connectionFailureIsReportedWithoutTheKey() {
-        Channel channel = channel(ChannelKind.WEBHOOK, null, null);
-        service.stop(0);
-        assertThatThrownBy(() -> notificationSender.send(channel, NOTICE))
-                .isInstanceOf(DeliveryException.class)
-                .hasMessageStartingWith("ConnectException")
-                .hasMessageNotContaining("key=K");
+    void connectionFailureIsReportedWithoutTheKey() throws IOException {
+        try (var refusing = new Socket()) { // holds the port without listening
+            refusing.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            String url = "http://127.0.0.1:" + refusing.getLocalPort() + "/robot?key=K";
+            var channel = new Channel("c", ChannelKind.WEBHOOK, url, null, null, null, true);
+            assertThatThrownBy(() -> notificationSender.send(channel, NOTICE))
+                    .isInstanceOf(DeliveryException.class)
+                    .hasMessageStartingWith("ConnectException")
+                    .hasMessageNotContaining("key=K");
+        }
     }
 
     @Test
