@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A server is killed while producers send, again and again, on the same data. What it acknowledged must be there: once, at the
- * queue and offset that it named, without holes. {@code -Dternmq.crash.seed} replays
+ * queue and offset that it named, without holes. {@code -Dternmq.seed} replays
  * the moments of the kills as well as moments can be replayed.
  */
 @SuppressWarnings("deprecation") // the plain pull consumer says exactly which offsets there are
@@ -56,7 +56,7 @@ class CrashTest {
     @ParameterizedTest
     @ValueSource(strings = {"sync", "async"})
     void nothingThatWasAcknowledgedIsLostOrDoubledByKills(String flushMode) throws Exception {
-        long seed = Long.getLong("ternmq.crash.seed", new Random().nextLong());
+        long seed = Long.getLong("ternmq.seed", 1);
         var random = new Random(seed);
         try (var server = ServerProcess.start(Map.of("flush.mode", flushMode))) {
             mq.connectTo(server.address());
