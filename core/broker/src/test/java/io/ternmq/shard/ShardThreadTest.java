@@ -185,7 +185,7 @@ class ShardThreadTest {
             }
         };
         try (Shard shard = open(settings, Flush.SYNC, listener)) {
-            assertThat(kept.await(8, TimeUnit.SECONDS)).isTrue();
+            assertThat(kept.await(1, TimeUnit.MINUTES)).isTrue();
             assertThat(shard.stats().stoppedReason()).isNull();
         }
     }

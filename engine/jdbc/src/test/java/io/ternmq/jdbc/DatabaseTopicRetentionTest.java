@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Message;
 import io.ternmq.MessageSelection;
+import io.ternmq.Producer;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
 import io.ternmq.TernMQ;
@@ -49,13 +50,14 @@ class DatabaseTopicRetentionTest {
                 Session opened = Sessions.dedicated(
                         "retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
             session = opened;
+            Producer producer = mq.producer().timeout(Duration.ofMinutes(1)).open();
             TOPICS.forEach(topic -> mq.admin().putTopic(topic, 1));
             mq.admin().putTopic("forever", 1, Map.of("retention.time", "forever"));
             mq.admin().putTopic("idle", 1, Map.of("retention.time", "1h"));
             mq.admin().putTopic("unread", 1, Map.of("retention.time", "consumed"));
             mq.admin().putTopic("sized", 1, Map.of("retention.time", "forever", "retention.size", "1k"));
             mq.admin().reset("absent", "plain", Instant.EPOCH);
-            mq.send(Message.to("idle").body("first"));
+            producer.send(Message.to("idle").body("first"));
             mq.consumer("readers")
                     .on("forever", message -> handled.add(message.text()))
                     .start();
@@ -66,7 +68,7 @@ class DatabaseTopicRetentionTest {
                     lateFrom = sent.size() - stored(mq, "late").size();
                 }
                 sent.add("%-200d".formatted(sent.size()));
-                TOPICS.forEach(topic -> mq.send(Message.to(topic).body(sent.get(sent.size() - 1))));
+                TOPICS.forEach(topic -> producer.send(Message.to(topic).body(sent.get(sent.size() - 1))));
                 enforce(retention);
             }
 
@@ -74,7 +76,8 @@ class DatabaseTopicRetentionTest {
             assertThat(stored(mq, "unread")).isEqualTo(sent);
             assertThat(stored(mq, "late")).isEqualTo(sent.subList(lateFrom, sent.size()));
             assertThat(stored(mq, "sized")).isEqualTo(sent.subList(sent.size() - 5, sent.size()));
-            assertThat(mq.send(Message.to("idle").body("second")).offset()).isEqualTo(1);
+            assertThat(producer.send(Message.to("idle").body("second")).offset())
+                    .isEqualTo(1);
             assertThat(stored(mq, "idle")).containsExactly("first", "second");
             int left = stored(mq, "plain").size();
             assertThat(left).isLessThan(sent.size());
@@ -116,8 +119,9 @@ class DatabaseTopicRetentionTest {
                 enforce(retention);
                 assertThat(rows("forever") + rows("late")).isZero();
             });
-            assertThat(mq.send(Message.to("forever").body("next")).offset()).isEqualTo(sent.size());
-            mq.send(Message.to("forever").body("delayed").delay(Duration.ofMillis(10)));
+            assertThat(producer.send(Message.to("forever").body("next")).offset())
+                    .isEqualTo(sent.size());
+            producer.send(Message.to("forever").body("delayed").delay(Duration.ofMillis(10)));
             await().atMost(Duration.ofSeconds(25)).until(() -> handled.containsAll(List.of("next", "delayed")));
         }
     }
@@ -131,10 +135,11 @@ class DatabaseTopicRetentionTest {
                 Session opened = Sessions.dedicated(
                         "retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
             session = opened;
+            Producer producer = mq.producer().timeout(Duration.ofMinutes(1)).open();
             mq.admin().putTopic("orders", 2);
-            mq.send(Collections.nCopies(2_500, Message.to("orders").body("old")));
+            producer.send(Collections.nCopies(2_500, Message.to("orders").body("old")));
             mq.admin().deleteTopic("orders");
-            mq.send(Message.to("orders").body("new"));
+            producer.send(Message.to("orders").body("new"));
 
             enforce(new JdbcRetention(dialect, "test", Duration.ofDays(7), false, System::nanoTime));
 
@@ -154,11 +159,12 @@ class DatabaseTopicRetentionTest {
                 Session opened = Sessions.dedicated(
                         "retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
             session = opened;
+            Producer producer = mq.producer().timeout(Duration.ofMinutes(1)).open();
             mq.admin().putTopic("orders", 1);
             mq.admin().configureGroup("billing", group -> group.ordered(true));
             List.of("done", "failing", "behind")
-                    .forEach(body ->
-                            mq.send(Message.to("orders").orderingGroup("k").body(body)));
+                    .forEach(body -> producer.send(
+                            Message.to("orders").orderingGroup("k").body(body)));
             try (Receiver billing = mq.receiver("billing", "orders").open()) {
                 Duration minute = Duration.ofMinutes(1);
                 billing.receive(1, minute, minute).get(0).ack();

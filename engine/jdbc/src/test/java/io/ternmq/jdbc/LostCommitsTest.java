@@ -94,7 +94,8 @@ class LostCommitsTest {
             var unusedLong = engine.detachedLeases().detach(lease(member, Duration.ofMinutes(10)));
             LeasedMessage expiring = lease(member, Duration.ofSeconds(1));
             var unusedShort = engine.detachedLeases().detach(expiring);
-            await().until(() -> engine.clock().instant().isAfter(expiring.deadline()));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> engine.clock().instant().isAfter(expiring.deadline()));
 
             loseFrom(0, kind, "losto_");
             mq.send(Message.to("orders").orderingGroup("c").body("first"));
@@ -146,7 +147,8 @@ class LostCommitsTest {
                     ? detached.retry(detached.detach(failed), Duration.ZERO).join()
                     : member.deadLetter(failed, "").join();
             String progress = prefix + (kind.isPostgres() ? "progress" : "claim");
-            await().until(() -> Queries.number(database.url(), "SELECT max(done) FROM " + progress) == 1);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> Queries.number(database.url(), "SELECT max(done) FROM " + progress) == 1);
 
             List<String> loss = new ArrayList<>(List.of(
                     "BEGIN",

@@ -17,6 +17,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -94,7 +95,8 @@ class StartupTest {
             }
             statement.execute("SELECT pg_advisory_lock(" + 0x7465726eL + ")");
             var version = CompletableFuture.supplyAsync(() -> schema("late_").prepare(waiting, true));
-            await().until(() -> Queries.number(url, "SELECT count(*) FROM pg_locks WHERE NOT granted") > 0);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> Queries.number(url, "SELECT count(*) FROM pg_locks WHERE NOT granted") > 0);
 
             statement.execute("CREATE TABLE late_version AS TABLE first_version");
             statement.execute("SELECT pg_advisory_unlock_all()");

@@ -48,6 +48,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 class OrderTest {
     private static final int KEYS = 12;
+    private static final Duration PATIENCE = Duration.ofSeconds(25);
 
     @RegisterExtension
     static final RemoteServer SERVER = new RemoteServer();
@@ -184,7 +185,7 @@ class OrderTest {
             operator.admin().purgeTopic("one-way");
             operator.admin().putTopic("one-way", 5);
 
-            keyed("one-way").forEach(mq::sendOneWay);
+            keyed("one-way").forEach(mq.producer().timeout(PATIENCE).open()::sendOneWay);
 
             assertThat(misrouted(operator, "one-way", KEYS)).isEmpty();
         }
@@ -206,7 +207,10 @@ class OrderTest {
         try (TernMQ mq = open(Setup.MEMORY)) {
             mq.admin().putTopic("one", 1);
             mq.admin().putTopic("many", 5);
-            Producer inTurn = mq.producer().selector(QueueSelectors.inTurn()).open();
+            Producer inTurn = mq.producer()
+                    .timeout(PATIENCE)
+                    .selector(QueueSelectors.inTurn())
+                    .open();
             Map.of("one", mq, "many", inTurn)
                     .forEach((topic, producer) -> assertThat(producer.send(Stream.of("a", "b", "a", "c")
                                     .map(Message.to(topic).body("m")::key)

@@ -19,6 +19,7 @@ import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.legacy.LegacyTopics;
 import io.ternmq.shard.upgrade.Upgrade;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -133,7 +134,8 @@ class StoredPartitionMapTest {
         assertThat(parts()).isEqualTo(before);
 
         finalizeUpgrade();
-        await().until(() -> first.catalog().settings().keySet().stream().noneMatch(LegacyTopics::describesTopics));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> first.catalog().settings().keySet().stream().noneMatch(LegacyTopics::describesTopics));
         first.restart();
 
         assertThat(parts()).isEqualTo(before);

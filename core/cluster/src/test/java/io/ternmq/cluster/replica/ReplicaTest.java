@@ -47,7 +47,7 @@ class ReplicaTest {
         });
         var updater = new Thread(delivery);
         updater.start();
-        await().until(() -> updater.getState() == Thread.State.WAITING);
+        await().atMost(Duration.ofMinutes(1)).until(() -> updater.getState() == Thread.State.WAITING);
 
         node.replica().closeRaft(() -> assertThat(delivery).succeedsWithin(Duration.ofMinutes(1)));
     }

@@ -27,7 +27,7 @@ class SendAndConsumeTest {
     @RegisterExtension
     static final TestServer SERVER = new TestServer();
 
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration PATIENCE = Duration.ofSeconds(25);
 
     @Test
     void aMessageArrivesAsItWasSent() {

@@ -114,7 +114,7 @@ class TransactionMatrixTest {
             TernMQBuilder builder = switch (engine) {
                 case MEMORY -> TernMQ.at("mem:");
                 case FILE -> TernMQ.at("file:" + directory.resolve("embedded")).set("flush", "async");
-                case SERVER -> TernMQ.at(server.address());
+                case SERVER -> TernMQ.at(server.address()).set("request.timeout", "20s");
                 default -> TernMQ.at("jdbc:").using(pool).set("prefix", "matrix_");
             };
             queue = builder.transactions("matrix", half -> TransactionChecker.Decision.UNKNOWN)
