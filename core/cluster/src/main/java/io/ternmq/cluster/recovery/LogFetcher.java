@@ -113,7 +113,7 @@ public final class LogFetcher {
             for (LogSource source : sources) {
                 try {
                     // A divergent log is replaced only after every source has had the chance to continue it.
-                    return fetch(new LogTransfer(source, stopped), required, round > 0);
+                    return fetch(new LogTransfer(source, stopped, LogTransfer::sleep), required, round > 0);
                 } catch (UnusableSourceException e) {
                     problems.put(source.name(), String.valueOf(e.getMessage()));
                 }

@@ -16,8 +16,7 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 final class LogTransfer {
     private static final int ENTRY_BYTES_MAX = 25 * 1024 * 1024;
     private static final long DISK_FULL_PAUSE_MS = 300;
-    /** Delay before each request. Limits the transfer to 64 MiB/s, so that the source can still serve its clients. */
-    private static final long THROTTLE_MS = 16;
+    private static final int REQUESTS_PER_STATUS = 4;
     /** An entry ends with the checksums of its records, so two histories differ this close to any entry's end. */
     private static final int COMPARED_BYTES = 4 * 1024;
 
@@ -25,8 +24,17 @@ final class LogTransfer {
 
     private final LogSource source;
     private final BooleanSupplier stopped;
+    private final Sleeper sleeper;
+    private final TransferThrottle throttle = new TransferThrottle();
+    private long requestCount;
 
-    LogTransfer(LogSource source, BooleanSupplier stopped) {
+    @FunctionalInterface
+    interface Sleeper {
+        void sleep(long ms) throws IOException;
+    }
+
+    LogTransfer(LogSource source, BooleanSupplier stopped, Sleeper sleeper) {
+        this.sleeper = sleeper;
         this.source = source;
         this.stopped = stopped;
     }
@@ -53,6 +61,7 @@ final class LogTransfer {
         if (status.flushed().index() < 0 || status.logId() == 0) { // the log id is 0 while the source reopens its log
             throw new UnusableSourceException("it has no log yet");
         }
+        throttle.observeEnd(status.end().position());
         return status;
     }
 
@@ -162,11 +171,24 @@ final class LogTransfer {
     }
 
     private ByteBuffer request(PeerRequest request, long position) throws IOException {
-        pause(THROTTLE_MS);
+        if (++requestCount % REQUESTS_PER_STATUS == 0) {
+            observeGrowth();
+        }
+        pause(throttle.delayMs());
         try {
-            return source.request(request, position);
+            ByteBuffer response = source.request(request, position);
+            throttle.charge(response.remaining());
+            return response;
         } catch (IOException e) {
             throw new UnusableSourceException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void observeGrowth() {
+        try {
+            NodeStatus unused = status();
+        } catch (UnusableSourceException ignored) {
+            // No reason to discard a long copy. If the source is gone, the next request fails.
         }
     }
 
@@ -174,7 +196,9 @@ final class LogTransfer {
         if (stopped.getAsBoolean()) {
             throw new IOException("stopped while copying the log from " + source.name());
         }
-        sleep(ms);
+        if (ms > 0) {
+            sleeper.sleep(ms);
+        }
     }
 
     static void sleep(long ms) throws IOException {
