@@ -20,6 +20,7 @@ clusterSecret: ""
 settings: {}
 
 # The container's memory is the heap plus 384 MiB, unless resources says otherwise.
+# For four cores or more, set for example 2048 here and 4Gi in resources: see "Large machines" in docs/memory.md.
 heapMiB: 256
 resources:
   requests:

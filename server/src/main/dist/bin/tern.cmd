@@ -24,6 +24,10 @@ set "TERN_NEWER="
 if %TERN_FEATURE% geq 24 set "TERN_NEWER=--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED"
 if not defined TERN_DRIVERS set "TERN_DRIVERS=%TERN_ROOT%\drivers"
 if "%~1"=="prepare" exit /b 0
+set "TERN_ROLE=command"
+if "%~1"=="server" set "TERN_ROLE=server"
+set "TERN_ADAPTED="
+call :ergonomics
 if "%~1"=="server" goto server
 set TERN_OPTIONS="@%TERN_ROOT%\bin\jvm\command.options"
 set "TERN_LIMITS=-Xmx64m -XX:TieredStopAtLevel=1"
@@ -48,7 +52,26 @@ setlocal EnableDelayedExpansion
 set "TERN_SHELL_LINE=!CMDCMDLINE!"
 setlocal DisableDelayedExpansion
 rem The '\.' keeps a trailing backslash from escaping the quote.
-"%TERN_JAVA%" "@%TERN_ROOT%\bin\jvm\common.options" %TERN_NEWER% %TERN_OPTIONS% "-Dtern.drivers=%TERN_DRIVERS%\." %TERN_JAVA_OPTS% -cp "%TERN_ROOT%\lib\*;%TERN_DRIVERS%\*" io.ternmq.server.cli.Main %*
+"%TERN_JAVA%" "@%TERN_ROOT%\bin\jvm\common.options" %TERN_NEWER% %TERN_OPTIONS% %TERN_ADAPTED% "-Dtern.drivers=%TERN_DRIVERS%\." %TERN_JAVA_OPTS% -cp "%TERN_ROOT%\lib\*;%TERN_DRIVERS%\*" io.ternmq.server.cli.Main %*
 rem The URL was cut. Without /b, exit also keeps cmd from running the rest of it as a command.
 if %ERRORLEVEL% equ 86 exit 2
 exit /b %ERRORLEVEL%
+
+rem Sets TERN_ADAPTED: the options that adapt those in bin\jvm to a large machine, or to the collector that the user has named.
+:ergonomics
+setlocal EnableDelayedExpansion
+set "TERN_OPTS_BEFORE=!JAVA_TOOL_OPTIONS! !JDK_JAVA_OPTIONS!"
+set "TERN_OPTS_AFTER=!TERN_JAVA_OPTS! !_JAVA_OPTIONS!"
+rem A command saves the start of a JVM unless the options could name a collector.
+set "TERN_ALL=!TERN_OPTS_BEFORE! !TERN_OPTS_AFTER!"
+set "TERN_REST=!TERN_ALL:GC=!"
+set "TERN_REST=!TERN_REST:@=!"
+set "TERN_REST=!TERN_REST:VMOptionsFile=!"
+if "!TERN_ROLE!!TERN_REST!"=="command!TERN_ALL!" exit /b 0
+setlocal DisableDelayedExpansion
+set "JAVA_TOOL_OPTIONS="
+set "JDK_JAVA_OPTIONS="
+set "_JAVA_OPTIONS="
+for /f "delims=" %%o in ('call "%TERN_JAVA%" "@%TERN_ROOT%\bin\jvm\ergonomics.options" -cp "%TERN_ROOT%\lib\*" io.ternmq.server.cli.JvmErgonomics %TERN_ROLE%') do set "TERN_ADAPTED=%%o"
+endlocal & endlocal & set "TERN_ADAPTED=%TERN_ADAPTED%"
+exit /b 0

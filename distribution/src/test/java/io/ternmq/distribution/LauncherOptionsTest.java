@@ -1,0 +1,107 @@
+package io.ternmq.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks the flags of the JVM that the launcher starts. With {@code -version}, it exits before it runs TernMQ. */
+class LauncherOptionsTest {
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # cores | memory | variable                     | collector | heap | young | direct
+             2 |   24g |                                     | Serial   | 1024 |  32 |   96
+            64 |    1g |                                     | Serial   |  256 |  32 |   96
+            64 |   24g | TERN_HEAP=256m                      | Serial   |  256 |  85 |   96
+            64 |   24g | TERN_JAVA_OPTS=-Xmx256M             | Serial   |  256 |  32 |   96
+            64 | 1408m | TERN_HEAP=1g                        | Serial   | 1024 | 341 |   96
+            64 | 1664m | TERN_HEAP=1g                        | G1       | 1024 | 256 |  224
+             4 |    3g |                                     | G1       |  768 | 128 |  256
+             8 |   16g |                                     | G1       | 1024 | 256 |  512
+            32 |   24g | TERN_HEAP=2g                        | G1       | 2048 | 512 | 1024
+             8 |   16g | TERN_DIRECT=100m                    | G1       | 1024 | 256 |  100
+             8 |   16g | TERN_JAVA_OPTS=-Xms128m -Xmn64m     | G1       | 1024 |  64 |  512
+             8 |   16g | JDK_JAVA_OPTIONS=-XX:+UseSerialGC   | Serial   | 1024 |  32 |  512
+             8 |   16g | JAVA_TOOL_OPTIONS=-XX:+UseParallelGC| Parallel | 1024 | 256 |  512
+             2 |   24g | TERN_JAVA_OPTS=-XX:+UseG1GC         | G1       | 1024 |  32 |   96
+            """)
+    void aServersOptionsFollowTheMachine(
+            int cores, String memory, String variable, String collector, long heapMib, long youngMib, long directMib)
+            throws IOException {
+        String flags = launch("server", variable, "-XX:ActiveProcessorCount=" + cores + " -XX:MaxRAM=" + memory)
+                .succeeds();
+
+        assertThat(flag(flags, "Use" + collector + "GC")).isEqualTo("true");
+        assertThat(List.of("MaxHeapSize", "MaxNewSize", "MaxDirectMemorySize"))
+                .map(name -> Long.parseLong(flag(flags, name)) >> 20)
+                .containsExactly(heapMib, youngMib, directMib);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            TERN_JAVA_OPTS=-XX:ActiveProcessorCount=8 -XX:MaxRAM=16g | Serial
+            TERN_JAVA_OPTS=-XX:+UseG1GC -XX:-UseG1GC                 | Serial
+            TERN_JAVA_OPTS=-XX:+UseG1GC                              | G1
+            JAVA_TOOL_OPTIONS=-XX:+UseG1GC                           | G1
+            _JAVA_OPTIONS=-XX:+UseG1GC                               | G1
+            JDK_JAVA_OPTIONS="@my options"                           | Parallel
+            JAVA_TOOL_OPTIONS=-XX:VMOptionsFile="my options"         | Parallel
+            TERN_JAVA_OPTS=@comment                                  | Serial
+            """)
+    void aCommandUsesTheSerialCollectorUnlessAnotherIsNamed(String variable, String collector) throws IOException {
+        Files.writeString(directory.resolve("my options"), "-XX:+UseParallelGC\n");
+        Files.writeString(directory.resolve("comment"), "# -XX:+UseParallelGC\n");
+
+        assertThat(flag(launch("version", variable, "").succeeds(), "Use" + collector + "GC"))
+                .isEqualTo("true");
+    }
+
+    @Test
+    void theUsersOptionsReachOnlyOneJvm() throws IOException {
+        assertThat(launch("server", "JAVA_TOOL_OPTIONS=-XX:+UseG1GC", "").succeeds())
+                .containsOnlyOnce("Picked up JAVA_TOOL_OPTIONS");
+    }
+
+    @Test
+    void theJvmNamesAnInvalidOption() throws IOException {
+        assertThat(launch("server", null, "-XX:+UseG1GC -Xmxlarge").fails())
+                .contains("-Xmxlarge")
+                .doesNotContain("io.ternmq");
+    }
+
+    private Program launch(String command, String variable, String options) throws IOException {
+        Map<String, String> variables = new HashMap<>(Map.of("TERN_CACHE", "/dev/null"));
+        for (String inherited : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
+            variables.put(inherited, "");
+        }
+        if (variable != null) {
+            String[] parts = variable.split("=", 2);
+            variables.put(parts[0], parts[1]);
+        }
+        variables.merge("TERN_JAVA_OPTS", " " + options + " -XX:+PrintFlagsFinal -version", String::concat);
+        String bash = System.getenv().getOrDefault("TERN_BASH", "bash");
+        Path tern = Packages.ROOT.resolve("server/target/dist/bin/tern");
+        return Program.start(directory, variables, List.of(bash, tern.toString(), command));
+    }
+
+    private static String flag(String flags, String name) {
+        return Pattern.compile(" " + name + " += (\\S+)")
+                .matcher(flags)
+                .results()
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(name + " is missing in " + flags))
+                .group(1);
+    }
+}
