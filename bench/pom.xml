@@ -118,7 +118,7 @@
       <version>4.3.1</version>
       <exclusions>
         <exclusion>
-          <!-- Nothing is compressed. -->
+          <!-- The events benchmark takes the codecs from Kafka's own libraries. -->
           <groupId>*</groupId>
           <artifactId>*</artifactId>
         </exclusion>

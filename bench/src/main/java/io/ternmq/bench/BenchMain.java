@@ -6,6 +6,7 @@ import io.ternmq.bench.compare.ClientsBench;
 import io.ternmq.bench.compare.ClusterBench;
 import io.ternmq.bench.compare.CompactionBench;
 import io.ternmq.bench.compare.ComparisonBench;
+import io.ternmq.bench.compare.EventsBench;
 import io.ternmq.bench.compare.GrowthBench;
 import io.ternmq.bench.compare.HttpBench;
 import io.ternmq.bench.compare.KafkaBench;
@@ -32,6 +33,7 @@ import io.ternmq.bench.load.ManyTopics;
 import io.ternmq.bench.load.TimerLoad;
 import io.ternmq.bench.measure.Options;
 import io.ternmq.bench.responder.NullResponder;
+import io.ternmq.bench.throughput.EventsLoad;
 import io.ternmq.bench.throughput.GrowthLoad;
 import io.ternmq.bench.throughput.OrderedLoad;
 import io.ternmq.bench.throughput.ThroughputLoad;
@@ -41,7 +43,7 @@ import java.util.List;
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
-            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, compaction, ordered, ordered-load, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, cost, queues, restart, backup, many-queues, timers, timer-load";
+            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, compaction, ordered, ordered-load, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, cost, queues, restart, backup, many-queues, timers, timer-load";
     private static final int FAILED = 4;
     private static final int USAGE = 2;
 
@@ -79,6 +81,8 @@ public final class BenchMain {
             case "access" -> new AccessBench(options, System.out).run();
             case "kafka" -> new KafkaBench(options, System.out).run();
             case "kafka-tools" -> new KafkaToolsBench(options, System.out).run();
+            case "events" -> new EventsBench(options, System.out).run();
+            case "events-load" -> new EventsLoad(options, System.out).run();
             case "throughput" -> new ThroughputLoad(options, System.out).run();
             case "compaction" -> new CompactionBench(options, System.out).run();
             case "ordered" -> new OrderedBench(options, System.out).run();

@@ -4,6 +4,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import io.ternmq.bench.measure.JsonLine;
 import io.ternmq.bench.measure.Median;
 import io.ternmq.bench.measure.Options;
+import io.ternmq.bench.mqtt.DeviceFleet;
 import io.ternmq.bench.mqtt.MqttLoad;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -26,10 +27,12 @@ import java.util.regex.Pattern;
  *   --tern DIR   --work DIR   --mosquitto mosquitto   --flush sync   --parts throughput,fan-out,connections,state
  *   --seconds 3 each   --warmup 8   --runs 3   --subscribers 10000   --connections 50000
  *   --retained 1000000   --sessions 200000
+ *   --parts reconnect   --devices 3000    logins by password after a restart; takes minutes, so only on request
  * </pre>
  */
 public final class MqttBench {
     private static final int PORT = 1_883;
+    private static final int HTTP_PORT = 8_080;
     private static final int FAN_OUT_ROUNDS = 15;
     private static final int RESERVED_FILE_COUNT = 1_000;
     private static final int SMALL_HEAP_MIB = 256;
@@ -49,6 +52,7 @@ public final class MqttBench {
     private final int connectionCount;
     private final int retainedCount;
     private final int sessionCount;
+    private final int fleetSize;
 
     public MqttBench(Options options, PrintStream out) {
         this.out = out;
@@ -65,6 +69,7 @@ public final class MqttBench {
         this.connectionCount = options.count("connections", 50_000);
         this.retainedCount = options.count("retained", 1_000_000);
         this.sessionCount = options.count("sessions", 200_000);
+        this.fleetSize = options.positiveCount("devices", 3_000);
         options.rejectUnknown();
     }
 
@@ -79,6 +84,9 @@ public final class MqttBench {
         if (parts.contains("state")) {
             state();
         }
+        if (parts.contains("reconnect")) {
+            reconnect();
+        }
         return 0;
     }
 
@@ -88,7 +96,7 @@ public final class MqttBench {
             theirs = measure("Mosquitto", server, Math.min(warmUpMs, 500));
         }
         try (Server server = new TernMq(tern, work).start(flush, MANY_CONNECTIONS)) {
-            awaitPort();
+            awaitPort(PORT);
             measure("TernMQ", server, warmUpMs)
                     .forEach((workload, ours) -> print(new JsonLine()
                             .put("tool", "mqtt")
@@ -132,7 +140,7 @@ public final class MqttBench {
                     + " MiB, not " + connectionCount + " with " + SMALL_HEAP_MIB);
         }
         try (Server server = new TernMq(tern, work, heapOf(heapMib)).start(flush, MANY_CONNECTIONS)) {
-            awaitPort();
+            awaitPort(PORT);
             double idleMib = heap(server).number("live_heap_mib").orElseThrow();
             JsonLine line = new MqttLoad(PORT, server.processes()).connections(count, () -> heap(server));
             double mib = line.number("live_heap_mib").orElseThrow() - idleMib;
@@ -147,12 +155,12 @@ public final class MqttBench {
         TernMq ternMq = new TernMq(tern, work, heapOf(SMALL_HEAP_MIB));
         JsonLine line;
         try (Server server = ternMq.start(flush)) {
-            awaitPort();
+            awaitPort(PORT);
             line = new MqttLoad(PORT, server.processes()).fill(retainedCount, sessionCount);
             server.kill();
         }
         try (Server server = ternMq.restart(flush)) {
-            awaitPort();
+            awaitPort(PORT);
             MqttLoad load = new MqttLoad(PORT, server.processes());
             int deviceCount = Math.min(retainedCount, sessionCount);
             load.verify(deviceCount - 1);
@@ -164,6 +172,21 @@ public final class MqttBench {
                     .put("retained", retainedCount)
                     .put("sessions", sessionCount)
                     .putAll(heap(server)));
+        }
+    }
+
+    private void reconnect() throws IOException, InterruptedException {
+        TernMq ternMq = new TernMq(tern, work);
+        try (var fleet = new DeviceFleet(fleetSize)) {
+            try (Server server = ternMq.start(Flush.SYNC)) {
+                awaitPort(HTTP_PORT);
+                fleet.register(HTTP_PORT);
+                server.kill();
+            }
+            try (Server server = ternMq.restart(flush, MANY_CONNECTIONS)) {
+                awaitPort(PORT);
+                print(fleet.connect(PORT, server.processes()).put("tool", "mqtt"));
+            }
         }
     }
 
@@ -188,10 +211,10 @@ public final class MqttBench {
         return server;
     }
 
-    private static void awaitPort() throws IOException, InterruptedException {
-        for (int attempt = 0; !Ports.isListening(PORT); attempt++) {
+    private static void awaitPort(int port) throws IOException, InterruptedException {
+        for (int attempt = 0; !Ports.isListening(port); attempt++) {
             if (attempt == 6_000) {
-                throw new IOException("TernMQ does not listen on port " + PORT);
+                throw new IOException("TernMQ does not listen on port " + port);
             }
             Thread.sleep(10); // a starting server sends no notification
         }

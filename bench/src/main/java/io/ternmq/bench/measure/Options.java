@@ -52,6 +52,29 @@ public final class Options {
         return Integer.parseInt(value);
     }
 
+    /** Like {@link #count}, but rejects 0. */
+    public int positiveCount(String key, int defaultValue) {
+        int count = count(key, defaultValue);
+        if (count == 0) {
+            throw new IllegalArgumentException("--" + key + ": '0' (expected: at least 1)");
+        }
+        return count;
+    }
+
+    /**
+     * Returns one of the choices, by default the first.
+     *
+     * @throws IllegalArgumentException if the value is none of them
+     */
+    public String oneOf(String key, String... choices) {
+        String value = text(key, choices[0]);
+        if (!List.of(choices).contains(value)) {
+            throw new IllegalArgumentException(
+                    "--" + key + ": '" + value + "' (expected: one of " + String.join(", ", choices) + ")");
+        }
+        return value;
+    }
+
     /**
      * Reads an option whose value is in seconds and returns it in milliseconds.
      *

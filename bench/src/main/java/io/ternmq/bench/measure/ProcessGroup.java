@@ -52,22 +52,27 @@ public record ProcessGroup(List<Long> pids) {
 
     /** Returns the total resident memory, including mapped files. */
     public double residentMib() {
-        return sum("VmRSS") / KIB_PER_MIB;
+        return sum("status", "VmRSS") / KIB_PER_MIB;
     }
 
     /** Returns the total resident memory, excluding mapped files. */
     public double anonymousMib() {
-        return sum("RssAnon") / KIB_PER_MIB;
+        return sum("status", "RssAnon") / KIB_PER_MIB;
     }
 
     public long threadCount() {
-        return sum("Threads");
+        return sum("status", "Threads");
     }
 
-    private long sum(String field) {
+    /** Returns the bytes written to files so far, in whole pages, including those still in the page cache. */
+    public long writtenBytes() {
+        return sum("io", "write_bytes");
+    }
+
+    private long sum(String file, String field) {
         long sum = 0;
         for (long pid : pids) {
-            sum += read(pid, "status")
+            sum += read(pid, file)
                     .lines()
                     .filter(line -> line.startsWith(field + ":"))
                     .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))
