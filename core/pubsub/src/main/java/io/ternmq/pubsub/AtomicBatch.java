@@ -153,8 +153,8 @@ public final class AtomicBatch {
     }
 
     /**
-     * Creates a group unless it exists, and sets its start offset in each queue of the topic where the group has no
-     * offset yet.
+     * Creates a group unless it exists, and sets its start offset in each queue of the topic, unless it has an offset in
+     * any. A queue without an offset was then added after the group started, and must be read from its beginning.
      */
     void startGroup(String group, String topicName, StartOffset start) {
         change(2 * RECORD_BYTES + group.length(), decision -> {
@@ -162,12 +162,12 @@ public final class AtomicBatch {
                 decision.state().groups().decidePut(GroupConfig.of(group)).ifPresent(decision::append);
             }
             Topic topic = decision.state().topics().get(topicName);
+            if (topic == null || hasOffset(decision, group, topic)) {
+                return;
+            }
             List<CommittedOffset> starts = new ArrayList<>();
-            for (int queueId = 0; topic != null && queueId < topic.queueCount(); queueId++) {
-                if (decision.progress().get(group, topicName, queueId) == Progress.NONE) {
-                    starts.add(
-                            new CommittedOffset(group, topicName, queueId, start.in(decision, topic.queueNo(queueId))));
-                }
+            for (int queueId = 0; queueId < topic.queueCount(); queueId++) {
+                starts.add(new CommittedOffset(group, topicName, queueId, start.in(decision, topic.queueNo(queueId))));
             }
             OffsetsCommitted.inParts(starts).forEach(decision::append);
         });
@@ -207,12 +207,15 @@ public final class AtomicBatch {
     void ifNotStarted(String group, String topicName, AtomicBatch conditional) {
         change(conditional.bytes, decision -> {
             Topic topic = decision.state().topics().get(topicName);
-            if (topic == null
-                    || IntStream.range(0, topic.queueCount())
-                            .allMatch(queueId -> decision.progress().get(group, topicName, queueId) == Progress.NONE)) {
+            if (topic == null || !hasOffset(decision, group, topic)) {
                 conditional.decide(decision);
             }
         });
+    }
+
+    private static boolean hasOffset(Decision decision, String group, Topic topic) {
+        return IntStream.range(0, topic.queueCount())
+                .anyMatch(queueId -> decision.progress().get(group, topic.name(), queueId) != Progress.NONE);
     }
 
     /** Sets a check that runs before anything is stored. The check rejects the batch by throwing. */

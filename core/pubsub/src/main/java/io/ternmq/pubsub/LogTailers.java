@@ -118,8 +118,8 @@ public final class LogTailers<M extends TailedMessage> {
     }
 
     /**
-     * Adds changes to the batch that create the group and make it start at the end of each queue of the topic. Queues
-     * in which the group already has an offset are left unchanged.
+     * Adds changes to the batch that create the group and make it start at the end of each queue of the topic. A group
+     * that already has an offset in the topic is left unchanged.
      */
     public void startGroupAtEnd(AtomicBatch batch, String group, String topic) {
         links.update();

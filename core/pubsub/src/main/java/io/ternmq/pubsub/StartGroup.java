@@ -7,8 +7,8 @@ import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.request.Callback;
 
 /**
- * Creates a group in a shard. In each queue of the topic where the group has no offset yet, sets the offset that
- * corresponds to the given log position.
+ * Creates a group in a shard. If the group has no offset in the topic yet, sets the offsets that
+ * correspond to the given log position.
  */
 record StartGroup(String group, String topic, long position) implements ShardRequest<Boolean> {
     @Override
