@@ -1,5 +1,6 @@
 package io.ternmq.shard.transaction;
 
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
@@ -9,16 +10,21 @@ import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.shard.state.RetentionHold;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends the transaction checks that are due, and discards half messages that reached the check limit. A check is
  * counted before it is sent, so a crash in between looks like a check without a response.
  */
 final class CheckDue extends Command {
+    private static final Logger LOG = LoggerFactory.getLogger(CheckDue.class);
+
     private final TransactionSettings settings;
     private final HalfMessageDiscarder discarder;
     private final TransactionCheckHook checker;
     private final List<HalfMessage> toCheck = new ArrayList<>();
+    private final List<HalfMessage> discarded = new ArrayList<>();
 
     CheckDue(TransactionSettings settings, HalfMessageDiscarder discarder, TransactionCheckHook checker) {
         this.settings = settings;
@@ -39,7 +45,9 @@ final class CheckDue extends Command {
                 int checks = half.checks() + (isHeld ? 0 : 1);
                 toCheck.add(half.checked(checks, nextCheckMs));
                 rows.add(new HalfCheck(half.id(), checks, nextCheckMs));
-            } else if (!discarder.discard(half, decision)) {
+            } else if (discarder.discard(half, decision)) {
+                discarded.add(half);
+            } else {
                 rows.add(new HalfCheck(half.id(), half.checks(), nextCheckMs));
             }
         }
@@ -51,6 +59,18 @@ final class CheckDue extends Command {
     @Override
     protected void onCommitted() {
         toCheck.forEach(checker::send);
+        if (!discarded.isEmpty()) {
+            LOG.warn(
+                    "Moved {} undecided transactional messages of the producer groups {} to {}:"
+                            + " transaction.check-max ({}) is reached. They are not delivered, and retention deletes them",
+                    discarded.size(),
+                    discarded.stream()
+                            .map(HalfMessage::producerGroup)
+                            .distinct()
+                            .toList(),
+                    Names.DISCARDED_HALF_TOPIC,
+                    settings.checksMax());
+        }
     }
 
     /** Nothing to undo: the checks remain due. */
