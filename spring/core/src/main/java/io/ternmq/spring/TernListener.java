@@ -110,14 +110,15 @@ public @interface TernListener {
     String concurrency() default "";
 
     /**
-     * Handles the messages of each ordering group sequentially.
+     * Handles the messages of each ordering group, or else of each key, sequentially; see
+     * {@link io.ternmq.ConsumerBuilder#ordered}.
      *
      * @return true to preserve the order
      */
     boolean ordered() default false;
 
     /**
-     * Delivers every message to every process instead of load-balancing.
+     * Delivers every message to every process instead of load-balancing. Failed messages are logged and not retried.
      *
      * @return true to broadcast
      */

@@ -38,12 +38,14 @@ public final class TernTemplate {
     }
 
     /**
-     * Creates a template in {@link TransactionMode#AFTER_COMMIT}.
+     * Creates a template in {@link TransactionMode#AFTER_COMMIT}. That mode can lose messages, so the first send in a
+     * transaction logs a warning, unless you select a mode with {@link #inTransactions} or {@link #joining}.
      *
      * @param queue not closed by the template
      */
     public TernTemplate(TernMQ queue) {
-        this(new TransactionalSender(queue, queue, TransactionMode.AFTER_COMMIT, null, List.of()));
+        this(new TransactionalSender(
+                queue, queue, TransactionMode.AFTER_COMMIT, null, List.of(), LossWarnings.forDefaultMode()));
     }
 
     /**
@@ -54,7 +56,12 @@ public final class TernTemplate {
      */
     public TernTemplate by(Producer newProducer) {
         return new TernTemplate(new TransactionalSender(
-                sender.queue(), newProducer, sender.mode(), sender.dataSource(), sender.converters()));
+                sender.queue(),
+                newProducer,
+                sender.mode(),
+                sender.dataSource(),
+                sender.converters(),
+                sender.warnings()));
     }
 
     /**
@@ -65,7 +72,12 @@ public final class TernTemplate {
      */
     public TernTemplate joining(Object dataSource) {
         return new TernTemplate(new TransactionalSender(
-                sender.queue(), sender.producer(), TransactionMode.JOINED, dataSource, sender.converters()));
+                sender.queue(),
+                sender.producer(),
+                TransactionMode.JOINED,
+                dataSource,
+                sender.converters(),
+                LossWarnings.forMode(TransactionMode.JOINED)));
     }
 
     /**
@@ -78,8 +90,8 @@ public final class TernTemplate {
         if (newMode == TransactionMode.JOINED) {
             throw new IllegalArgumentException("mode: JOINED (expected: joining(dataSource))");
         }
-        return new TernTemplate(
-                new TransactionalSender(sender.queue(), sender.producer(), newMode, null, sender.converters()));
+        return new TernTemplate(new TransactionalSender(
+                sender.queue(), sender.producer(), newMode, null, sender.converters(), LossWarnings.forMode(newMode)));
     }
 
     /**
@@ -92,7 +104,12 @@ public final class TernTemplate {
      */
     public TernTemplate converting(List<BodyConverter> newConverters) {
         return new TernTemplate(new TransactionalSender(
-                sender.queue(), sender.producer(), sender.mode(), sender.dataSource(), newConverters));
+                sender.queue(),
+                sender.producer(),
+                sender.mode(),
+                sender.dataSource(),
+                newConverters,
+                sender.warnings()));
     }
 
     /**

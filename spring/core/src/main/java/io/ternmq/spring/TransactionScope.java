@@ -102,6 +102,15 @@ final class TransactionScope implements TransactionSynchronization, BooleanSuppl
         return scope;
     }
 
+    /** Returns whether the thread runs a callback of a committed transaction, and has not begun a new one. */
+    static boolean isAfterCommit() {
+        return getResource(KEY) instanceof TransactionScope scope && scope.hasCommitted();
+    }
+
+    private boolean hasCommitted() {
+        return isCommitted || (completing != null && hasJoinedFinished() && completing.hasCommitted());
+    }
+
     /**
      * Registers the scope as a synchronization, and only then binds it to the thread. If it were bound first and the
      * registration failed, it would never be unbound.

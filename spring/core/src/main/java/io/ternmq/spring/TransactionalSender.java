@@ -26,13 +26,15 @@ record TransactionalSender(
         Producer producer,
         TransactionMode mode,
         @Nullable Object dataSource,
-        List<BodyConverter> converters) {
+        List<BodyConverter> converters,
+        LossWarnings warnings) {
 
     TransactionalSender {
         converters = List.copyOf(converters);
     }
 
     void send(Message message) {
+        warnings.onSend(message.topic());
         TransactionScope scope = scope();
         Producer joined = joined(scope);
         if (scope == null || joined != null) {
@@ -40,6 +42,7 @@ record TransactionalSender(
         } else if (mode == TransactionMode.PREPARED) {
             scope.add(new PendingOperation.PreparedSend(queue.prepare(message), new CompletableFuture<>()));
         } else {
+            warnings.onDeferredSend(message.topic());
             Message written = withWrittenBody(message);
             scope.add(new PendingOperation.DeferredSend(
                     queue, written, () -> producer.send(written), new CompletableFuture<>()));
@@ -47,6 +50,7 @@ record TransactionalSender(
     }
 
     CompletableFuture<SendReceipt> sendAsync(Message message) {
+        warnings.onSend(message.topic());
         TransactionScope scope = scope();
         if (scope == null) {
             Producer joined = joined(null);
@@ -66,6 +70,7 @@ record TransactionalSender(
 
     /** Returns the receipt, which is provisional within a transaction. */
     SendReceipt sendForReceipt(Message message) {
+        warnings.onSend(message.topic());
         TransactionScope scope = scope();
         return scope == null
                 ? Objects.requireNonNullElse(joined(null), producer).send(message)
@@ -84,6 +89,7 @@ record TransactionalSender(
             receipt = scope.receipts().add(half.receipt());
             scope.add(new PendingOperation.PreparedSend(half, receipt));
         } else {
+            warnings.onDeferredSend(message.topic());
             Message written = withWrittenBody(message);
             ReservedSend reserved = producer.reserve(written);
             receipt = scope.receipts().add(reserved.receipt());
