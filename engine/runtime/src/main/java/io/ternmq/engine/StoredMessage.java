@@ -2,6 +2,7 @@ package io.ternmq.engine;
 
 import io.ternmq.Partition;
 import io.ternmq.admin.MessageKeys;
+import io.ternmq.admin.TraceParent;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Instant;
 import java.util.List;
@@ -177,11 +178,14 @@ public final class StoredMessage {
         }
     }
 
-    /** Returns the id, topic and keys for logging, always on one line. */
+    /** Returns the id, topic, keys and trace id for logging, always on one line. */
     @Override
     public String toString() {
         String keys = headers().keys().isEmpty() ? "" : ", keys " + headers().keys();
         String shown = keys.length() > KEYS_SHOWN ? keys.substring(0, KEYS_SHOWN) + "…" : keys;
-        return id() + " of '" + partition.topic() + "'" + CONTROL.matcher(shown).replaceAll("?");
+        String trace = TraceParent.of(properties())
+                .map(parent -> ", trace " + parent.traceId())
+                .orElse("");
+        return id() + " of '" + partition.topic() + "'" + CONTROL.matcher(shown).replaceAll("?") + trace;
     }
 }

@@ -129,7 +129,7 @@ public final class EngineMQ implements TernMQ {
                     Spelling.UNESCAPED.shown(prepared), new Converters(options.converters())));
             return Objects.requireNonNull(decision, "decision: null (expected: COMMIT, ROLLBACK or UNKNOWN)");
         } catch (Exception e) {
-            LOG.warn("Transaction check failed for message {}, will be retried", prepared.id(), e);
+            LOG.warn("Transaction check failed for message {}, will be retried", Spelling.UNESCAPED.shown(prepared), e);
             return Decision.UNKNOWN;
         }
     }

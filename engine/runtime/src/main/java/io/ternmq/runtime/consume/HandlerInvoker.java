@@ -21,6 +21,7 @@ final class HandlerInvoker {
     private final List<ConsumeInterceptor> interceptors;
     private final ContextPropagation contextPropagation;
     private final Converters converters;
+    private final FailureMdc failureMdc = new FailureMdc();
 
     @SuppressWarnings("ThreadLocalUsage") // per subscription, so that each detects only its own handlers
     private final ThreadLocal<boolean[]> running = ThreadLocal.withInitial(() -> new boolean[1]);
@@ -41,13 +42,16 @@ final class HandlerInvoker {
         for (int i = 0; i < stored.size(); i++) {
             messages.add(new EngineReceivedMessage(stored.get(i), converters));
         }
+        if (!interceptors.isEmpty()) {
+            failureMdc.reset();
+        }
         contextPropagation.begin(messages);
         // a mutable holder, because ThreadLocal.set() costs more than a fast handler
         boolean[] isRunning = running.get();
         isRunning[0] = true;
         try {
             if (handler instanceof Responder responder) {
-                responder.around(stored.get(0), () -> proceed(0, handler, messages));
+                responder.around(stored.get(0), failureMdc, () -> proceed(0, handler, messages));
             } else {
                 proceed(0, handler, messages);
             }
@@ -62,6 +66,11 @@ final class HandlerInvoker {
         }
     }
 
+    /** Runs an action with the MDC in which this thread's last call of {@link #handle} failed. */
+    void withFailureMdc(Runnable action) {
+        failureMdc.run(action);
+    }
+
     /** Returns whether the calling thread is running one of this subscription's handlers. */
     boolean isInHandler() {
         return running.get()[0];
@@ -71,7 +80,14 @@ final class HandlerInvoker {
         if (next == interceptors.size()) {
             handler.handle(messages);
         } else {
-            interceptors.get(next).around(group, messages, () -> proceed(next + 1, handler, messages));
+            interceptors.get(next).around(group, messages, () -> {
+                try {
+                    proceed(next + 1, handler, messages);
+                } catch (Throwable failure) {
+                    failureMdc.capture();
+                    throw failure;
+                }
+            });
         }
     }
 }

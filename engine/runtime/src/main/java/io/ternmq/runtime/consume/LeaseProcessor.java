@@ -71,7 +71,7 @@ final class LeaseProcessor {
         try {
             handlerInvoker.handle(topic.handler(), stored);
         } catch (Throwable failure) { // any exception or error from the application nacks its messages
-            settleAfter(failure, messages);
+            handlerInvoker.withFailureMdc(() -> settleAfter(failure, messages));
             if (failure instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
             }

@@ -92,7 +92,9 @@ final class ReadBatch {
                 for (int i = from; i < to; i++) {
                     int index = i;
                     Failures.of(response.messages().get(i), failure)
-                            .ifPresentOrElse(cause -> failed(index, cause), () -> done(index, index + 1));
+                            .ifPresentOrElse(
+                                    cause -> invoker.withFailureMdc(() -> failed(index, cause)),
+                                    () -> done(index, index + 1));
                 }
                 if (failure instanceof InterruptedException) {
                     Thread.currentThread().interrupt();

@@ -28,7 +28,7 @@ record Responder(Engine engine, Converters converters, String group, RequestHand
      *
      * @param chain the interceptors, ending in {@link #handle}
      */
-    void around(StoredMessage message, ConsumeInterceptor.Next chain) throws Exception {
+    void around(StoredMessage message, FailureMdc failureMdc, ConsumeInterceptor.Next chain) throws Exception {
         RequestState state = engine.requestState(message);
         if (state == RequestState.EXPIRED) {
             LOG.warn(
@@ -46,11 +46,11 @@ record Responder(Engine engine, Converters converters, String group, RequestHand
             if (state != RequestState.PENDING) {
                 throw e;
             }
-            LOG.warn(
+            failureMdc.run(() -> LOG.warn(
                     "Handler of group '{}' failed for request {}; returning the failure to the caller",
                     group,
                     message,
-                    e);
+                    e));
             await(message, engine.replyFailure(message, FailureText.of("group '" + group + "'", e)));
         }
     }

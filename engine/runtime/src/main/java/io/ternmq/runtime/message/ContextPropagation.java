@@ -2,6 +2,7 @@ package io.ternmq.runtime.message;
 
 import io.ternmq.Message;
 import io.ternmq.ReceivedMessage;
+import io.ternmq.admin.TraceParent;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ContextPropagation {
 
-    static final String TRACE_PARENT = "traceparent";
+    static final String TRACE_PARENT = TraceParent.PROPERTY;
 
     private static final String TRACE_STATE = "tracestate";
 
