@@ -105,6 +105,8 @@
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
     <spring-modulith.version>1.4.13</spring-modulith.version>
     <spring-cloud-stream.version>4.3.1</spring-cloud-stream.version>
+    <micrometer-tracing.version>1.5.12</micrometer-tracing.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <reactive-streams.version>1.0.4</reactive-streams.version>
     <kotlin.version>1.9.25</kotlin.version>
     <kotlinx-coroutines.version>1.8.1</kotlinx-coroutines.version>

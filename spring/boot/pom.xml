@@ -65,6 +65,13 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- For span links, which observations cannot express. -->
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-tracing</artifactId>
+      <version>${micrometer-tracing.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- What it has for events is the same for both lines. -->
       <groupId>org.springframework.modulith</groupId>
       <artifactId>spring-modulith-events-core</artifactId>

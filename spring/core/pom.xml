@@ -61,6 +61,13 @@
       <version>${kotlin.version}</version>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <!-- For span links, which observations cannot express. -->
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-tracing</artifactId>
+      <version>${micrometer-tracing.version}</version>
+      <optional>true</optional>
+    </dependency>
 
     <dependency>
       <groupId>io.ternmq</groupId>

@@ -28,5 +28,11 @@ public final class Moved {
     public static final String OBSERVATION_4 =
             "org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration";
 
+    static final String TRACING_3 =
+            "org.springframework.boot.actuate.autoconfigure.tracing.MicrometerTracingAutoConfiguration";
+
+    static final String TRACING_4 =
+            "org.springframework.boot.micrometer.tracing.autoconfigure.MicrometerTracingAutoConfiguration";
+
     private Moved() {}
 }

@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Observes handlers as {@code ternmq.handle}. A single message continues the trace that it carries; a batch starts a
- * new trace. Thread-safe.
+ * new trace, which {@link MessageTracingHandler} links to the messages. Thread-safe.
  */
 public final class ObservedListeners implements ConsumeInterceptor {
 
@@ -29,22 +29,35 @@ public final class ObservedListeners implements ConsumeInterceptor {
 
     @Override
     public void around(String group, List<ReceivedMessage> messages, Next next) throws Exception {
+        if (registry.isNoop()) {
+            next.proceed();
+            return;
+        }
         ReceivedMessage first = messages.get(0);
         Observation observation = Observation.createNotStarted(NAME, () -> context(messages), registry)
                 .contextualName("process " + first.topic())
                 .lowCardinalityKeyValues(Tags.of("process", first.topic()))
-                .lowCardinalityKeyValue(Tags.group(group));
+                .lowCardinalityKeyValue(Tags.group(group))
+                .highCardinalityKeyValue(Tags.PROCESS_TYPE);
         if (messages.size() == 1) {
             observation.highCardinalityKeyValue(Tags.MESSAGE_ID, first.id());
         } else {
             observation.highCardinalityKeyValue(Tags.BATCH_COUNT, Integer.toString(messages.size()));
         }
-        observation.observeChecked(next::proceed);
+        observation.observeChecked(() -> {
+            try {
+                next.proceed();
+            } catch (Exception | Error e) {
+                observation.highCardinalityKeyValue(
+                        Tags.ERROR_TYPE, e.getClass().getName());
+                throw e;
+            }
+        });
     }
 
     private static Observation.Context context(List<ReceivedMessage> messages) {
         if (messages.size() > 1) {
-            return new Observation.Context();
+            return new BatchObservationContext(messages);
         }
         ReceiverContext<ReceivedMessage> context =
                 new ReceiverContext<>((message, name) -> message.property(name).orElse(null), Kind.CONSUMER);

@@ -2,11 +2,10 @@ package io.ternmq.spring.observation;
 
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
-import io.micrometer.observation.transport.Kind;
-import io.micrometer.observation.transport.SenderContext;
 import io.ternmq.Message;
 import io.ternmq.SendInterceptor;
 import io.ternmq.SendReceipt;
+import io.ternmq.admin.TraceParent;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,9 +13,9 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes sends as {@code ternmq.send} and adds the trace context to messages. This must be the last interceptor. It
- * finds a send's observation by the identity of the Message object, which a later interceptor could replace.
- * Thread-safe.
+ * Observes sends as {@code ternmq.send} and adds the trace context to messages. This should be the last interceptor.
+ * Without a W3C tracer, it finds a send's observation by the identity of the Message object, which a later interceptor
+ * could replace. Thread-safe.
  */
 public final class ObservedSends implements SendInterceptor {
 
@@ -24,8 +23,8 @@ public final class ObservedSends implements SendInterceptor {
 
     private final ObservationRegistry registry;
 
-    /** The in-flight sends. Keys are weak, in case a later interceptor replaces a message. */
-    private final Map<Message, Observation> running = Collections.synchronizedMap(new WeakHashMap<>());
+    /** The in-flight sends, by traceparent or else by message. Keys are weak, as a later interceptor may drop them. */
+    private final Map<Object, Observation> running = Collections.synchronizedMap(new WeakHashMap<>());
 
     /**
      * Creates the interceptor.
@@ -42,12 +41,11 @@ public final class ObservedSends implements SendInterceptor {
             return message;
         }
         Map<String, String> trace = new LinkedHashMap<>();
-        SenderContext<Map<String, String>> context =
-                new SenderContext<>((carrier, name, value) -> trace.put(name, value), Kind.PRODUCER);
-        context.setCarrier(trace);
-        Observation observation = Observation.createNotStarted(NAME, () -> context, registry)
+        Observation observation = Observation.createNotStarted(
+                        NAME, () -> new SendObservationContext(message, trace), registry)
                 .contextualName("send " + message.topic())
                 .lowCardinalityKeyValues(Tags.of("send", message.topic()))
+                .highCardinalityKeyValue(Tags.SEND_TYPE)
                 .start();
         Message traced = message;
         for (Map.Entry<String, String> property : trace.entrySet()) {
@@ -55,13 +53,19 @@ public final class ObservedSends implements SendInterceptor {
         }
         // The same Message may be sent by several threads at once, so each send needs a distinct instance.
         Message own = traced == message ? message.toTopic(message.topic()) : traced;
-        running.put(own, observation);
+        String traceParent = trace.remove(TraceParent.PROPERTY); // the observation must not retain its weak key
+        if (traceParent == null || running.putIfAbsent(traceParent, observation) != null) {
+            running.put(own, observation);
+        }
         return own;
     }
 
     @Override
     public void afterSend(Message message, @Nullable SendReceipt receipt, @Nullable Throwable failure) {
         Observation observation = running.remove(message);
+        if (observation == null && !registry.isNoop()) {
+            observation = running.remove(message.properties().get(TraceParent.PROPERTY));
+        }
         if (observation == null) {
             return;
         }
@@ -69,6 +73,8 @@ public final class ObservedSends implements SendInterceptor {
             observation.highCardinalityKeyValue(Tags.MESSAGE_ID, receipt.id());
         }
         if (failure != null) {
+            observation.highCardinalityKeyValue(
+                    Tags.ERROR_TYPE, failure.getClass().getName());
             observation.error(failure);
         }
         observation.stop();

@@ -11,6 +11,12 @@ final class Tags {
 
     static final String BATCH_COUNT = "messaging.batch.message_count";
 
+    static final String ERROR_TYPE = "error.type";
+
+    // Added as high cardinality, because they would only repeat the operation's name in metrics.
+    static final KeyValue SEND_TYPE = KeyValue.of("messaging.operation.type", "send");
+    static final KeyValue PROCESS_TYPE = KeyValue.of("messaging.operation.type", "process");
+
     private static final KeyValue SYSTEM = KeyValue.of("messaging.system", "ternmq");
 
     private Tags() {}
