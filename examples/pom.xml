@@ -53,6 +53,12 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-api</artifactId>
+      <version>${opentelemetry.version}</version>
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 
   <build>
@@ -101,6 +107,12 @@
         <dependency>
           <groupId>io.ternmq</groupId>
           <artifactId>ternmq-test-fixtures</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.opentelemetry</groupId>
+          <artifactId>opentelemetry-sdk-testing</artifactId>
+          <version>${opentelemetry.version}</version>
+          <scope>test</scope>
         </dependency>
       </dependencies>
     </profile>
