@@ -1,6 +1,5 @@
 package io.ternmq.log;
 
-import io.ternmq.log.LogSettings.CheckpointInterval;
 import io.ternmq.log.storage.SliceOutput;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +17,7 @@ final class CheckpointProducer {
     private static final int KEY_SLICES = 1;
 
     private final Indexes indexes;
-    private final LogState state;
+    private final CheckpointedState state;
     private volatile @Nullable CheckpointTask task;
     private SliceOutput keySlice = new SliceOutput();
     private int queueSlices;
@@ -27,7 +26,7 @@ final class CheckpointProducer {
     private long lastPosition;
     private long lastMs = Long.MIN_VALUE;
 
-    CheckpointProducer(Indexes indexes, LogState state) {
+    CheckpointProducer(Indexes indexes, CheckpointedState state) {
         this.indexes = indexes;
         this.state = state;
     }
@@ -48,12 +47,12 @@ final class CheckpointProducer {
         return current != null && current.isOpen() && written < KEY_SLICES + queueSlices + stateSlices;
     }
 
-    boolean isDue(long nowMs, long endPosition, CheckpointInterval every) {
+    boolean isDue(long nowMs, long endPosition, long intervalBytes, long intervalMs) {
         if (lastMs == Long.MIN_VALUE) {
             lastMs = nowMs;
         }
         long bytes = endPosition - lastPosition;
-        return task == null && bytes > 0 && (bytes >= every.bytes() || nowMs - lastMs >= every.ms());
+        return task == null && bytes > 0 && (bytes >= intervalBytes || nowMs - lastMs >= intervalMs);
     }
 
     boolean isUpToDate(long endPosition) {

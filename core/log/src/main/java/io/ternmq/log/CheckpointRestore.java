@@ -8,11 +8,11 @@ import java.io.IOException;
 final class CheckpointRestore {
     private final Checkpoints checkpoints;
     private final Indexes indexes;
-    private final LogState state;
+    private final CheckpointedState state;
     private boolean indexesMatch = true;
     private long replayPosition;
 
-    CheckpointRestore(Checkpoints checkpoints, Indexes indexes, LogState state) {
+    CheckpointRestore(Checkpoints checkpoints, Indexes indexes, CheckpointedState state) {
         this.checkpoints = checkpoints;
         this.indexes = indexes;
         this.state = state;

@@ -45,7 +45,6 @@ import org.jspecify.annotations.Nullable;
 public final class CommitLog implements AutoCloseable {
     private static final String LOCK = "lock";
     private static final String INDEX = "index";
-    static final String SEGMENTS = "log";
 
     /** A batch that reaches this size is written to the file early, without being fsynced or published. */
     private static final int SPILL_BYTES = 1024 * 1024;
@@ -123,7 +122,7 @@ public final class CommitLog implements AutoCloseable {
         lock = directory.lock(LOCK);
         try {
             flushedPosition = FlushedPositionFile.open(directory);
-            files = new SegmentFiles(directory.child(SEGMENTS), settings.segmentBytes());
+            files = new SegmentFiles(directory.child(Segment.DIRECTORY), settings.segmentBytes());
             indexes = new Indexes(directory.child(INDEX), bounds, settings.keyRunEntries());
             entries = new EntryBuilder(
                     settings.commandBytesMax() + settings.entryBytes() + SPILL_BYTES + REPLICATED_SPILL_BYTES,
@@ -131,7 +130,13 @@ public final class CommitLog implements AutoCloseable {
             logFailureLatch = new LogFailureLatch(listener);
             flusher = new LogFlusher(files, flushedPosition, logFailureLatch);
             diskSpaceGuard = new DiskSpaceGuard(
-                    files, logFailureLatch, () -> indexes.queues().reserveBlocks(), settings, clock, listener);
+                    files,
+                    logFailureLatch,
+                    () -> indexes.queues().reserveBlocks(),
+                    settings.reserveBytes(),
+                    settings.zeroFillAheadBytes(),
+                    clock,
+                    listener);
             corruptionTracker = new CorruptionTracker(listener);
             EntryLocator entryLocator = new EntryLocator(flusher::logId);
             reader = new LogReader(files, indexes, corruptionTracker, bounds, settings, entryLocator);
@@ -148,7 +153,14 @@ public final class CommitLog implements AutoCloseable {
                     logFailureLatch,
                     () -> files.writtenPosition() + scrubber.position(),
                     () -> diskSpaceGuard.full() || files.hasRetired());
-            maintenance.add(new SegmentPreallocator(files, flusher, diskSpaceGuard, logFailureLatch, settings));
+            maintenance.add(new SegmentPreallocator(
+                    files,
+                    flusher,
+                    diskSpaceGuard,
+                    logFailureLatch,
+                    settings.reserveBytes(),
+                    settings.zeroFillAheadBytes(),
+                    settings.segmentBytes()));
             maintenance.add(backgroundFsync);
             maintenance.add(checkpointWriter);
             maintenance.add(new SegmentDeletion(files, listener));
@@ -733,7 +745,7 @@ public final class CommitLog implements AutoCloseable {
             trim(bounds.startPosition()); // retry deleting the old segments that were waiting
         }
         ChainLink next = entries.nextLink();
-        if (readOnlyReason == null && checkpointProducer.isDue(nowMs, next.position(), checkpointInterval())) {
+        if (readOnlyReason == null && isCheckpointDue(nowMs, next.position())) {
             isCheckpointRequested = false;
             checkpointProducer.start(nowMs, next, bounds.startPosition());
         }
@@ -742,6 +754,11 @@ public final class CommitLog implements AutoCloseable {
             maintenance.wake();
         }
         return sliceCount + indexes.queues().sweep(SWEEP_ROWS);
+    }
+
+    private boolean isCheckpointDue(long nowMs, long endPosition) {
+        LogSettings.CheckpointInterval interval = checkpointInterval();
+        return checkpointProducer.isDue(nowMs, endPosition, interval.bytes(), interval.ms());
     }
 
     private LogSettings.CheckpointInterval checkpointInterval() {

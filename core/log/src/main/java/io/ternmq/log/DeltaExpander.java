@@ -2,6 +2,7 @@ package io.ternmq.log;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
+import io.ternmq.log.storage.StorageFile;
 import io.ternmq.protocol.message.BatchBase;
 import io.ternmq.protocol.message.DeltaRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
@@ -79,10 +80,10 @@ final class DeltaExpander {
     }
 
     /** Like {@link #loadBase(DirectBuffer, int)}, from the delta's segment. */
-    boolean loadBase(Segment segment) throws IOException {
+    boolean loadBase(StorageFile segment, long segmentBegin) throws IOException {
         int bytes = baseBytesMax();
-        return basePosition >= segment.begin()
-                && segment.file().read(baseBytes.clear().limit(bytes), basePosition - segment.begin()) == bytes
+        return basePosition >= segmentBegin
+                && segment.read(baseBytes.clear().limit(bytes), basePosition - segmentBegin) == bytes
                 && loadBase(baseView, 0);
     }
 

@@ -46,14 +46,15 @@ final class DiskSpaceGuard {
             SegmentFiles files,
             LogFailureLatch logFailureLatch,
             BooleanSupplier reserveIndexSpace,
-            LogSettings settings,
+            long reserveBytes,
+            int aheadBytes,
             EpochClock clock,
             LogListener listener) {
         this.files = files;
         this.logFailureLatch = logFailureLatch;
         this.reserveIndexSpace = reserveIndexSpace;
-        this.reserveBytes = settings.reserveBytes();
-        this.aheadBytes = settings.zeroFillAheadBytes();
+        this.reserveBytes = reserveBytes;
+        this.aheadBytes = aheadBytes;
         this.clock = clock;
         this.listener = listener;
     }

@@ -27,7 +27,7 @@ public final class LogAssembler implements AutoCloseable {
      */
     public LogAssembler(LogDirectory directory, long untilMs) throws IOException {
         this.directory = directory;
-        this.segments = directory.child(CommitLog.SEGMENTS);
+        this.segments = directory.child(Segment.DIRECTORY);
         this.untilMs = untilMs;
     }
 

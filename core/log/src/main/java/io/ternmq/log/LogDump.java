@@ -76,14 +76,14 @@ public final class LogDump implements AutoCloseable {
 
     /** @param directory the shard's directory */
     public static LogDump open(LogDirectory directory) throws IOException {
-        FoundSegments segments = FoundSegments.open(directory.child(CommitLog.SEGMENTS), OpenMode.READ);
+        FoundSegments segments = FoundSegments.open(directory.child(Segment.DIRECTORY), OpenMode.READ);
         UnreadablePages unread = new UnreadablePages(UnreadablePages.COUNT_MAX);
         return new LogDump(segments, new EntryScan(LogIdProbe.of(segments, 0), unread));
     }
 
     /** Like {@link #open(LogDirectory)}, for a log whose id is known. */
     public static LogDump open(LogDirectory directory, long logId) throws IOException {
-        FoundSegments segments = FoundSegments.open(directory.child(CommitLog.SEGMENTS), OpenMode.READ);
+        FoundSegments segments = FoundSegments.open(directory.child(Segment.DIRECTORY), OpenMode.READ);
         return new LogDump(segments, new EntryScan(logId, new UnreadablePages(UnreadablePages.COUNT_MAX)));
     }
 

@@ -47,7 +47,7 @@ enum Probe {
         DeltaExpander deltas = scratch.deltas();
         boolean isFound = read(segment, position, bytes, scratch)
                 && deltas.select(scratch.view(), 0, bytes, position)
-                && (deltas.hasBase() || deltas.loadBase(segment));
+                && (deltas.hasBase() || deltas.loadBase(segment.file(), segment.begin()));
         int length = isFound ? deltas.expand() : -1;
         if (length < 0) {
             return NOTHING;

@@ -20,7 +20,7 @@ final class Recovery {
     record Outcome(long logId, ChainLink next, RecoveryReport report, List<UnreadablePages.Range> unread) {}
 
     private final Indexes indexes;
-    private final LogState state;
+    private final RecoverableState state;
     private final SegmentFiles files;
     private final FlushedPositionFile durable;
     private final Checkpoints checkpoints;
@@ -30,7 +30,7 @@ final class Recovery {
 
     Recovery(
             Indexes indexes,
-            LogState state,
+            RecoverableState state,
             SegmentFiles files,
             FlushedPositionFile durable,
             Checkpoints checkpoints,
@@ -96,7 +96,7 @@ final class Recovery {
     private static void requireSegments(FoundSegments found, @Nullable CheckpointSummary checkpoint) {
         if (found.isEmpty()) {
             String expected = checkpoint == null ? "" : " of " + checkpoint.position() + " bytes";
-            throw new LogOpenException("log: no file in the directory '" + CommitLog.SEGMENTS
+            throw new LogOpenException("log: no file in the directory '" + Segment.DIRECTORY
                     + "', though there are checkpoints of a log" + expected
                     + "; restore that directory's files, or delete the files next to it too to start with an "
                     + "empty log");

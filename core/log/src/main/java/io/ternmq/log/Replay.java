@@ -1,16 +1,17 @@
 package io.ternmq.log;
 
+import io.ternmq.protocol.message.MessageRecord;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the records of replayed entries during recovery, and counts corruption for the recovery report. */
 final class Replay {
     private final IndexReplay indexes;
-    private final LogState state;
+    private final RecoverableState state;
     private int corruptRecordCount;
     private int corruptEntryCount;
     private @Nullable String readOnlyReason;
 
-    Replay(IndexReplay indexes, LogState state) {
+    Replay(IndexReplay indexes, RecoverableState state) {
         this.indexes = indexes;
         this.state = state;
     }
@@ -54,7 +55,7 @@ final class Replay {
             if (RecordKind.isMessage(entry.kind())) {
                 indexes.message(entry, valid);
                 if (valid) {
-                    ReplicatedEntryApplier.notifyMessage(entry, state);
+                    notifyMessage(entry, state);
                 }
             } else if (valid) {
                 control(entry);
@@ -75,6 +76,14 @@ final class Replay {
             int payloadBytes = entry.recordBytes() - ControlRecordLayout.PAYLOAD;
             int payload = entry.recordIndex() + ControlRecordLayout.PAYLOAD;
             state.apply(entry.kind(), entry.buffer(), payload, payloadBytes, entry.recordPosition(), entry.timeMs());
+        }
+    }
+
+    /** Notifies the state of the message in the current row of the entry's table. */
+    static void notifyMessage(EntryView entry, RecoverableState state) {
+        MessageRecord message = entry.kind() == RecordKind.MESSAGE ? entry.message() : null;
+        if (message != null) {
+            state.message(message.buffer(), message.recordIndex(), message.length(), entry.recordPosition());
         }
     }
 }

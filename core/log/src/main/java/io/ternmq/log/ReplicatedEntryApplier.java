@@ -1,6 +1,5 @@
 package io.ternmq.log;
 
-import io.ternmq.protocol.message.MessageRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -153,7 +152,7 @@ final class ReplicatedEntryApplier {
         while (view.nextRow()) {
             if (RecordKind.isMessage(view.kind())) {
                 indexes.add(view.row(), view.timeMs(), true);
-                notifyMessage(view, state);
+                Replay.notifyMessage(view, state);
             } else if (view.kind() == RecordKind.REMOVED) {
                 indexes.queues().remove(view.removal(), view.recordPosition());
             } else if (view.kind() <= RecordKind.OWNER_MAX) {
@@ -161,14 +160,6 @@ final class ReplicatedEntryApplier {
                 int payloadBytes = view.recordBytes() - ControlRecordLayout.PAYLOAD;
                 state.apply(view.kind(), view.buffer(), payload, payloadBytes, view.recordPosition(), view.timeMs());
             }
-        }
-    }
-
-    /** Notifies the state of the message in the current row of the entry's table. */
-    static void notifyMessage(EntryView entry, LogState state) {
-        MessageRecord message = entry.kind() == RecordKind.MESSAGE ? entry.message() : null;
-        if (message != null) {
-            state.message(message.buffer(), message.recordIndex(), message.length(), entry.recordPosition());
         }
     }
 }

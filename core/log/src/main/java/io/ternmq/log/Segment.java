@@ -15,6 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * preallocating thread.
  */
 final class Segment {
+    static final String DIRECTORY = "log";
+
     private static final String SUFFIX = ".log";
     private static final int NAME_DIGITS = 20;
     static final long TIME_UNKNOWN = -1;

@@ -57,14 +57,16 @@ final class SegmentPreallocator implements Maintenance.Task {
             LogFlusher flusher,
             DiskSpaceGuard diskSpaceGuard,
             LogFailureLatch logFailureLatch,
-            LogSettings settings) {
+            long reserveBytes,
+            int aheadBytes,
+            int segmentBytes) {
         this.files = files;
         this.flusher = flusher;
         this.diskSpaceGuard = diskSpaceGuard;
         this.logFailureLatch = logFailureLatch;
-        this.aheadBytes = settings.zeroFillAheadBytes();
-        this.stepBytes = Math.min(STEP_BYTES_MAX, Math.max(1, Math.min(aheadBytes, settings.segmentBytes())));
-        this.reserveBytes = settings.reserveBytes();
+        this.aheadBytes = aheadBytes;
+        this.stepBytes = Math.min(STEP_BYTES_MAX, Math.max(1, Math.min(aheadBytes, segmentBytes)));
+        this.reserveBytes = reserveBytes;
         this.zeros = ByteBuffer.allocateDirect(stepBytes);
     }
 

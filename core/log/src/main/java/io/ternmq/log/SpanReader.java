@@ -200,7 +200,8 @@ final class SpanReader {
             return position < bounds.startPosition() ? GONE : CORRUPT;
         }
         try {
-            return scratch.deltas().loadBase(segment) && scratch.deltas().hasBase() ? 0 : CORRUPT;
+            DeltaExpander deltas = scratch.deltas();
+            return deltas.loadBase(segment.file(), segment.begin()) && deltas.hasBase() ? 0 : CORRUPT;
         } catch (IOException e) {
             problem = e;
             isBaseUnreadable = true;

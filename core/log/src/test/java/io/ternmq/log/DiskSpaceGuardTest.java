@@ -13,7 +13,13 @@ class DiskSpaceGuardTest {
     private final LogSettings settings = LogSettings.defaults();
     private final SegmentFiles files = new SegmentFiles(new FaultyDisk(1).root(), settings.segmentBytes());
     private final DiskSpaceGuard guard = new DiskSpaceGuard(
-            files, new LogFailureLatch(LogListener.NO_OP), () -> true, settings, () -> 0, LogListener.NO_OP);
+            files,
+            new LogFailureLatch(LogListener.NO_OP),
+            () -> true,
+            settings.reserveBytes(),
+            settings.zeroFillAheadBytes(),
+            () -> 0,
+            LogListener.NO_OP);
 
     @Test
     void asksForPreallocationAsSoonAsOneStepIsDue() throws IOException {

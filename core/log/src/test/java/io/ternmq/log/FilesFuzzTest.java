@@ -57,7 +57,7 @@ class FilesFuzzTest {
 
     private static void dump(ByteBuffer segment) throws IOException {
         LogDirectory root = new FaultyDisk(1).root();
-        write(root.child(CommitLog.SEGMENTS), Segment.name(0), segment);
+        write(root.child(Segment.DIRECTORY), Segment.name(0), segment);
         try (LogDump dump = LogDump.open(root)) {
             dump.visit(0, new Reader());
         }

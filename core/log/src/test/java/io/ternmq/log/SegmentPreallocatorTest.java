@@ -40,7 +40,7 @@ class SegmentPreallocatorTest {
         }
         fixture.clock.advance(200);
         fixture.maintain();
-        try (StorageFile file = fixture.disk.root().child(CommitLog.SEGMENTS).open(Segment.name(0), OpenMode.WRITE)) {
+        try (StorageFile file = fixture.disk.root().child(Segment.DIRECTORY).open(Segment.name(0), OpenMode.WRITE)) {
             return file.size() - fixture.log.endPosition();
         }
     }
