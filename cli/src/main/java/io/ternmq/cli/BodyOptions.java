@@ -12,6 +12,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
+/** The options that give the bodies of the messages to send. */
 final class BodyOptions {
 
     static final int SIZE_MAX = 4 << 20;

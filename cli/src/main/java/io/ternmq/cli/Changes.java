@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
+/** Describes what a command changed in the settings of a topic or group. */
 final class Changes {
 
     private Changes() {}

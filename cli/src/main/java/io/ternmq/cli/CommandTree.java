@@ -39,19 +39,19 @@ final class CommandTree {
 
     private Map<String, Supplier<CommandLine>> commands(List<String> arguments) {
         Map<String, Supplier<CommandLine>> commands = new LinkedHashMap<>();
-        commands.put("pub", () -> new CommandLine(new PubCommand(context)));
-        commands.put("sub", () -> new CommandLine(new SubCommand(context)));
-        commands.put("list", () -> new CommandLine(new ListCommand(context)));
+        commands.put("pub", () -> MessageCommandFactory.pub(context));
+        commands.put("sub", () -> MessageCommandFactory.sub(context));
+        commands.put("list", () -> MessageCommandFactory.list(context));
         commands.put("topic", () -> topic(arguments));
         commands.put("group", () -> group(arguments));
         commands.put("dlq", () -> dlq(arguments));
         commands.put("timer", () -> timer(arguments));
-        commands.put("mqtt", () -> new CommandLine(new MqttCommands(context)));
-        commands.put("copy", () -> new CommandLine(new CopyCommand(context)));
+        commands.put("mqtt", () -> OperatorCommandFactory.mqtt(context));
+        commands.put("copy", () -> OperatorCommandFactory.copy(context));
         commands.put("backup", () -> context.serverParts().backup(context));
         commands.put("restore", () -> context.serverParts().restore(context));
-        commands.put("schedule", () -> new CommandLine(new ScheduleCommands(context)));
-        commands.put("alert", () -> new CommandLine(new AlertCommands(context)));
+        commands.put("schedule", () -> TimerCommandFactory.schedule(context));
+        commands.put("alert", () -> OperatorCommandFactory.alert(context));
         commands.put(
                 "cluster",
                 () -> family(
@@ -59,18 +59,18 @@ final class CommandTree {
                         context.serverParts().cluster(context),
                         arguments));
         commands.put("upgrade", () -> upgrade(arguments));
-        commands.put("user", () -> new CommandLine(new UserCommands(context)));
-        commands.put("grant", () -> new CommandLine(new GrantCommands(context)));
-        commands.put("token", () -> new CommandLine(new TokenCommands(context)));
-        commands.put("settings", () -> new CommandLine(new SettingCommands(context)));
-        commands.put("audit", () -> new CommandLine(new AuditCommand(context)));
-        commands.put("health", () -> new CommandLine(new HealthCommand(context)));
-        commands.put("doctor", () -> new CommandLine(new DoctorCommand(context)));
-        commands.put("schema", () -> new CommandLine(new SchemaCommand(context)));
+        commands.put("user", () -> SecurityCommandFactory.user(context));
+        commands.put("grant", () -> SecurityCommandFactory.grant(context));
+        commands.put("token", () -> SecurityCommandFactory.token(context));
+        commands.put("settings", () -> OperatorCommandFactory.settings(context));
+        commands.put("audit", () -> SecurityCommandFactory.audit(context));
+        commands.put("health", () -> OperatorCommandFactory.health(context));
+        commands.put("doctor", () -> OperatorCommandFactory.doctor(context));
+        commands.put("schema", () -> OperatorCommandFactory.schema(context));
         commands.put(
                 "log",
                 () -> family("Inspects a data directory.", context.serverParts().log(context), arguments));
-        commands.put("bench", () -> new CommandLine(new BenchCommand(context)));
+        commands.put("bench", () -> BenchCommandFactory.bench(context));
         commands.put("completion", () -> new CommandLine(new CompletionCommand(context)));
         commands.put("version", () -> context.serverParts().version(context));
         if (isDatabase) {
@@ -80,53 +80,38 @@ final class CommandTree {
     }
 
     private CommandLine topic(List<String> arguments) {
-        Map<String, Supplier<CommandLine>> commands = new LinkedHashMap<>();
-        commands.put("list", () -> new CommandLine(new TopicListCommand(context)));
-        commands.put("create", () -> new CommandLine(new TopicCreateCommand(context)));
-        commands.put("set", () -> new CommandLine(new TopicSetCommand(context)));
-        commands.put("describe", () -> new CommandLine(new TopicDescribeCommand(context)));
-        commands.put("purge", () -> new CommandLine(new TopicPurgeCommand(context)));
-        commands.put("delete", () -> new CommandLine(new TopicDeleteCommand(context)));
-        return family("Lists, creates, changes, describes and deletes topics.", commands, arguments);
+        return family(
+                "Lists, creates, changes, describes and deletes topics.",
+                TopicCommandFactory.subcommands(context),
+                arguments);
     }
 
     private CommandLine group(List<String> arguments) {
-        Map<String, Supplier<CommandLine>> commands = new LinkedHashMap<>();
-        commands.put("list", () -> new CommandLine(new GroupListCommand(context)));
-        commands.put("create", () -> new CommandLine(new GroupCreateCommand(context)));
-        commands.put("set", () -> new CommandLine(new GroupSetCommand(context)));
-        commands.put("describe", () -> new CommandLine(new GroupDescribeCommand(context)));
-        commands.put("blocked", () -> new CommandLine(new GroupBlockedCommand(context)));
-        commands.put("skip", () -> new CommandLine(new GroupSkipCommand(context)));
-        commands.put("reset", () -> new CommandLine(new GroupResetCommand(context)));
-        commands.put("delete", () -> new CommandLine(new GroupDeleteCommand(context)));
-        return family("Lists, creates, changes, describes, resets and deletes consumer groups.", commands, arguments);
+        return family(
+                "Lists, creates, changes, describes, resets and deletes consumer groups.",
+                GroupCommandFactory.subcommands(context),
+                arguments);
     }
 
     private CommandLine dlq(List<String> arguments) {
-        Map<String, Supplier<CommandLine>> commands = new LinkedHashMap<>();
-        commands.put("list", () -> new CommandLine(new DlqListCommand(context)));
-        commands.put("show", () -> new CommandLine(new DlqShowCommand(context)));
-        commands.put("retry", () -> new CommandLine(new DlqRetryCommand(context)));
-        commands.put("redrive", () -> new CommandLine(new DlqRedriveCommand(context)));
-        commands.put("edit", () -> new CommandLine(new DlqEditCommand(context)));
-        commands.put("purge", () -> new CommandLine(new DlqPurgeCommand(context)));
-        return family("Lists, shows, retries, redrives, edits and purges dead letters.", commands, arguments);
+        return family(
+                "Lists, shows, retries, redrives, edits and purges dead letters.",
+                DlqCommandFactory.subcommands(context),
+                arguments);
     }
 
     private CommandLine timer(List<String> arguments) {
-        Map<String, Supplier<CommandLine>> commands = new LinkedHashMap<>();
-        commands.put("list", () -> new CommandLine(new TimerListCommand(context)));
-        commands.put("move", () -> new CommandLine(new TimerMoveCommand(context)));
-        commands.put("cancel", () -> new CommandLine(new TimerCancelCommand(context)));
-        return family("Lists, reschedules and cancels pending delayed messages.", commands, arguments);
+        return family(
+                "Lists, reschedules and cancels pending delayed messages.",
+                TimerCommandFactory.timerSubcommands(context),
+                arguments);
     }
 
     private CommandLine upgrade(List<String> arguments) {
-        Map<String, Supplier<CommandLine>> commands = new LinkedHashMap<>();
-        commands.put("status", () -> new CommandLine(new UpgradeStatusCommand(context)));
-        commands.put("finalize", () -> new CommandLine(new UpgradeFinalizeCommand(context)));
-        return family("Shows and raises the feature level after an upgrade.", commands, arguments);
+        return family(
+                "Shows and raises the feature level after an upgrade.",
+                OperatorCommandFactory.upgradeSubcommands(context),
+                arguments);
     }
 
     private static CommandLine family(String doc, Map<String, Supplier<CommandLine>> commands, List<String> arguments) {

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
+/** Formats messages for output, as text or JSON. */
 final class MessageFormat {
 
     private MessageFormat() {}

@@ -1,0 +1,13 @@
+package io.ternmq.cli;
+
+import picocli.CommandLine;
+
+/** Creates {@code tern bench}. */
+public final class BenchCommandFactory {
+
+    private BenchCommandFactory() {}
+
+    public static CommandLine bench(CommandContext context) {
+        return new CommandLine(new BenchCommand(context));
+    }
+}
