@@ -4,7 +4,7 @@ import io.ternmq.grpc.GrpcServer;
 import io.ternmq.http.HttpGate;
 import io.ternmq.http.HttpServer;
 import io.ternmq.log.DataFormat;
-import io.ternmq.log.RecoveryReport;
+import io.ternmq.log.recovery.RecoveryReport;
 import io.ternmq.mqtt.MqttServer;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
@@ -77,7 +77,7 @@ public final class TernServer implements AutoCloseable {
      *     name server uses the broker port.
      * @throws IOException if the data directory is unusable or locked by another process
      * @throws SettingException if a setting refers to a file or address that is missing or unusable
-     * @throws io.ternmq.log.LogOpenException if the log cannot be opened without data loss
+     * @throws io.ternmq.log.fault.LogOpenException if the log cannot be opened without data loss
      * @throws io.ternmq.protocol.net.CannotListenException if a port is in use
      */
     public static TernServer start(ServerConfig serverConfig) throws IOException {

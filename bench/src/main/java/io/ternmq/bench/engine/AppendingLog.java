@@ -1,9 +1,9 @@
 package io.ternmq.bench.engine;
 
 import io.ternmq.log.CommitLog;
-import io.ternmq.log.LogListener;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.LogState;
+import io.ternmq.log.fault.LogListener;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.SliceInput;
 import io.ternmq.log.storage.SliceOutput;

@@ -1,6 +1,6 @@
 package io.ternmq.backup;
 
-import io.ternmq.log.LogDump;
+import io.ternmq.log.recovery.LogDump;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.naming.Names;

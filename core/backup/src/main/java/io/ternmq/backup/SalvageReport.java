@@ -2,7 +2,7 @@ package io.ternmq.backup;
 
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.log.CommitLog;
-import io.ternmq.log.LogDump;
+import io.ternmq.log.recovery.LogDump;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.ClockHistory;

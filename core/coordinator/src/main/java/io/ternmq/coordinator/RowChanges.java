@@ -1,6 +1,6 @@
 package io.ternmq.coordinator;
 
-import io.ternmq.log.CommandLimits;
+import io.ternmq.log.append.CommandLimits;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;

@@ -1,8 +1,44 @@
 package io.ternmq.log;
 
+import io.ternmq.log.append.CommandLimits;
+import io.ternmq.log.append.CommandOffsets;
+import io.ternmq.log.append.CommandTooLargeException;
+import io.ternmq.log.append.EntryBuilder;
+import io.ternmq.log.append.EntryCommitter;
+import io.ternmq.log.append.Indexes;
+import io.ternmq.log.append.SealedEntries;
+import io.ternmq.log.checkpoint.CheckpointProducer;
+import io.ternmq.log.checkpoint.CheckpointSummary;
+import io.ternmq.log.checkpoint.Checkpoints;
+import io.ternmq.log.entry.ChainLink;
+import io.ternmq.log.entry.EntryLayout;
+import io.ternmq.log.entry.RecordKind;
+import io.ternmq.log.fault.CorruptionTracker;
+import io.ternmq.log.fault.DivergentEntryException;
+import io.ternmq.log.fault.LogFailureLatch;
+import io.ternmq.log.fault.LogListener;
+import io.ternmq.log.fault.LogOpenException;
 import io.ternmq.log.index.KeyIndex;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.log.index.Removal;
+import io.ternmq.log.maintenance.BackgroundFsync;
+import io.ternmq.log.maintenance.CheckpointWriter;
+import io.ternmq.log.maintenance.IndexUpkeep;
+import io.ternmq.log.maintenance.Maintenance;
+import io.ternmq.log.maintenance.Scrubber;
+import io.ternmq.log.maintenance.SegmentDeletion;
+import io.ternmq.log.maintenance.SegmentPreallocator;
+import io.ternmq.log.recovery.Recovery;
+import io.ternmq.log.recovery.RecoveryProgress;
+import io.ternmq.log.recovery.RecoveryReport;
+import io.ternmq.log.segment.DiskSpace;
+import io.ternmq.log.segment.DiskSpaceGuard;
+import io.ternmq.log.segment.FlushedPositionFile;
+import io.ternmq.log.segment.LogFlusher;
+import io.ternmq.log.segment.PublishedBounds;
+import io.ternmq.log.segment.Segment;
+import io.ternmq.log.segment.SegmentFiles;
+import io.ternmq.log.segment.UnreadablePages;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import java.io.Closeable;
@@ -40,7 +76,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  * All methods must be called on the single writer thread unless stated otherwise. A message is indexed as soon as its
  * command ends, so the writer sees its own appends before they are published. If a write or fsync fails, that call and
- * every later write throw {@link LogFailedException}; the log must be closed and reopened.
+ * every later write throw {@code LogFailedException}; the log must be closed and reopened.
  */
 public final class CommitLog implements AutoCloseable {
     private static final String LOCK = "lock";

@@ -1,5 +1,6 @@
 package io.ternmq.log;
 
+import io.ternmq.log.fault.LogOpenException;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;

@@ -1,5 +1,9 @@
 package io.ternmq.log;
 
+import io.ternmq.log.checkpoint.Checkpoints;
+import io.ternmq.log.segment.DiskSpace;
+import io.ternmq.log.segment.Segment;
+import io.ternmq.log.segment.SegmentFiles;
 import io.ternmq.log.storage.LogDirectory;
 import java.util.List;
 import java.util.OptionalLong;

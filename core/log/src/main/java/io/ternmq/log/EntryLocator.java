@@ -2,6 +2,10 @@ package io.ternmq.log;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
+import io.ternmq.log.entry.EntryLayout;
+import io.ternmq.log.entry.EntryView;
+import io.ternmq.log.entry.RecordKind;
+import io.ternmq.log.segment.Segment;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import java.io.IOException;

@@ -1,5 +1,13 @@
 package io.ternmq.log;
 
+import io.ternmq.log.checkpoint.CheckpointSummary;
+import io.ternmq.log.checkpoint.Checkpoints;
+import io.ternmq.log.entry.ChainLink;
+import io.ternmq.log.entry.EntryView;
+import io.ternmq.log.segment.EntryScan;
+import io.ternmq.log.segment.Segment;
+import io.ternmq.log.segment.SegmentFiles;
+import io.ternmq.log.segment.UnreadablePages;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;
 import io.ternmq.log.storage.StorageFile;

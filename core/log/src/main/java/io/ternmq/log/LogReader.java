@@ -2,8 +2,16 @@ package io.ternmq.log;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
+import io.ternmq.log.append.Indexes;
+import io.ternmq.log.entry.DeltaExpander;
+import io.ternmq.log.entry.EntryView;
+import io.ternmq.log.entry.RecordKind;
+import io.ternmq.log.fault.CorruptionTracker;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.IndexedSize;
+import io.ternmq.log.segment.PublishedBounds;
+import io.ternmq.log.segment.Segment;
+import io.ternmq.log.segment.SegmentFiles;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.RecordSink;

@@ -1,5 +1,6 @@
 package io.ternmq.log;
 
+import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.index.KeyIndex;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;

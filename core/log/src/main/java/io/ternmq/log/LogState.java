@@ -1,5 +1,6 @@
 package io.ternmq.log;
 
+import io.ternmq.log.recovery.RecoverableState;
 import java.util.List;
 
 /**

@@ -2,6 +2,9 @@ package io.ternmq.log;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
+import io.ternmq.log.entry.DeltaExpander;
+import io.ternmq.log.entry.RecordBatchBuilder;
+import io.ternmq.log.segment.Segment;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.RecordBatchLayout;
 import java.io.IOException;

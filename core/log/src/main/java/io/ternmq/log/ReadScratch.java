@@ -1,5 +1,8 @@
 package io.ternmq.log;
 
+import io.ternmq.log.entry.DeltaExpander;
+import io.ternmq.log.entry.EntryView;
+import io.ternmq.log.entry.RangeChecksum;
 import io.ternmq.log.index.IndexEntries;
 import java.nio.ByteBuffer;
 import org.agrona.BufferUtil;

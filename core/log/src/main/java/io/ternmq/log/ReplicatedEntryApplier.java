@@ -1,5 +1,16 @@
 package io.ternmq.log;
 
+import io.ternmq.log.append.EntryBuilder;
+import io.ternmq.log.append.Indexes;
+import io.ternmq.log.entry.ChainLink;
+import io.ternmq.log.entry.ControlRecordLayout;
+import io.ternmq.log.entry.EntryLayout;
+import io.ternmq.log.entry.EntryView;
+import io.ternmq.log.entry.RecordKind;
+import io.ternmq.log.fault.DivergentEntryException;
+import io.ternmq.log.recovery.Replay;
+import io.ternmq.log.segment.Segment;
+import io.ternmq.log.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

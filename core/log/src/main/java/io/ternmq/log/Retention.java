@@ -1,5 +1,9 @@
 package io.ternmq.log;
 
+import io.ternmq.log.checkpoint.CheckpointSummary;
+import io.ternmq.log.checkpoint.Checkpoints;
+import io.ternmq.log.segment.Segment;
+import io.ternmq.log.segment.SegmentFiles;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.LongPredicate;

@@ -1,5 +1,10 @@
 package io.ternmq.log;
 
+import io.ternmq.log.entry.EntryView;
+import io.ternmq.log.fault.CorruptionTracker;
+import io.ternmq.log.segment.LogFlusher;
+import io.ternmq.log.segment.Segment;
+import io.ternmq.log.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

@@ -2,7 +2,12 @@ package io.ternmq.log;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
+import io.ternmq.log.entry.DeltaExpander;
+import io.ternmq.log.fault.CorruptionTracker;
 import io.ternmq.log.index.IndexedSize;
+import io.ternmq.log.segment.PublishedBounds;
+import io.ternmq.log.segment.Segment;
+import io.ternmq.log.segment.SegmentFiles;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.RecordSink;
 import java.io.IOException;

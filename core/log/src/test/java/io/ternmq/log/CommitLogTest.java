@@ -3,6 +3,9 @@ package io.ternmq.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.log.fault.LogFailedException;
+import io.ternmq.log.fault.LogListener;
+import io.ternmq.log.segment.Segment;
 import io.ternmq.log.storage.DirectoryLockedException;
 import java.util.ArrayList;
 import java.util.List;

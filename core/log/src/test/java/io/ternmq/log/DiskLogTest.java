@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.hamcrest.Matchers.notNullValue;
 
+import io.ternmq.log.fault.LogFailedException;
+import io.ternmq.log.fault.LogListener;
 import io.ternmq.log.storage.DirectoryLockedException;
 import io.ternmq.log.storage.DiskDirectory;
 import java.io.IOException;

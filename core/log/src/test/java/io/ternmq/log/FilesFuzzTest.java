@@ -3,6 +3,11 @@ package io.ternmq.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.ternmq.log.checkpoint.CheckpointInput;
+import io.ternmq.log.entry.EntryLayout;
+import io.ternmq.log.entry.RangeChecksum;
+import io.ternmq.log.recovery.LogDump;
+import io.ternmq.log.segment.Segment;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;

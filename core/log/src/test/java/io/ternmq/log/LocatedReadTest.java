@@ -2,6 +2,7 @@ package io.ternmq.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.segment.Segment;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.RecordSink;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.ternmq.log;
 
+import io.ternmq.log.recovery.LogDump;
+import io.ternmq.log.segment.Segment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;

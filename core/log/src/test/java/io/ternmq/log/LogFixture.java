@@ -3,6 +3,7 @@ package io.ternmq.log;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.fault.LogListener;
 import io.ternmq.log.storage.FaultyDisk;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -11,14 +12,14 @@ import org.agrona.concurrent.CachedEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A log on a {@link FaultyDisk}, with a manual clock and background work that runs only on request. */
-final class LogFixture {
+public final class LogFixture {
     private static final long LOG_ID = 4711;
     private static final long BEGIN_MS = 1_700_000_000_000L;
 
-    final FaultyDisk disk;
-    final CachedEpochClock clock = new CachedEpochClock();
-    final List<String> reports = new ArrayList<>();
-    final TestRecords records = new TestRecords();
+    public final FaultyDisk disk;
+    public final CachedEpochClock clock = new CachedEpochClock();
+    public final List<String> reports = new ArrayList<>();
+    public final TestRecords records = new TestRecords();
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[Long.BYTES]);
     private final ReadScratch scratch = new ReadScratch();
     private final LogListener listener = new LogListener() {
@@ -52,22 +53,22 @@ final class LogFixture {
             reports.add("full " + full);
         }
     };
-    LogSettings settings = LogSettings.defaults()
+    public LogSettings settings = LogSettings.defaults()
             .withoutBackgroundThread(LOG_ID)
             .withSizes(16 * 1024, 8 * 1024, 2 * 1024)
             .withSpace(new LogSettings.RetentionPolicy(60_000, Long.MAX_VALUE), 0)
             .withScrub(0)
             .withKeyRunEntries(255);
-    TestState state = new TestState();
-    CommitLog log;
-    boolean failed;
+    public TestState state = new TestState();
+    public CommitLog log;
+    public boolean failed;
 
-    LogFixture(long seed) {
+    public LogFixture(long seed) {
         disk = new FaultyDisk(seed);
         clock.update(BEGIN_MS);
     }
 
-    LogFixture open() {
+    public LogFixture open() {
         state = new TestState();
         failed = false;
         try {
@@ -78,7 +79,7 @@ final class LogFixture {
         return this;
     }
 
-    LogFixture close() {
+    public LogFixture close() {
         try {
             log.close();
         } catch (IOException e) {
@@ -88,22 +89,22 @@ final class LogFixture {
         return this;
     }
 
-    LogFixture kill() {
+    public LogFixture kill() {
         disk.kill();
         return this;
     }
 
-    LogFixture crash() {
+    public LogFixture crash() {
         disk.crash();
         return this;
     }
 
     /** Appends, fsyncs and publishes one message. */
-    long send(int queueNo, long number) {
+    public long send(int queueNo, long number) {
         return send(queueNo, number, Long.BYTES);
     }
 
-    long send(int queueNo, long number, int bodyBytes) {
+    public long send(int queueNo, long number, int bodyBytes) {
         log.beginBatch(clock.time());
         log.beginCommand();
         long position = append(queueNo, number, bodyBytes);
@@ -112,7 +113,7 @@ final class LogFixture {
         return position;
     }
 
-    long append(int queueNo, long number, int bodyBytes) {
+    public long append(int queueNo, long number, int bodyBytes) {
         records.make(number, bodyBytes);
         return log.appendMessage(records.buffer(), 0, records.length(), queueNo, (int) number, new long[] {number}, 1);
     }
@@ -147,7 +148,7 @@ final class LogFixture {
         assertThat(result.count()).isEqualTo(1);
     }
 
-    void control(long value) {
+    public void control(long value) {
         log.beginBatch(clock.time());
         log.beginCommand();
         long unused = appendControl(TestState.KIND, value);
@@ -167,11 +168,11 @@ final class LogFixture {
     }
 
     /** Returns the position up to which retention may delete now, if no data must be kept. */
-    long retentionPosition() {
+    public long retentionPosition() {
         return log.retentionPosition(timeMs -> clock.time() - timeMs, Long.MAX_VALUE);
     }
 
-    void trim(long position) {
+    public void trim(long position) {
         log.beginBatch(clock.time());
         log.beginCommand();
         long unused = appendControl(TestState.TRIM_KIND, position);
@@ -179,24 +180,24 @@ final class LogFixture {
         commit();
     }
 
-    void commit() {
+    public void commit() {
         long end = log.write();
         log.fsync();
         log.publish(end);
     }
 
-    void maintain() {
+    public void maintain() {
         for (int i = 0; i < 100 && log.maintain(); i++) {
             clock.advance(1);
         }
     }
 
-    boolean checkpoint() {
+    public boolean checkpoint() {
         return log.checkpointNow(clock.time());
     }
 
     /** Returns the numbers of the queue's messages in order, without the corrupt ones. */
-    List<Long> messages(int queueNo) {
+    public List<Long> messages(int queueNo) {
         List<Long> numbers = new ArrayList<>();
         long offset = log.queues().minOffset(queueNo);
         ReadResult result;

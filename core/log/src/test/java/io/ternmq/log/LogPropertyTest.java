@@ -2,6 +2,8 @@ package io.ternmq.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.recovery.LogDump;
+import io.ternmq.log.segment.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -2,6 +2,7 @@ package io.ternmq.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.fault.LogFailedException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -4,7 +4,9 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.LogReader.ReadStatus;
+import io.ternmq.log.entry.EntryLayout;
 import io.ternmq.log.index.IndexEntries;
+import io.ternmq.log.segment.Segment;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import java.util.ArrayList;

@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.log.LogReader.ReadStatus;
+import io.ternmq.log.append.EntryCommitter;
+import io.ternmq.log.checkpoint.CheckpointLayout;
+import io.ternmq.log.entry.EntryLayout;
+import io.ternmq.log.entry.EntryRepair;
+import io.ternmq.log.entry.RecordBatchBuilder;
+import io.ternmq.log.segment.Segment;
 import io.ternmq.log.storage.OpenMode;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;

@@ -3,6 +3,9 @@ package io.ternmq.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.log.entry.EntryLayout;
+import io.ternmq.log.fault.DivergentEntryException;
+import io.ternmq.log.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,7 @@ package io.ternmq.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.segment.Segment;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeMap;

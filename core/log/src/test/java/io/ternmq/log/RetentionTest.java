@@ -2,6 +2,7 @@ package io.ternmq.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.entry.EntryLayout;
 import org.junit.jupiter.api.Test;
 
 class RetentionTest {

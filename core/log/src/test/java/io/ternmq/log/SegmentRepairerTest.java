@@ -3,6 +3,8 @@ package io.ternmq.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.log.entry.EntryLayout;
+import io.ternmq.log.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.FutureTask;

@@ -11,7 +11,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Message records whose body begins with a number. */
-final class TestRecords {
+public final class TestRecords {
     private static final HostAddress HOST = HostAddress.of(new byte[] {127, 0, 0, 1}, 10911);
 
     private final MessageRecordEncoder encoder = new MessageRecordEncoder();
@@ -20,7 +20,7 @@ final class TestRecords {
     private int length;
 
     /** Encodes a record with placeholders into {@link #buffer}. */
-    TestRecords make(long number, int bodyBytes) {
+    public TestRecords make(long number, int bodyBytes) {
         UnsafeBuffer body = new UnsafeBuffer(new byte[Math.max(Long.BYTES, bodyBytes)]);
         for (int i = Long.BYTES; i < body.capacity(); i++) {
             body.putByte(i, (byte) (number + i));
@@ -36,15 +36,15 @@ final class TestRecords {
         return this;
     }
 
-    UnsafeBuffer buffer() {
+    public UnsafeBuffer buffer() {
         return buffer;
     }
 
-    int length() {
+    public int length() {
         return length;
     }
 
-    static long number(DirectBuffer record, int index, int length) {
+    public static long number(DirectBuffer record, int index, int length) {
         MessageRecord message = new MessageRecord().wrap(record, index, length);
         return record.getLong(message.bodyIndex(), BIG_ENDIAN);
     }

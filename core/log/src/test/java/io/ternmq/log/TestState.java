@@ -2,6 +2,7 @@ package io.ternmq.log;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
+import io.ternmq.log.fault.UnknownRecordKindException;
 import io.ternmq.log.storage.SliceInput;
 import io.ternmq.log.storage.SliceOutput;
 import java.util.ArrayList;
@@ -9,7 +10,7 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 
 /** A state that collects the numbers in control records, in two slices: even and odd. */
-final class TestState implements LogState {
+public final class TestState implements LogState {
     static final int KIND = 7;
     static final int TRIM_KIND = 8;
 
@@ -46,7 +47,7 @@ final class TestState implements LogState {
         return (int) (value & 1);
     }
 
-    List<Long> values() {
+    public List<Long> values() {
         List<Long> all = new ArrayList<>(values.get(0));
         all.addAll(values.get(1));
         all.sort(null);

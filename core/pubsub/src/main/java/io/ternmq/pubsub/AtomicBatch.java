@@ -1,6 +1,6 @@
 package io.ternmq.pubsub;
 
-import io.ternmq.log.CommandLimits;
+import io.ternmq.log.append.CommandLimits;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageFields;

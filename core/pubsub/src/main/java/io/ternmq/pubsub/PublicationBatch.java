@@ -1,7 +1,7 @@
 package io.ternmq.pubsub;
 
 import io.ternmq.broker.request.Client;
-import io.ternmq.log.CommandLimits;
+import io.ternmq.log.append.CommandLimits;
 import io.ternmq.protocol.request.Callback;
 import java.util.ArrayList;
 import java.util.List;

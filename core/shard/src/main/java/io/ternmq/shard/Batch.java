@@ -1,9 +1,9 @@
 package io.ternmq.shard;
 
-import io.ternmq.log.CommandLimits;
-import io.ternmq.log.CommandTooLargeException;
 import io.ternmq.log.CommitLog;
-import io.ternmq.log.LogFailedException;
+import io.ternmq.log.append.CommandLimits;
+import io.ternmq.log.append.CommandTooLargeException;
+import io.ternmq.log.fault.LogFailedException;
 import io.ternmq.log.index.Removal;
 import io.ternmq.protocol.legacy.LegacyNames;
 import io.ternmq.protocol.limit.MemoryAccount;

@@ -1,15 +1,15 @@
 package io.ternmq.shard;
 
-import io.ternmq.log.CommandLimits;
 import io.ternmq.log.CommitLog;
-import io.ternmq.log.DiskSpace;
 import io.ternmq.log.LogPin;
 import io.ternmq.log.LogReader;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadScratch;
-import io.ternmq.log.RecoveryReport;
+import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.index.KeyIndex;
 import io.ternmq.log.index.QueueIndex;
+import io.ternmq.log.recovery.RecoveryReport;
+import io.ternmq.log.segment.DiskSpace;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.message.MessageRecord;

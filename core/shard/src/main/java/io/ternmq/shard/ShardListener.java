@@ -1,6 +1,6 @@
 package io.ternmq.shard;
 
-import io.ternmq.log.LogListener;
+import io.ternmq.log.fault.LogListener;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 
 /**

@@ -1,7 +1,7 @@
 package io.ternmq.shard;
 
 import io.ternmq.log.CommitLog;
-import io.ternmq.log.EntryCommitter;
+import io.ternmq.log.append.EntryCommitter;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.limit.MemoryAccount;
@@ -50,7 +50,7 @@ public final class ShardLog implements AutoCloseable {
     /**
      * Opens and recovers the log in the directory.
      *
-     * @throws io.ternmq.log.LogOpenException if opening would lose data; the message says what to do
+     * @throws io.ternmq.log.fault.LogOpenException if opening would lose data; the message says what to do
      */
     public static ShardLog open(
             ShardSettings settings, LogDirectory directory, EpochClock clock, ShardListener listener)

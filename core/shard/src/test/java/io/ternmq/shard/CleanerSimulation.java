@@ -3,11 +3,11 @@ package io.ternmq.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.CommitLog;
-import io.ternmq.log.LogFailedException;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
+import io.ternmq.log.fault.LogFailedException;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.fixtures.Seeds;
-import io.ternmq.log.CommandLimits;
+import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.request.ErrorCode;

@@ -3,14 +3,14 @@ package io.ternmq.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.CommitLog;
-import io.ternmq.log.EntryCommitter;
-import io.ternmq.log.LogFailedException;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
 import io.ternmq.log.TurnedClock;
+import io.ternmq.log.append.EntryCommitter;
+import io.ternmq.log.fault.LogFailedException;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.protocol.message.HostAddress;

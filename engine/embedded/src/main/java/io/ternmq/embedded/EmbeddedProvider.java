@@ -5,7 +5,7 @@ import io.ternmq.UnavailableException;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.embedded.memory.MemoryDirectory;
 import io.ternmq.log.DataFormat;
-import io.ternmq.log.LogOpenException;
+import io.ternmq.log.fault.LogOpenException;
 import io.ternmq.log.storage.DirectoryLockedException;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.LogDirectory;

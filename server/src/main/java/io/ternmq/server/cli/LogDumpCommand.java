@@ -5,7 +5,7 @@ import io.ternmq.cli.LeafCommand;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
-import io.ternmq.log.LogDump;
+import io.ternmq.log.recovery.LogDump;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.server.settings.DataDirectory;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.ternmq.server.cli;
 
 import io.ternmq.cli.terminal.Fields;
 import io.ternmq.client.json.JsonText;
-import io.ternmq.log.LogDump;
 import io.ternmq.log.index.Removal;
+import io.ternmq.log.recovery.LogDump;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.record.ControlRecord;

@@ -1,7 +1,7 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
-import io.ternmq.log.RecoveryReport;
+import io.ternmq.log.recovery.RecoveryReport;
 import io.ternmq.server.TernServer;
 import io.ternmq.server.settings.PortList;
 import io.ternmq.server.settings.ServerConfig;

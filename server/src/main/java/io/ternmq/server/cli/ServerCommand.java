@@ -4,7 +4,7 @@ import io.ternmq.cli.terminal.Console;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.StopSignal;
 import io.ternmq.cli.terminal.UsageException;
-import io.ternmq.log.LogOpenException;
+import io.ternmq.log.fault.LogOpenException;
 import io.ternmq.protocol.net.CannotListenException;
 import io.ternmq.server.TernServer;
 import io.ternmq.server.settings.AdvertisedHostResolver;

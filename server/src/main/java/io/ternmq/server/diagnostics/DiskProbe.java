@@ -2,7 +2,7 @@ package io.ternmq.server.diagnostics;
 
 import io.ternmq.admin.NodeReport;
 import io.ternmq.log.DataFormat;
-import io.ternmq.log.LogOpenException;
+import io.ternmq.log.fault.LogOpenException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -6,7 +6,7 @@ import io.ternmq.broker.core.PeerShard;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.broker.send.SendCommand.Request;
-import io.ternmq.log.CommandLimits;
+import io.ternmq.log.append.CommandLimits;
 import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.message.MalformedMessageException;

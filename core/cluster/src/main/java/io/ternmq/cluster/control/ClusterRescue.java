@@ -13,7 +13,7 @@ import io.ternmq.cluster.storage.AppliedIndexFile;
 import io.ternmq.cluster.storage.RaftStorageFiles;
 import io.ternmq.cluster.storage.ShardFiles;
 import io.ternmq.log.CommitLog;
-import io.ternmq.log.DivergentEntryException;
+import io.ternmq.log.fault.DivergentEntryException;
 import io.ternmq.log.storage.DiskDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package io.ternmq.cluster.recovery;
 import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.peer.PeerRequest;
 import io.ternmq.log.CommitLog;
-import io.ternmq.log.LogAssembler;
+import io.ternmq.log.recovery.LogAssembler;
 import io.ternmq.log.storage.DiskDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;

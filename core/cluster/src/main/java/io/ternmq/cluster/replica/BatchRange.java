@@ -1,6 +1,6 @@
 package io.ternmq.cluster.replica;
 
-import io.ternmq.log.EntryLayout;
+import io.ternmq.log.entry.EntryLayout;
 import java.nio.ByteBuffer;
 
 /** The part of the commit log that a batch holds. The positions are in bytes, and the end is exclusive. */

@@ -1,7 +1,7 @@
 package io.ternmq.cluster.replica;
 
 import io.ternmq.log.CommitLog;
-import io.ternmq.log.RecoveryReport;
+import io.ternmq.log.recovery.RecoveryReport;
 import org.jspecify.annotations.Nullable;
 
 /** Damage that recovery has found in a log and that online repair cannot fix. Only a new copy of the log does. */

@@ -22,7 +22,7 @@ import io.ternmq.cluster.storage.AppliedIndex;
 import io.ternmq.cluster.storage.RaftStorageFiles;
 import io.ternmq.cluster.storage.ShardFiles;
 import io.ternmq.log.CommitLog;
-import io.ternmq.log.LogOpenException;
+import io.ternmq.log.fault.LogOpenException;
 import io.ternmq.shard.ShardLog;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.ternmq.cluster.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.cluster.storage.AppliedIndex;
-import io.ternmq.log.EntryLayout;
+import io.ternmq.log.entry.EntryLayout;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;

@@ -1,6 +1,6 @@
 package io.ternmq.shard.command;
 
-import io.ternmq.log.CommandLimits;
+import io.ternmq.log.append.CommandLimits;
 import io.ternmq.protocol.request.ErrorCode;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

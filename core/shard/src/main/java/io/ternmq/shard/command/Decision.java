@@ -1,6 +1,6 @@
 package io.ternmq.shard.command;
 
-import io.ternmq.log.CommandLimits;
+import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.index.Removal;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;

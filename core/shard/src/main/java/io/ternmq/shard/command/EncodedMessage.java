@@ -1,6 +1,6 @@
 package io.ternmq.shard.command;
 
-import io.ternmq.log.CommandLimits;
+import io.ternmq.log.append.CommandLimits;
 import io.ternmq.protocol.message.MessageRecord;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.ternmq.shard.compaction;
 
-import io.ternmq.log.CommandLimits;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogReader.ReadStatus;
 import io.ternmq.log.ReadScratch;
+import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.command.Command;

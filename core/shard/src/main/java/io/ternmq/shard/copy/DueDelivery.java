@@ -1,6 +1,6 @@
 package io.ternmq.shard.copy;
 
-import io.ternmq.log.LogFailedException;
+import io.ternmq.log.fault.LogFailedException;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;

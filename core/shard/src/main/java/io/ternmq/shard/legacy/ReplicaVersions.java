@@ -1,6 +1,6 @@
 package io.ternmq.shard.legacy;
 
-import io.ternmq.log.EntryCommitter;
+import io.ternmq.log.append.EntryCommitter;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;

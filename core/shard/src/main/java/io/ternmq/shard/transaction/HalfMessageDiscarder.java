@@ -1,7 +1,7 @@
 package io.ternmq.shard.transaction;
 
 import io.ternmq.log.CommitLog;
-import io.ternmq.log.LogFailedException;
+import io.ternmq.log.fault.LogFailedException;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.TopicConfig;

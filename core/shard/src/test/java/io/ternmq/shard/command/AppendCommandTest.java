@@ -2,8 +2,8 @@ package io.ternmq.shard.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.log.CommandLimits;
 import io.ternmq.log.LogSettings;
+import io.ternmq.log.append.CommandLimits;
 import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageFields;

@@ -3,12 +3,12 @@ package io.ternmq.shard.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.CommitLog;
-import io.ternmq.log.LogListener;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.LogState;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
+import io.ternmq.log.fault.LogListener;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.log.storage.SliceInput;

@@ -1,0 +1,94 @@
+package io.ternmq.log.append;
+
+import io.ternmq.log.entry.EntryLayout;
+import io.ternmq.log.entry.RecordKind;
+import io.ternmq.log.entry.TableRows;
+import io.ternmq.log.index.KeyIndex;
+import io.ternmq.log.index.LogBounds;
+import io.ternmq.log.index.QueueIndex;
+import io.ternmq.log.storage.LogDirectory;
+import java.io.IOException;
+
+/**
+ * The queue index and the key index. Both are derived from the log, and are rebuilt during recovery if their files are
+ * unusable.
+ */
+public final class Indexes implements AutoCloseable {
+    private final LogDirectory directory;
+    private final LogBounds bounds;
+    private final KeyIndex keys;
+    private final long[] keyHashes = new long[EntryLayout.KEYS_MAX];
+    private QueueIndex queues;
+    private boolean mayHoldDeltas;
+
+    public Indexes(LogDirectory directory, LogBounds bounds, int keyRunEntries) throws IOException {
+        this.directory = directory;
+        this.bounds = bounds;
+        this.queues = QueueIndex.open(directory, bounds);
+        this.keys = KeyIndex.open(directory, bounds, keyRunEntries);
+    }
+
+    public QueueIndex queues() {
+        return queues;
+    }
+
+    public KeyIndex keys() {
+        return keys;
+    }
+
+    /** Returns whether an index entry may point to a delta, which older versions would misread. */
+    public boolean mayHoldDeltas() {
+        return mayHoldDeltas;
+    }
+
+    public void assumeDeltas() {
+        mayHoldDeltas = true;
+    }
+
+    /**
+     * Adds the message of a row that was just appended to the log.
+     *
+     * @param isReplicated whether another node assigned the offset, which may then follow a gap
+     */
+    public void add(TableRows row, long timeMs, boolean isReplicated) {
+        mayHoldDeltas |= row.isDelta();
+        long position = row.position();
+        for (int i = 0; i < row.destinationCount(); i++) {
+            int queueNo = row.queueNo(i);
+            long offset = row.queueOffset(i);
+            if (row.kind() == RecordKind.MOVED) {
+                queues.move(queueNo, offset, position, row.indexedSize(), row.checksum(), row.tagHash(i));
+            } else if (isReplicated) {
+                queues.appendReplayed(queueNo, offset, position, row.indexedSize(), row.checksum(), row.tagHash(i));
+            } else {
+                queues.append(queueNo, position, row.indexedSize(), row.checksum(), row.tagHash(i));
+            }
+        }
+        row.copyKeyHashes(keyHashes);
+        keys.append(keyHashes, row.keyCount(), position, timeMs);
+    }
+
+    /** Discards both indexes and creates empty ones. */
+    public void createEmpty() throws IOException {
+        queues.close();
+        queues = QueueIndex.createEmpty(directory, bounds);
+        keys.clear();
+    }
+
+    /** Called when replay has finished. */
+    public void recovered() throws IOException {
+        queues.recovered();
+    }
+
+    /** Makes all index changes made before the call durable. Maintenance thread only. */
+    public void fsyncFiles() throws IOException {
+        keys.writeRuns();
+        queues.fsyncFiles();
+    }
+
+    @Override
+    public void close() {
+        queues.close();
+        keys.close();
+    }
+}

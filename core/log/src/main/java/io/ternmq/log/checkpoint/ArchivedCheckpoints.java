@@ -1,0 +1,115 @@
+package io.ternmq.log.checkpoint;
+
+import io.ternmq.log.storage.LogDirectory;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checkpoints that recovery no longer needs, kept so that a first backup can restore the times within the grace period
+ * of {@code DeferredDeletion}. A file is named {@code archived-checkpoint-POSITION-START_POSITION-TIME_MS}, so that
+ * opening the log reads none of them. Only the thread that writes checkpoints changes the files; reads are thread-safe.
+ */
+final class ArchivedCheckpoints {
+    private static final String PREFIX = "archived-checkpoint-";
+    private static final Pattern NAME = Pattern.compile(PREFIX + "(\\d{1,18})-(\\d{1,18})-(\\d{1,18})");
+    /** The number of checkpoints archived per grace period. */
+    private static final int PER_PERIOD = 4;
+    /** Limits the files while the log's time is ahead of the clock, when none of them seems to age. */
+    private static final int COUNT_MAX = 4 * PER_PERIOD;
+
+    private final LogDirectory directory;
+    /** Oldest first. */
+    private volatile List<Archived> all = List.of();
+
+    /** Null until the writer has first applied its policy. */
+    private volatile @Nullable Needs needs;
+
+    private record Archived(long position, long startPosition, long timeMs) {
+        static Archived of(CheckpointSummary checkpoint) {
+            return new Archived(
+                    checkpoint.position(),
+                    checkpoint.startPosition(),
+                    checkpoint.replay().timeMs());
+        }
+
+        String name() {
+            return PREFIX + position + "-" + startPosition + "-" + timeMs;
+        }
+    }
+
+    /** @param logStart where the first segment file begins */
+    private record Needs(long position, long logStart, long periodMs) {
+        boolean includes(Archived archived) {
+            return periodMs > 0 && archived.position >= position && archived.startPosition >= logStart;
+        }
+    }
+
+    ArchivedCheckpoints(LogDirectory directory) {
+        this.directory = directory;
+    }
+
+    void load(List<String> files) {
+        all = files.stream()
+                .map(NAME::matcher)
+                .filter(Matcher::matches)
+                .map(name -> new Archived(
+                        Long.parseLong(name.group(1)), Long.parseLong(name.group(2)), Long.parseLong(name.group(3))))
+                .sorted(Comparator.comparingLong(Archived::position))
+                .toList();
+    }
+
+    /** Returns the names of the files whose log is whole from {@code logStart} on, oldest first. */
+    List<String> names(long logStart) {
+        return all.stream()
+                .filter(archived -> archived.startPosition >= logStart)
+                .map(Archived::name)
+                .toList();
+    }
+
+    /**
+     * Keeps the newest checkpoint that is not later than the time, and lets the older ones go.
+     *
+     * @return the position from which that checkpoint needs the log; 0 if there is no such checkpoint
+     */
+    long keepStateOf(long timeMs, long periodMs, long logStart, List<CheckpointSummary> retained) {
+        Archived base = Stream.concat(all.stream(), retained.stream().map(Archived::of))
+                .filter(archived -> archived.timeMs <= timeMs)
+                .max(Comparator.comparingLong(Archived::position))
+                .orElse(new Archived(0, 0, 0));
+        needs = new Needs(base.position, logStart, periodMs);
+        return base.startPosition;
+    }
+
+    /** Deletes the files that are no longer needed, and takes over the obsolete checkpoint's file if one is due. */
+    void offer(CheckpointSummary obsolete) throws IOException {
+        Needs current = needs;
+        if (current == null) {
+            return;
+        }
+        List<Archived> kept = new ArrayList<>();
+        for (Archived archived : all) {
+            if (current.includes(archived)) {
+                kept.add(archived);
+            } else {
+                directory.delete(archived.name());
+            }
+        }
+        Archived offered = Archived.of(obsolete);
+        boolean isDue =
+                kept.isEmpty() || offered.timeMs - kept.get(kept.size() - 1).timeMs >= current.periodMs / PER_PERIOD;
+        if (isDue
+                && current.includes(offered)
+                && kept.size() < COUNT_MAX
+                && directory.list().contains(obsolete.name())) {
+            directory.rename(obsolete.name(), offered.name());
+            kept.add(offered);
+        }
+        all = List.copyOf(kept);
+    }
+}

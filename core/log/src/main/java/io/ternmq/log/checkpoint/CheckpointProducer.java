@@ -1,0 +1,129 @@
+package io.ternmq.log.checkpoint;
+
+import io.ternmq.log.append.Indexes;
+import io.ternmq.log.entry.ChainLink;
+import io.ternmq.log.storage.SliceOutput;
+import io.ternmq.protocol.upgrade.FeatureLevel;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writer thread's side of checkpointing. Decides when a checkpoint is due, and produces the checkpoint in small
+ * sections, called slices, a few per call. Writer thread only, except for {@link #task}.
+ */
+public final class CheckpointProducer {
+    private static final int SLICES_PER_CALL = 2;
+    /**
+     * The number of checkpoint slices (sections) for the key index. Its slice is written first, because it must record
+     * the extent of the key index at the start of the checkpoint.
+     */
+    private static final int KEY_SLICES = 1;
+
+    private final Indexes indexes;
+    private final CheckpointedState state;
+    private volatile @Nullable CheckpointTask task;
+    private SliceOutput keySlice = new SliceOutput();
+    private int queueSlices;
+    private int stateSlices;
+    private int written;
+    private long lastPosition;
+    private long lastMs = Long.MIN_VALUE;
+
+    public CheckpointProducer(Indexes indexes, CheckpointedState state) {
+        this.indexes = indexes;
+        this.state = state;
+    }
+
+    /** Resumes from the position of the newest existing checkpoint. */
+    public void resume(long position) {
+        lastPosition = position;
+    }
+
+    /** Returns the checkpoint in progress, or null. Thread-safe. */
+    public @Nullable CheckpointTask task() {
+        return task;
+    }
+
+    public boolean hasSlicesLeft() {
+        CheckpointTask current = task;
+        return current != null && current.isOpen() && written < KEY_SLICES + queueSlices + stateSlices;
+    }
+
+    public boolean isDue(long nowMs, long endPosition, long intervalBytes, long intervalMs) {
+        if (lastMs == Long.MIN_VALUE) {
+            lastMs = nowMs;
+        }
+        long bytes = endPosition - lastPosition;
+        return task == null && bytes > 0 && (bytes >= intervalBytes || nowMs - lastMs >= intervalMs);
+    }
+
+    public boolean isUpToDate(long endPosition) {
+        return endPosition == lastPosition;
+    }
+
+    public void start(long nowMs, ChainLink next, long startPosition) {
+        lastMs = nowMs;
+        lastPosition = next.position();
+        indexes.queues().checkpointBegun(next.position());
+        indexes.keys().seal();
+        keySlice = new SliceOutput();
+        indexes.keys().writeSlice(keySlice);
+        queueSlices = indexes.queues().sliceCount();
+        stateSlices = state.sliceCount();
+        written = 0;
+        task = new CheckpointTask(next, startPosition, format());
+    }
+
+    private int format() {
+        if (state.featureLevel().isAtLeast(FeatureLevel.V0_2)) {
+            return CheckpointLayout.FORMAT_VALUE;
+        }
+        return indexes.mayHoldDeltas() ? CheckpointLayout.FORMAT_DELTAS : CheckpointLayout.FORMAT_PLAIN;
+    }
+
+    /**
+     * Produces the next few slices (sections) of the checkpoint, as far as the write queue has space. If the checkpoint
+     * has finished, cleans up instead.
+     *
+     * @param position the log end position
+     * @return the number of slices produced
+     */
+    public int work(long position) {
+        CheckpointTask current = task;
+        if (current == null) {
+            return 0;
+        }
+        if (!current.isOpen()) {
+            if (current.succeeded()) {
+                indexes.queues().checkpointCompleted(current.replay().position());
+            }
+            task = null;
+            return 0;
+        }
+        int count = 0;
+        int total = KEY_SLICES + queueSlices + stateSlices;
+        while (count < SLICES_PER_CALL && written < total && current.hasCapacity()) {
+            current.put(slice(written, position));
+            written++;
+            count++;
+        }
+        if (written == total && current.endPosition() < 0) {
+            current.complete(position);
+        }
+        return count;
+    }
+
+    private CheckpointSlice slice(int index, long stamp) {
+        SliceOutput out = new SliceOutput();
+        if (index < KEY_SLICES) {
+            return new CheckpointSlice(CheckpointLayout.OWNER_KEYS, index, stamp, keySlice);
+        }
+        int number = index - KEY_SLICES;
+        if (number < queueSlices) {
+            indexes.queues().writeSlice(number, out);
+            return new CheckpointSlice(CheckpointLayout.OWNER_QUEUES, number, stamp, out);
+        }
+        number -= queueSlices;
+        state.writeSlice(number, out);
+        return new CheckpointSlice(CheckpointLayout.OWNER_STATE, number, stamp, out);
+    }
+}

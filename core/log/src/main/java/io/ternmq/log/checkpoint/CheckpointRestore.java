@@ -1,0 +1,67 @@
+package io.ternmq.log.checkpoint;
+
+import io.ternmq.log.append.Indexes;
+import io.ternmq.log.fault.LogOpenException;
+import io.ternmq.log.index.CorruptIndexException;
+import io.ternmq.log.storage.SliceInput;
+import java.io.IOException;
+
+/** Restores the indexes and the state from the slices of a verified checkpoint. */
+public final class CheckpointRestore {
+    private final Checkpoints checkpoints;
+    private final Indexes indexes;
+    private final CheckpointedState state;
+    private boolean indexesMatch = true;
+    private long replayPosition;
+
+    public CheckpointRestore(Checkpoints checkpoints, Indexes indexes, CheckpointedState state) {
+        this.checkpoints = checkpoints;
+        this.indexes = indexes;
+        this.state = state;
+    }
+
+    /** Returns false if the index files do not match the checkpoint; the indexes must then be rebuilt. */
+    public boolean restore(CheckpointSummary checkpoint) throws IOException {
+        replayPosition = checkpoint.replay().position();
+        if (checkpoint.format() > CheckpointLayout.FORMAT_PLAIN) {
+            indexes.assumeDeltas();
+        }
+        checkpoints.read(checkpoint.name(), this::restoreSlice);
+        return indexesMatch;
+    }
+
+    private void restoreSlice(int owner, int number, long stamp, SliceInput in) throws IOException {
+        switch (owner) {
+            case CheckpointLayout.OWNER_STATE -> state.restoreSlice(number, in, stamp);
+            case CheckpointLayout.OWNER_QUEUES, CheckpointLayout.OWNER_KEYS -> restoreIndex(owner, stamp, in);
+            default ->
+                throw new LogOpenException("checkpoint: a slice of owner " + owner
+                        + " (expected: a known owner; it was written by a newer TernMQ)");
+        }
+    }
+
+    private void restoreIndex(int owner, long stamp, SliceInput in) throws IOException {
+        if (!indexesMatch) {
+            return;
+        }
+        try {
+            if (owner == CheckpointLayout.OWNER_QUEUES) {
+                indexes.queues().restoreSlice(in, stamp);
+            } else {
+                indexes.keys().restoreSlice(in, replayPosition);
+            }
+        } catch (CorruptIndexException e) {
+            indexesMatch = false;
+        }
+    }
+
+    /** Creates empty indexes and restores only each queue's end offset. */
+    public void restoreEnds(CheckpointSummary checkpoint) throws IOException {
+        indexes.createEmpty();
+        checkpoints.read(checkpoint.name(), (owner, number, stamp, in) -> {
+            if (owner == CheckpointLayout.OWNER_QUEUES) {
+                indexes.queues().restoreEnds(in, stamp);
+            }
+        });
+    }
+}

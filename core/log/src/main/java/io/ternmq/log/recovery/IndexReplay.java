@@ -1,0 +1,134 @@
+package io.ternmq.log.recovery;
+
+import io.ternmq.log.append.Indexes;
+import io.ternmq.log.entry.EntryLayout;
+import io.ternmq.log.entry.EntryView;
+import io.ternmq.log.entry.RecordKind;
+import io.ternmq.log.index.IndexMismatchException;
+import io.ternmq.log.index.QueueIndex;
+import io.ternmq.log.segment.EntryScan;
+import java.io.IOException;
+
+/**
+ * Indexes the messages of replayed entries during recovery. If an index contradicts the log, the log wins: indexing
+ * stops and the index is rebuilt.
+ */
+final class IndexReplay {
+    private final Indexes indexes;
+    private final RecoveryProgress progress;
+    private final long[] keyHashes = new long[EntryLayout.KEYS_MAX];
+    private boolean mismatched;
+
+    IndexReplay(Indexes indexes, RecoveryProgress progress) {
+        this.indexes = indexes;
+        this.progress = progress;
+    }
+
+    boolean mismatched() {
+        return mismatched;
+    }
+
+    /** Resets the mismatch flag after the indexes were recreated. */
+    void begin() {
+        mismatched = false;
+    }
+
+    /**
+     * Indexes the message of the current table row. A corrupt message is indexed as a hole (an offset without a
+     * message). For a copy made by compaction, the existing index entry is pointed at the copy.
+     */
+    void message(EntryView entry, boolean valid) {
+        if (mismatched) {
+            return;
+        }
+        if (entry.row().isDelta()) {
+            indexes.assumeDeltas();
+        }
+        try {
+            if (entry.kind() == RecordKind.MESSAGE) {
+                put(entry, valid);
+            } else if (valid) {
+                move(entry);
+            }
+        } catch (IndexMismatchException e) {
+            mismatched = true;
+        }
+    }
+
+    void removal(EntryView entry) {
+        indexes.queues().removeReplayed(entry.removal());
+    }
+
+    private void put(EntryView entry, boolean valid) {
+        long position = entry.recordPosition();
+        for (int i = 0; i < entry.row().destinationCount(); i++) {
+            int queueNo = entry.row().queueNo(i);
+            long offset = entry.row().queueOffset(i);
+            int size = valid ? entry.row().indexedSize() : 0;
+            fillLongGap(queueNo, offset, position);
+            indexes.queues()
+                    .appendReplayed(
+                            queueNo,
+                            offset,
+                            position,
+                            size,
+                            entry.row().checksum(),
+                            entry.row().tagHash(i));
+        }
+        putKeys(entry, valid ? entry.row().keyCount() : 0);
+    }
+
+    private void move(EntryView entry) {
+        long position = entry.recordPosition();
+        for (int i = 0; i < entry.row().destinationCount(); i++) {
+            indexes.queues()
+                    .moveReplayed(
+                            entry.row().queueNo(i),
+                            entry.row().queueOffset(i),
+                            position,
+                            entry.row().indexedSize(),
+                            entry.row().checksum(),
+                            entry.row().tagHash(i));
+        }
+        putKeys(entry, entry.row().keyCount());
+    }
+
+    private void putKeys(EntryView entry, int keyCount) {
+        entry.row().copyKeyHashes(keyHashes);
+        indexes.keys().append(keyHashes, keyCount, entry.recordPosition(), entry.timeMs());
+    }
+
+    /**
+     * Fills a large gap between offsets with holes, in several steps. The index would treat a single large jump as a
+     * mismatch with the log, but here the gap is known to be caused by corruption.
+     */
+    private void fillLongGap(int queueNo, long offset, long position) {
+        QueueIndex queues = indexes.queues();
+        long next = queues.nextOffset(queueNo);
+        while (next > 0 && offset - next > QueueIndex.HOLES_MAX) {
+            next += QueueIndex.HOLES_MAX;
+            queues.appendReplayed(queueNo, next - 1, position, 0, 0, 0);
+        }
+    }
+
+    /**
+     * Indexes the valid entries between two positions. Control records are skipped; the restored state already
+     * includes them.
+     */
+    void run(FoundSegments segments, EntryScan scan, long from, long end) throws IOException {
+        long position = segments.resync(scan, from);
+        while (position != EntryScan.NOT_FOUND && position < end && !mismatched) {
+            EntryView entry = scan.entry();
+            entry.beginRows();
+            while (entry.nextRow()) {
+                if (RecordKind.isMessage(entry.kind())) {
+                    message(entry, true); // records are verified when they are read
+                } else if (entry.kind() == RecordKind.REMOVED && entry.isRecordValid()) {
+                    removal(entry);
+                }
+            }
+            progress.at(position);
+            position = segments.resync(scan, entry.next().position());
+        }
+    }
+}

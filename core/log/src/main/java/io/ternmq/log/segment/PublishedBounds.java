@@ -1,0 +1,46 @@
+package io.ternmq.log.segment;
+
+import io.ternmq.log.index.LogBounds;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The range of positions visible to readers. Both bounds only increase. Written by the writer thread, read by any
+ * thread.
+ */
+public final class PublishedBounds implements LogBounds {
+    private volatile long committedPosition;
+    private volatile long startPosition;
+    private final Map<Integer, Long> firstOffsets = new ConcurrentHashMap<>();
+
+    @Override
+    public long committedPosition() {
+        return committedPosition;
+    }
+
+    @Override
+    public long startPosition() {
+        return startPosition;
+    }
+
+    public void commit(long position) {
+        committedPosition = position;
+    }
+
+    public void start(long position) {
+        startPosition = position;
+    }
+
+    @Override
+    public long firstOffset(int queueNo) {
+        return firstOffsets.isEmpty() ? 0 : firstOffsets.getOrDefault(queueNo, 0L);
+    }
+
+    public void firstOffset(int queueNo, long offset) {
+        if (offset == 0) {
+            firstOffsets.remove(queueNo);
+        } else {
+            firstOffsets.put(queueNo, offset);
+        }
+    }
+}

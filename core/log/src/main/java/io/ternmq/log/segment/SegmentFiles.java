@@ -1,0 +1,232 @@
+package io.ternmq.log.segment;
+
+import io.ternmq.log.append.EntryBuilder;
+import io.ternmq.log.storage.LogDirectory;
+import io.ternmq.log.storage.OpenMode;
+import io.ternmq.log.storage.StorageFile;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The segments of a log, oldest first. The writer thread appends and rolls, any thread may look up and acquire a
+ * segment, and the maintenance thread deletes retired ones.
+ */
+public final class SegmentFiles implements AutoCloseable {
+    private final LogDirectory directory;
+    private final int segmentBytes;
+    private final SpareSegment spare;
+    private final List<Segment> retired = new ArrayList<>();
+
+    /** Copy-on-write. */
+    private volatile Segment[] segments = new Segment[0];
+    /** End of the written data, whether or not it is fsynced. */
+    private volatile long writtenPosition;
+
+    private volatile boolean directoryChanged;
+
+    public SegmentFiles(LogDirectory directory, int segmentBytes) {
+        this.directory = directory;
+        this.segmentBytes = segmentBytes;
+        this.spare = new SpareSegment(directory);
+    }
+
+    /** Adopts the recovered segments (at least one); the last becomes the active segment. */
+    public void resume(List<Segment> found) {
+        segments = found.toArray(new Segment[0]);
+        writtenPosition = active().end();
+    }
+
+    public LogDirectory directory() {
+        return directory;
+    }
+
+    public int segmentBytes() {
+        return segmentBytes;
+    }
+
+    public SpareSegment spare() {
+        return spare;
+    }
+
+    public Segment[] all() {
+        return segments;
+    }
+
+    public Segment active() {
+        Segment[] current = segments;
+        return current[current.length - 1];
+    }
+
+    public long startPosition() {
+        return segments[0].begin();
+    }
+
+    public long writtenPosition() {
+        return writtenPosition;
+    }
+
+    /**
+     * Writes all closed entries, rolling to a new segment at an entry boundary when one is full. After an exception,
+     * the next call resumes with the unwritten entries. Writer thread only.
+     */
+    public void append(EntryBuilder entries) throws IOException {
+        int bytes = entries.closedBytes();
+        int begin = (int) (writtenPosition - entries.beginPosition());
+        int end = begin;
+        while (end < bytes) {
+            int entryEnd = end + entries.totalBytes(end);
+            if (isFull(active(), end - begin, entryEnd - begin)) {
+                appendRun(entries, begin, end);
+                roll();
+                begin = end;
+            }
+            end = entryEnd;
+        }
+        appendRun(entries, begin, end);
+    }
+
+    private boolean isFull(Segment active, int runBytes, int runBytesWithNext) {
+        long used = active.end() - active.begin();
+        return used + runBytes > 0 && used + runBytesWithNext > segmentBytes;
+    }
+
+    private void appendRun(EntryBuilder entries, int begin, int end) throws IOException {
+        if (end > begin) {
+            Segment active = active();
+            active.append(entries.range(begin, end));
+            writtenPosition = active.end();
+        }
+    }
+
+    private void roll() throws IOException {
+        Segment full = active();
+        full.seal();
+        long begin = full.end();
+        long filledBytes = spare.renameTo(Segment.name(begin));
+        StorageFile file = directory.open(Segment.name(begin), filledBytes > 0 ? OpenMode.WRITE : OpenMode.CREATE);
+        Segment[] grown = Arrays.copyOf(segments, segments.length + 1);
+        grown[segments.length] = new Segment(begin, file, begin, begin + filledBytes);
+        directoryChanged = true;
+        segments = grown;
+    }
+
+    /**
+     * Fsyncs the directory if it changed, then every file with data after {@code flushedPosition}. Callers must
+     * serialise calls.
+     */
+    void fsync(long flushedPosition) throws IOException {
+        if (directoryChanged) {
+            directoryChanged = false;
+            directory.fsync();
+        }
+        for (Segment segment : segments) {
+            if (segment.end() > flushedPosition) {
+                segment.file().fsync();
+            }
+        }
+    }
+
+    /** Acquires and returns the segment that contains the position, or returns null if it is outside the log. */
+    public @Nullable Segment acquire(long position) {
+        Segment segment = find(position);
+        return segment != null && segment.acquire() ? segment : null;
+    }
+
+    /** Returns the start of the first segment after the position, or the position itself if there is none. */
+    public long nextBegin(long position) {
+        for (Segment segment : segments) {
+            if (segment.begin() > position) {
+                return segment.begin();
+            }
+        }
+        return position;
+    }
+
+    private @Nullable Segment find(long position) {
+        Segment[] current = segments;
+        int low = 0;
+        int high = current.length - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            if (current[middle].begin() <= position) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return high >= 0 && position < current[high].end() ? current[high] : null;
+    }
+
+    /**
+     * Overwrites the ranges that were unreadable during recovery and fsyncs them, so that their data cannot reappear
+     * later. Writer thread only.
+     */
+    public void overwrite(List<UnreadablePages.Range> unread) throws IOException {
+        for (UnreadablePages.Range range : unread) {
+            long at = range.begin();
+            while (at < range.end()) {
+                Segment segment = find(at);
+                if (segment == null) {
+                    throw new IOException("no segment has position " + at + " (expected: what was replayed)");
+                }
+                at = segment.overwrite(at, range.end());
+            }
+        }
+    }
+
+    /** Retires every segment that ends at or before the position, except the active one. Writer thread only. */
+    public void trim(long position) {
+        Segment[] current = segments;
+        int count = 0;
+        while (count < current.length - 1 && current[count].end() <= position) {
+            count++;
+        }
+        if (count == 0) {
+            return;
+        }
+        segments = Arrays.copyOfRange(current, count, current.length);
+        synchronized (retired) {
+            for (int i = 0; i < count; i++) {
+                current[i].release();
+                retired.add(current[i]);
+            }
+        }
+    }
+
+    public boolean hasRetired() {
+        synchronized (retired) {
+            return !retired.isEmpty();
+        }
+    }
+
+    /** Returns the oldest retired segment if it has no readers, otherwise null. Maintenance thread only. */
+    public @Nullable Segment firstRetired() {
+        synchronized (retired) {
+            boolean free = !retired.isEmpty() && retired.get(0).isUnreferenced();
+            return free ? retired.get(0) : null;
+        }
+    }
+
+    /** Removes a segment returned by {@link #firstRetired} after its file was deleted. Maintenance thread only. */
+    public void deleted(Segment segment) {
+        synchronized (retired) {
+            retired.remove(segment);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (Segment segment : segments) {
+            segment.close();
+        }
+        synchronized (retired) {
+            for (Segment segment : retired) {
+                segment.close();
+            }
+        }
+        spare.discard();
+    }
+}
