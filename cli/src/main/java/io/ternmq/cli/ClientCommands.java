@@ -1,5 +1,7 @@
 package io.ternmq.cli;
 
+import io.ternmq.cli.argument.DatabaseUrl;
+import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.UsageException;
 import java.util.List;

@@ -1,5 +1,14 @@
 package io.ternmq.cli;
 
+import io.ternmq.cli.bench.BenchCommandFactory;
+import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.dlq.DlqCommandFactory;
+import io.ternmq.cli.group.GroupCommandFactory;
+import io.ternmq.cli.message.MessageCommandFactory;
+import io.ternmq.cli.operator.OperatorCommandFactory;
+import io.ternmq.cli.security.SecurityCommandFactory;
+import io.ternmq.cli.timer.TimerCommandFactory;
+import io.ternmq.cli.topic.TopicCommandFactory;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,7 @@
 package io.ternmq.cli;
 
+import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.command.LeafCommand;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonText;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.ternmq.server.cli;
 
 import io.ternmq.backup.BackupCatalog;
 import io.ternmq.backup.BackupCatalog.Checked;
-import io.ternmq.cli.CommandContext;
-import io.ternmq.cli.QueueCommand;
+import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.command.QueueCommand;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

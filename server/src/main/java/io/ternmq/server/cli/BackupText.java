@@ -3,7 +3,7 @@ package io.ternmq.server.cli;
 import io.ternmq.admin.BackupAdmin.BackupSummary;
 import io.ternmq.backup.BackupCatalog.Checked;
 import io.ternmq.backup.BackupStore;
-import io.ternmq.cli.CommandContext;
+import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Fields;
 import io.ternmq.cli.terminal.TextTable;

@@ -2,8 +2,8 @@ package io.ternmq.server.cli;
 
 import io.ternmq.backup.BackupCatalog;
 import io.ternmq.backup.BackupCatalog.Checked;
-import io.ternmq.cli.CommandContext;
-import io.ternmq.cli.LeafCommand;
+import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.command.LeafCommand;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.ProgressLine;
 import java.io.IOException;

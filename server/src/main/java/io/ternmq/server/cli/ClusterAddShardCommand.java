@@ -1,9 +1,9 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.OutcomeUnknownException;
-import io.ternmq.cli.CommandContext;
-import io.ternmq.cli.LeafCommand;
-import io.ternmq.cli.ServerOptions;
+import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.command.LeafCommand;
+import io.ternmq.cli.command.ServerOptions;
 import io.ternmq.server.wiring.cluster.ShardAddition;
 import java.io.IOException;
 import java.util.Map;

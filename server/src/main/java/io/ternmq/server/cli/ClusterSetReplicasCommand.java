@@ -1,8 +1,8 @@
 package io.ternmq.server.cli;
 
-import io.ternmq.cli.CommandContext;
-import io.ternmq.cli.LeafCommand;
-import io.ternmq.cli.ServerOptions;
+import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.command.LeafCommand;
+import io.ternmq.cli.command.ServerOptions;
 import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;

@@ -1,7 +1,7 @@
 package io.ternmq.server.cli;
 
-import io.ternmq.cli.CommandContext;
-import io.ternmq.cli.LeafCommand;
+import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.command.LeafCommand;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;

@@ -1,7 +1,7 @@
 package io.ternmq.server.cli;
 
-import io.ternmq.cli.CommandContext;
-import io.ternmq.cli.ServerOptions;
+import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.command.ServerOptions;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeIdentity;

@@ -1,8 +1,8 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.admin.NodeReport;
-import io.ternmq.cli.CommandContext;
-import io.ternmq.cli.ServerParts;
+import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.command.ServerParts;
 import io.ternmq.server.diagnostics.NodeInspector;
 import io.ternmq.server.settings.RegistrationPlan;
 import io.ternmq.server.settings.ServerSetting;

@@ -2,7 +2,7 @@ package io.ternmq.server.cli;
 
 import io.ternmq.TernMQException;
 import io.ternmq.admin.AdminException;
-import io.ternmq.cli.DatabaseUrl;
+import io.ternmq.cli.argument.DatabaseUrl;
 import io.ternmq.cli.terminal.Console;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.StopSignal;

@@ -1,7 +1,7 @@
 package io.ternmq.server.cli;
 
-import io.ternmq.cli.CommandContext;
-import io.ternmq.cli.LeafCommand;
+import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.command.LeafCommand;
 import io.ternmq.log.DataFormat;
 import io.ternmq.server.settings.Version;
 import java.util.Map;

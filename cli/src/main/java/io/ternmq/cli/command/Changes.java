@@ -1,0 +1,23 @@
+package io.ternmq.cli.command;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Describes what a command changed in the settings of a topic or group. */
+public final class Changes {
+
+    private Changes() {}
+
+    /** Describes the differences, for example {@code queues 4 -> 8, type any -> fifo}, or {@code nothing changed}. */
+    public static String text(Map<String, ?> before, Map<String, ?> after) {
+        List<String> changes = new ArrayList<>();
+        after.forEach((name, value) -> {
+            if (!Objects.equals(before.get(name), value)) {
+                changes.add(name + " " + before.get(name) + " -> " + value);
+            }
+        });
+        return changes.isEmpty() ? "nothing changed" : String.join(", ", changes);
+    }
+}

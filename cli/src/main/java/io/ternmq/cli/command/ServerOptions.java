@@ -1,0 +1,418 @@
+package io.ternmq.cli.command;
+
+import io.ternmq.Credentials;
+import io.ternmq.TernMQ;
+import io.ternmq.TernMQBuilder;
+import io.ternmq.TernMQException;
+import io.ternmq.Tls;
+import io.ternmq.UnavailableException;
+import io.ternmq.admin.EscapingAdmin;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.cli.argument.Amounts;
+import io.ternmq.cli.argument.DatabaseUrl;
+import io.ternmq.cli.client.CliConnection;
+import io.ternmq.cli.client.CredentialsFile;
+import io.ternmq.cli.client.QueueAccess;
+import io.ternmq.cli.client.ServerQueue;
+import io.ternmq.cli.database.DatabaseQueueAccess;
+import io.ternmq.cli.mqtt.CliMqttClient;
+import io.ternmq.cli.rest.RestConnection;
+import io.ternmq.cli.rest.RestQueue;
+import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.client.ServerAddress;
+import io.ternmq.client.route.ServerList;
+import io.ternmq.jdbc.DatabaseTools;
+import io.ternmq.protocol.remoting.HostPort;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Options of every command that talks to a server. */
+public final class ServerOptions {
+
+    private static final int NAME_SERVER_PORT = 9_876;
+    private static final int BROKER_PORT = 10_911;
+    private static final String DEFAULT_ADDRESS = "127.0.0.1:" + NAME_SERVER_PORT;
+    private static final long CLIENT_TIMEOUT_MS_MAX = 600_000;
+    private static final Duration TIMEOUT_MIN = Duration.ofMillis(100);
+    private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
+
+    @Option(
+            names = "--connect",
+            paramLabel = "ADDRESS",
+            description =
+                    "the server, HOST:PORT or tern://HOST:PORT; an HTTP port or an application's console, http://HOST:PORT; a service registry, such as "
+                            + "tern+consul://HOST:PORT; or the JDBC URL of a database (default: $TERN_CONNECT, else "
+                            + "127.0.0.1:9876)")
+    private @Nullable String connect;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            defaultValue = "${env:TERN_CONFIG:-}",
+            description =
+                    "a server's configuration file: for its registry.* settings if --connect names a registry, and"
+                            + " for the nodes' TLS settings in 'tern cluster' (default: $TERN_CONFIG)")
+    private String config = "";
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            defaultValue = "${env:TERN_TIMEOUT:-5}",
+            description = "request timeout, in seconds or with a unit (default: $TERN_TIMEOUT, else 5)")
+    private String timeout = "5";
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "TEXT",
+            description = "table name prefix, for a queue in a database (default: ${DEFAULT-VALUE})")
+    private String prefix = "tern_";
+
+    @Option(
+            names = "--credentials",
+            paramLabel = "FILE",
+            defaultValue = "${env:TERN_CREDENTIALS}",
+            description = "credentials for a server with users: a file with the lines user=NAME and secret=SECRET "
+                    + "(default: $TERN_CREDENTIALS, else $TERN_USER and $TERN_SECRET)")
+    private @Nullable String credentials;
+
+    @Option(
+            names = "--trust",
+            paramLabel = "FILE",
+            defaultValue = "${env:TERN_TRUST}",
+            description = "use TLS, and trust the server or CA certificates in this PEM file; 'java' for the JVM's "
+                    + "trust store (default: $TERN_TRUST, else plaintext)")
+    private @Nullable String trust;
+
+    @Option(
+            names = "--token",
+            paramLabel = "TOKEN",
+            description = "for HTTP: a user's token, or the content of the file http-token in the server's data "
+                    + "directory (default: $TERN_HTTP_TOKEN)")
+    private @Nullable String token;
+
+    /** Returns the options for one address of a command that takes several, such as {@code tern copy}. */
+    public static ServerOptions of(
+            String address, String timeout, @Nullable String credentials, @Nullable String trust) {
+        var options = new ServerOptions();
+        options.connect = address;
+        options.timeout = timeout;
+        options.credentials = credentials;
+        options.trust = trust;
+        return options;
+    }
+
+    public boolean isConnectGiven() {
+        return connect != null;
+    }
+
+    public String connect() {
+        return connect != null ? connect : Objects.requireNonNullElse(System.getenv("TERN_CONNECT"), DEFAULT_ADDRESS);
+    }
+
+    public boolean isHttp() {
+        return RestConnection.isHttp(connect());
+    }
+
+    public boolean isTokenGiven() {
+        return token != null;
+    }
+
+    public String token() {
+        return token != null ? token : System.getenv().getOrDefault("TERN_HTTP_TOKEN", "");
+    }
+
+    /** @param option names the URL in the error message */
+    public RestConnection http(String option, String url, Duration callTimeout) {
+        try {
+            return new RestConnection(url, token(), credentials(), tls(), callTimeout);
+        } catch (UsageException otherOption) {
+            throw otherOption;
+        } catch (IllegalArgumentException invalid) {
+            throw new UsageException(option + ": " + invalid.getMessage());
+        }
+    }
+
+    public boolean isMqtt() {
+        return connect().startsWith("mqtt://");
+    }
+
+    /** Connects over MQTT: to the given port, to the port that the server reports, or by WebSocket to an HTTP port. */
+    public CliMqttClient mqtt(CommandContext context, String clientId) {
+        requireServerFor("--qos, --retain or --client-id");
+        String target = isHttp() || isMqtt()
+                ? connect()
+                : "mqtt://"
+                        + administer(context, admin -> admin.mqtt().addresses()).get(0);
+        URI address;
+        try {
+            address = URI.create(
+                    isHttp() ? "ws" + target.substring("http".length()).replaceAll("/+$", "") + "/mqtt" : target);
+        } catch (IllegalArgumentException invalid) {
+            address = URI.create("");
+        }
+        if (address.getHost() == null || (!isHttp() && (address.getPort() < 1 || address.getPort() > 0xFFFF))) {
+            throw new UsageException("--connect: '" + target + "' (expected: such as mqtt://127.0.0.1:1883)");
+        }
+        try {
+            Optional<Tls> tls = tls();
+            SSLContext secure = tls.isEmpty()
+                    ? null
+                    : tls.get().trusted().map(RestConnection::trusting).orElse(SSLContext.getDefault());
+            Credentials login = isHttp() && !token().isEmpty()
+                    ? new Credentials("token", token())
+                    : credentials().orElse(null);
+            return new CliMqttClient(address, secure, login, clientId, timeout());
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("This JVM has no TLS", e);
+        }
+    }
+
+    public boolean isDatabase() {
+        return DatabaseUrl.isJdbc(connect());
+    }
+
+    /** Rejects a server-only option if it is used with a database address. */
+    public void requireServerFor(String option, @Nullable Object value) {
+        if (value != null) {
+            requireServerFor(option + " " + value);
+        }
+    }
+
+    private void requireServerFor(String words) {
+        if (isDatabase()) {
+            throw new UsageException("'" + words + "' is only for a server, and the queue is in a database");
+        }
+    }
+
+    public Optional<Path> configFile() {
+        return config.isEmpty() ? Optional.empty() : Optional.of(Path.of(config));
+    }
+
+    /** @throws UsageException if the file given with {@code --trust} cannot be read */
+    Optional<Tls> tls() {
+        if (trust == null || trust.isEmpty()) {
+            return Optional.empty();
+        }
+        if (trust.equals("java")) {
+            return Optional.of(Tls.defaults());
+        }
+        if (!Files.isReadable(Path.of(trust))) {
+            throw new UsageException(
+                    "--trust: cannot read " + trust + " (expected: a file with certificates, or java)");
+        }
+        return Optional.of(Tls.trusting(Path.of(trust)));
+    }
+
+    /**
+     * @throws UsageException if the credentials file is invalid, or only one of {@code TERN_USER} and
+     *     {@code TERN_SECRET} is set
+     */
+    Optional<Credentials> credentials() {
+        if (credentials != null && !credentials.isEmpty()) {
+            try {
+                return Optional.of(CredentialsFile.read(Path.of(credentials)));
+            } catch (IOException unreadable) {
+                throw new UsageException("--credentials: cannot read " + credentials + ": " + unreadable.getMessage());
+            } catch (IllegalArgumentException invalid) {
+                throw new UsageException("--credentials: " + invalid.getMessage());
+            }
+        }
+        String user = System.getenv().getOrDefault("TERN_USER", "");
+        String secret = System.getenv().getOrDefault("TERN_SECRET", "");
+        if (user.isEmpty() != secret.isEmpty()) {
+            throw new UsageException((user.isEmpty() ? "TERN_SECRET" : "TERN_USER")
+                    + " alone (expected: both TERN_USER and TERN_SECRET)");
+        }
+        return user.isEmpty() ? Optional.empty() : Optional.of(new Credentials(user, secret));
+    }
+
+    /** @throws UsageException if {@code --connect} is not a server address */
+    private String address() {
+        if (isDatabase()) {
+            throw new UsageException(
+                    "only for a server, and --connect names a database (docs/databases.md lists the commands "
+                            + "for databases)");
+        }
+        if (isHttp()) {
+            throw new UsageException(
+                    "--connect: '" + connect() + "' (expected: HOST:PORT; this command does not work over HTTP)");
+        }
+        boolean hasScheme = connect().startsWith(ServerAddress.SCHEME + "://") || ServerAddress.isRegistry(connect());
+        if (!hasScheme && HostPort.parse(connect()).isEmpty()) {
+            throw invalidAddress();
+        }
+        String address = hasScheme ? connect() : ServerAddress.SCHEME + "://" + connect();
+        return address.endsWith("/") ? address.substring(0, address.length() - 1) : address;
+    }
+
+    /** Returns the client library's service registry settings, if the address needs them. */
+    private Map<String, String> registry(CommandContext context) {
+        return config.isEmpty() || !ServerAddress.isRegistry(connect())
+                ? Map.of()
+                : context.serverParts().registrySettings(Path.of(config));
+    }
+
+    private ServerList servers(CommandContext context) {
+        String address = address();
+        Map<String, String> registry = registry(context);
+        return checked(() -> ServerAddress.servers(address, registry));
+    }
+
+    /**
+     * Connects through the public API, as applications do.
+     *
+     * @throws UsageException if the address is not a server address
+     */
+    public TernMQ api(CommandContext context, Map<String, String> settings) {
+        if (isDatabase()) {
+            return database(context, false).queue();
+        }
+        TernMQBuilder queue = TernMQ.at(address());
+        String timeoutMs = Math.min(timeout().toMillis(), CLIENT_TIMEOUT_MS_MAX) + "ms";
+        queue.set("request.timeout", timeoutMs).set("connect.timeout", timeoutMs);
+        settings.forEach(queue::set);
+        registry(context).forEach(queue::set);
+        credentials().ifPresent(queue::credentials);
+        tls().ifPresent(queue::tls);
+        return tls().isPresent() ? readingTlsFiles(queue::open) : checked(queue::open);
+    }
+
+    /**
+     * Asks the server for the broker address of the node that leads the metadata shard. A cluster without a leader does
+     * not respond. In that case, this method prints a warning and falls back to the {@code --connect} address. If that
+     * address has the default name server port, the default broker port is used instead.
+     */
+    public HostPort brokerAddress(CommandContext context) {
+        try (CliConnection connection = open(context)) {
+            try {
+                return connection.metadataBroker();
+            } catch (TernMQException failure) {
+                HostPort given = connection
+                        .await(connection.options().nameServers().addresses())
+                        .get(0);
+                HostPort assumed = given.port() == NAME_SERVER_PORT ? new HostPort(given.host(), BROKER_PORT) : given;
+                context.err()
+                        .println("tern: " + failure.getMessage() + "; trying the node " + assumed
+                                + " (--node names another)");
+                return assumed;
+            }
+        }
+    }
+
+    private <T> T checked(Supplier<T> opening) {
+        try {
+            return opening.get();
+        } catch (IllegalArgumentException wrong) {
+            throw ServerAddress.isRegistry(connect())
+                    ? new UsageException("--connect: " + wrong.getMessage())
+                    : invalidAddress();
+        }
+    }
+
+    private UsageException invalidAddress() {
+        return new UsageException(
+                "--connect: '" + connect() + "' (expected: host:port, such as 127.0.0.1:9876, or tern://host:port)");
+    }
+
+    public Duration timeout() {
+        return Amounts.duration("--timeout", timeout, TIMEOUT_MIN, TIMEOUT_MAX);
+    }
+
+    public QueueAccess queue(CommandContext context, boolean createTables) {
+        if (isHttp()) {
+            return new RestQueue(http("--connect", connect(), timeout()), context.clock(), context.nanoClock());
+        }
+        return isDatabase()
+                ? database(context, createTables)
+                : new ServerQueue(open(context), () -> api(context, Map.of("io.threads", "1")));
+    }
+
+    private DatabaseQueueAccess database(CommandContext context, boolean createTables) {
+        Duration requestTimeout = timeout();
+        DatabaseUrl.requireDriver(connect());
+        Map<String, String> settings = Map.of("prefix", prefix, "schema", createTables ? "auto" : "check");
+        try {
+            return new DatabaseQueueAccess(
+                    DatabaseTools.open(connect(), settings), requestTimeout, context.nanoClock());
+        } catch (IllegalArgumentException invalid) {
+            throw new UsageException(String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    /** What a command does with the admin interface. */
+    public interface AdminWork<T, E extends Exception> {
+        T run(ServerAdmin admin) throws E;
+    }
+
+    /** Connects to a server or a database, depending on the address, and runs the work. */
+    public <T, E extends Exception> T administer(CommandContext context, AdminWork<T, E> work) throws E {
+        return administer(context, false, timeout(), work);
+    }
+
+    /** Like {@link #administer}, for a call that the server holds for up to {@code wait} before it responds. */
+    public <T, E extends Exception> T administerAndWait(CommandContext context, Duration wait, AdminWork<T, E> work)
+            throws E {
+        return administer(context, false, timeout().plus(wait), work);
+    }
+
+    /** Like {@link #administer}, but first creates the tables in a database that lacks them. */
+    public <T, E extends Exception> T administerOrCreate(CommandContext context, AdminWork<T, E> work) throws E {
+        return administer(context, true, timeout(), work);
+    }
+
+    public <T, E extends Exception> T administer(
+            CommandContext context, boolean createTables, Duration callTimeout, AdminWork<T, E> work) throws E {
+        if (isDatabase()) {
+            try (DatabaseQueueAccess database = database(context, createTables)) {
+                return work.run(EscapingAdmin.of(database.serverAdmin()));
+            }
+        }
+        if (isHttp()) {
+            return complete(
+                    patient(context, http("--connect", connect(), callTimeout).admin()), work);
+        }
+        try (CliConnection connection = open(context)) {
+            return complete(patient(context, connection.serverAdmin(callTimeout)), work);
+        }
+    }
+
+    private ServerAdmin patient(CommandContext context, ServerAdmin admin) {
+        return new PatientAdmin(admin, timeout(), context.nanoClock());
+    }
+
+    /** Runs the work, and fails if a shard did not respond. */
+    public static <T, E extends Exception> T complete(ServerAdmin admin, AdminWork<T, E> work) throws E {
+        T result = work.run(EscapingAdmin.of(admin));
+        if (!admin.missingShards().isEmpty()) {
+            throw new UnavailableException("the result is incomplete: " + String.join(", ", admin.missingShards())
+                    + " has no reachable leader; see 'tern cluster status'");
+        }
+        return result;
+    }
+
+    public CliConnection open(CommandContext context) {
+        var options = new CliConnection.Options(
+                servers(context), timeout(), context.clock(), context.nanoClock(), credentials(), tls());
+        return readingTlsFiles(() -> new CliConnection(options));
+    }
+
+    /** Keeps the client's error message, which names the invalid file or address. */
+    private static <T> T readingTlsFiles(Supplier<T> opening) {
+        try {
+            return opening.get();
+        } catch (IllegalArgumentException invalid) {
+            throw new UsageException(String.valueOf(invalid.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.ternmq.cli.message;
+
+import io.netty.buffer.Unpooled;
+import io.ternmq.UnavailableException;
+import io.ternmq.admin.MessageKeys;
+import io.ternmq.cli.argument.MessageTexts;
+import io.ternmq.cli.client.CliMessage;
+import io.ternmq.client.json.JsonObject;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.ReservedProperties;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** A line of {@code tern sub --json}, {@code tern list --json} or a JSON Lines export, as a message to send again. */
+final class ExportedMessage {
+    /** The maximum line length: twice the largest body, in case every byte is escaped, plus room for the properties. */
+    static final int LINE_BYTES_MAX = 2 * BodyOptions.SIZE_MAX + (256 << 10);
+
+    /** The system properties that a sender sets. Other system properties describe an earlier delivery. */
+    private static final Set<String> OF_SENDER = Set.of(
+            PropertyNames.KEYS,
+            PropertyNames.TAGS,
+            PropertyNames.SHARDING_KEY,
+            PropertyNames.LANE,
+            PropertyNames.PRIORITY);
+
+    private ExportedMessage() {}
+
+    /** Returns the line's fields; empty if the line is anything but an exported message. */
+    static Optional<JsonObject> fields(byte[] line) {
+        try {
+            JsonObject fields = JsonObject.read(Unpooled.wrappedBuffer(line));
+            Set<String> names = fields.names();
+            return names.containsAll(List.of("topic", "offsetId"))
+                            && (names.contains("body") || names.contains("bodyBase64"))
+                    ? Optional.of(fields)
+                    : Optional.empty();
+        } catch (UnavailableException notJson) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * @param overrides properties that replace the message's own
+     * @throws IllegalArgumentException if the line is not a whole exported message
+     */
+    static CliMessage read(byte[] line, String topic, Map<String, String> overrides) {
+        JsonObject fields = fields(line)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "no message (expected: JSON with topic, offsetId and body, like the first line)"));
+        if (fields.text("truncated", "").equals("true")) {
+            throw new IllegalArgumentException("truncated: true (expected: a whole body)");
+        }
+        Map<String, String> properties = new LinkedHashMap<>();
+        JsonObject exported = fields.object("properties");
+        for (String name : exported.names()) {
+            if (OF_SENDER.contains(name) || !ReservedProperties.contains(name)) {
+                properties.put(name, exported.text(name, ""));
+            }
+        }
+        putIfSet(properties, PropertyNames.UNIQUE_KEY, fields.text("id", ""));
+        putIfSet(properties, PropertyNames.TAGS, fields.text("tag", ""));
+        putIfSet(
+                properties,
+                PropertyNames.KEYS,
+                MessageKeys.join(fields.texts(fields.names().contains("keyList") ? "keyList" : "keys")));
+        properties.putAll(overrides);
+        properties.forEach((name, value) -> {
+            if (name.isEmpty() || value.isEmpty() || !MessageTexts.isStorable(name + value)) {
+                throw new IllegalArgumentException(
+                        "property: '" + name + "=" + value + "' (expected: neither empty nor with control characters)");
+            }
+        });
+        return new CliMessage(topic, properties, body(fields));
+    }
+
+    private static void putIfSet(Map<String, String> properties, String name, String value) {
+        if (!value.isEmpty()) {
+            properties.put(name, value);
+        }
+    }
+
+    private static byte[] body(JsonObject fields) {
+        boolean isBinary = fields.names().contains("bodyBase64");
+        String encoding = isBinary ? "base64" : fields.text("encoding", "text");
+        if (!(fields.toMap().get(isBinary ? "bodyBase64" : "body") instanceof String body)
+                || !List.of("text", "base64").contains(encoding)) {
+            throw new IllegalArgumentException(
+                    "body: encoded as " + encoding + " (expected: a string of text or base64)");
+        }
+        try {
+            return encoding.equals("text")
+                    ? body.getBytes(StandardCharsets.UTF_8)
+                    : Base64.getDecoder().decode(body);
+        } catch (IllegalArgumentException invalid) {
+            throw new IllegalArgumentException("body: " + invalid.getMessage() + " (expected: Base64)", invalid);
+        }
+    }
+}

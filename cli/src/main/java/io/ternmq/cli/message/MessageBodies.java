@@ -1,0 +1,162 @@
+package io.ternmq.cli.message;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.cli.text.TextFile;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.regex.Pattern;
+
+/** A source of message bodies to send. Not thread-safe. */
+interface MessageBodies extends AutoCloseable {
+
+    byte[] END = {};
+
+    /** Returns the next body, or {@link #END}. */
+    byte[] next() throws IOException;
+
+    /** Returns whether {@link #next} may block because no input is available. */
+    boolean isIdle() throws IOException;
+
+    /** Returns the number of the line that {@link #next} returned last; 0 if the bodies are not lines. */
+    default long lineNumber() {
+        return 0;
+    }
+
+    @Override
+    void close() throws IOException;
+
+    static MessageBodies repeated(byte[] body, long count) {
+        return new MessageBodies() {
+            private long left = count;
+
+            @Override
+            public byte[] next() {
+                return left-- > 0 ? body : END;
+            }
+
+            @Override
+            public boolean isIdle() {
+                return false;
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    /**
+     * Returns a source of the non-empty lines, byte for byte, terminated by LF or CR LF. A leading UTF-8 byte order
+     * mark is dropped.
+     */
+    static MessageBodies lines(InputStream in, int bytesMax) {
+        return new Lines(in, bytesMax);
+    }
+
+    final class Lines implements MessageBodies {
+
+        private static final byte[] UTF_8_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
+
+        /**
+         * Detects a line of UTF-16 that has no byte order mark: two or more ASCII characters, each paired with a NUL
+         * byte. A big-endian line ends with an extra NUL, because its line feed is the bytes NUL LF and lines are split
+         * at LF.
+         */
+        private static final Pattern UNMARKED_UTF_16 = Pattern.compile("\\x00?(?:[\\t\\r -~]\\x00){2,}+");
+
+        private final InputStream in;
+        private final int bytesMax;
+        private long lineCount;
+
+        private Lines(InputStream in, int bytesMax) {
+            this.in = new BufferedInputStream(in);
+            this.bytesMax = bytesMax;
+        }
+
+        /** @throws InvalidRequestException when a line is longer than a body may be */
+        @Override
+        public byte[] next() throws IOException {
+            var line = new ByteArrayOutputStream();
+            int next = in.read();
+            while (next >= 0) {
+                if (next == '\n') {
+                    lineCount++;
+                    byte[] body = checked(withoutMark(withoutReturn(line.toByteArray())));
+                    if (body.length > 0) {
+                        return body;
+                    }
+                    line.reset();
+                } else {
+                    add(line, next);
+                }
+                next = in.read();
+            }
+            lineCount++;
+            return checked(withoutMark(line.toByteArray()));
+        }
+
+        @Override
+        public long lineNumber() {
+            return lineCount;
+        }
+
+        private void add(ByteArrayOutputStream line, int next) {
+            if (line.size() > bytesMax) { // allows one extra byte for a CR after the longest line
+                lineCount++;
+                throw tooLong();
+            }
+            line.write(next);
+        }
+
+        /**
+         * Removes a UTF-8 byte order mark from the first line, and rejects UTF-16 input. Splitting UTF-16 into lines
+         * at single LF bytes would send garbage, and converting it to UTF-8 would alter the bodies.
+         */
+        private byte[] withoutMark(byte[] line) {
+            if (lineCount > 1) {
+                return line;
+            }
+            if (TextFile.hasUtf16Mark(line)
+                    || UNMARKED_UTF_16
+                            .matcher(new String(line, StandardCharsets.ISO_8859_1))
+                            .matches()) {
+                throw new InvalidRequestException(
+                        "standard input: UTF-16 (expected: UTF-8; convert it with 'iconv -f UTF-16"
+                                + " -t UTF-8', or send it whole with --file)");
+            }
+            int length = UTF_8_MARK.length;
+            boolean hasMark = line.length >= length && Arrays.equals(line, 0, length, UTF_8_MARK, 0, length);
+            return hasMark ? Arrays.copyOfRange(line, length, line.length) : line;
+        }
+
+        private byte[] checked(byte[] line) {
+            if (line.length > bytesMax) {
+                throw tooLong();
+            }
+            return line;
+        }
+
+        private InvalidRequestException tooLong() {
+            return new InvalidRequestException(
+                    "line " + lineCount + ": too long for a message (expected: at most " + bytesMax + " bytes)");
+        }
+
+        private static byte[] withoutReturn(byte[] line) {
+            boolean returns = line.length > 0 && line[line.length - 1] == '\r';
+            return returns ? Arrays.copyOf(line, line.length - 1) : line;
+        }
+
+        @Override
+        public boolean isIdle() throws IOException {
+            return in.available() == 0;
+        }
+
+        @Override
+        public void close() throws IOException {
+            in.close();
+        }
+    }
+}

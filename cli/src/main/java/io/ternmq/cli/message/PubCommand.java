@@ -1,0 +1,253 @@
+package io.ternmq.cli.message;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.admin.MessageKeys;
+import io.ternmq.admin.NameEscaping;
+import io.ternmq.cli.argument.Amounts;
+import io.ternmq.cli.argument.MessageTexts;
+import io.ternmq.cli.argument.NameArguments;
+import io.ternmq.cli.argument.TimeArgument;
+import io.ternmq.cli.client.CliMessage;
+import io.ternmq.cli.client.QueueAccess;
+import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.command.QueueCommand;
+import io.ternmq.cli.mqtt.CliMqttClient;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.Ranges;
+import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.mqtt.TopicName;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "pub",
+        description = {
+            "Sends messages: one with --body, --file or --size, or one for each line of standard "
+                    + "input. Bodies are sent byte for byte. On standard input, a leading UTF-8 byte order mark"
+                    + " is dropped and UTF-16 is rejected.",
+            "While the server is unavailable, lines of standard input are retried until it is back (--retry-for).",
+            "With --json it prints a line for each message: topic, broker, queue, offset, id, "
+                    + "offsetId, partition; and recallHandle for a delayed message. If standard input starts with a line of 'tern sub "
+                    + "--json' or of an export, --json sends those messages with their ids, keys, tags and properties.",
+            "With MQTT nothing is retried, --connect may be mqtt://HOST:PORT, and --json prints one object: topic, sent."
+        },
+        footer = {
+            "  tern pub orders --body 'hello' --tag paid --key 42",
+            "  tern pub orders --body 'pay now' --delay '3 days'",
+            "  tern pub orders --file order.json --at '2026-12-24 18:00'",
+            "  tern pub orders --size 1kb --count 100000",
+            "  tail -f app.log | tern pub logs",
+            "  tern pub orders --json < orders.jsonl",
+            "  tern pub sensors/7/temp --body 21.5 --qos 1 --retain",
+            "  tern --topic orders pub hello world"
+        })
+final class PubCommand extends QueueCommand {
+
+    private static final int DELAY_LEVEL_MAX = 18;
+    private static final Duration DELAY_MIN = Duration.ofMillis(1);
+    private static final Duration DELAY_MAX = Duration.ofDays(3_650);
+    /**
+     * How long lines from standard input are retried by default: long enough for a server to be restarted, moved or
+     * repaired. During the retries, the process that writes to the pipe is blocked.
+     */
+    private static final Duration STDIN_RETRY_DURATION = Duration.ofHours(1);
+
+    /** How long other messages wait by default for a busy server, which is expected to catch up. */
+    private static final Duration BUSY_DURATION = Duration.ofMinutes(1);
+
+    @Mixin
+    private final BodyOptions bodies = new BodyOptions();
+
+    @Mixin
+    private final MqttOptions mqtt = new MqttOptions();
+
+    @Parameters(paramLabel = "TOPIC", description = "topic to send to")
+    private String topic = "";
+
+    @Option(names = "--key", paramLabel = "KEY", description = "a key for looking the message up; may be repeated")
+    private List<String> keys = List.of();
+
+    @Option(names = "--tag", paramLabel = "TAG", description = "a tag that consumers can filter by")
+    private String tag = "";
+
+    @Option(names = "--id", paramLabel = "ID", description = "the id of a single message, which deduplication compares")
+    private @Nullable String id;
+
+    @Option(
+            names = "--priority",
+            paramLabel = "N",
+            description = "0 or more; a priority topic delivers higher priorities first")
+    private @Nullable Integer priority;
+
+    @Option(names = "--property", paramLabel = "NAME=VALUE", description = "a property; may be repeated")
+    private Map<String, String> properties = Map.of();
+
+    @Option(
+            names = "--delay-level",
+            paramLabel = "1..18",
+            description = "RocketMQ delay level: 1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h")
+    private int delayLevel;
+
+    @Option(names = "--delay", paramLabel = "DURATION", description = "deliver after this delay: 90s, 15m, '3 days'")
+    private @Nullable String delay;
+
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            description = "deliver at this time: '2026-12-24 18:00', 2026-12-24T18:00:00Z, 'in 3 days'")
+    private @Nullable String at;
+
+    @Option(
+            names = "--retry-for",
+            paramLabel = "DURATION",
+            description = "how long to retry while the server is busy or unavailable (default: 1h for standard input, "
+                    + "else 1m while it is busy)")
+    private @Nullable String retryFor;
+
+    PubCommand(CommandContext context) {
+        super(context);
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (mqtt.isSelected(server)) {
+            return publishWithMqtt();
+        }
+        NameArguments.checkTopic(topic);
+        Ranges.check("--delay-level", delayLevel, 0, DELAY_LEVEL_MAX);
+        Map<String, String> allProperties = messageProperties();
+        var options = new PipelinedSender.Options(server.timeout(), retryDuration(), busyDuration(), common.json());
+        try (QueueAccess queue = server.queue(context, true);
+                MessageBodies source = bodies.open(
+                        context.console().in(),
+                        common.json() ? ExportedMessage.LINE_BYTES_MAX : BodyOptions.SIZE_MAX)) {
+            var sender = new PipelinedSender(context, queue.sender(NameEscaping.escape(topic)), options);
+            try {
+                publish(source, allProperties, sender);
+            } catch (InvalidRequestException notSent) {
+                sender.flush();
+                throw notSent;
+            }
+            sender.finish();
+        }
+        return ExitStatus.OK;
+    }
+
+    private int publishWithMqtt() throws IOException {
+        List<String> unsupported =
+                List.of("--key", "--tag", "--id", "--priority", "--delay-level", "--delay", "--at", "--retry-for");
+        long count = 0;
+        try (MessageBodies source = bodies.open(context.console().in(), BodyOptions.SIZE_MAX);
+                CliMqttClient client = mqtt.connect(context, server, TopicName.validate(topic), unsupported)) {
+            for (byte[] body = source.next(); body.length > 0; body = source.next()) {
+                client.publish(topic, mqtt.qos(), mqtt.retains(), properties, body);
+                count++;
+                if (source.isIdle()) {
+                    client.flush();
+                }
+            }
+            client.finish();
+        }
+        return printResult(
+                Map.of("topic", topic, "sent", count),
+                "sent " + count + (count == 1 ? " message" : " messages") + " to " + topic);
+    }
+
+    private void publish(MessageBodies source, Map<String, String> allProperties, PipelinedSender sender)
+            throws IOException {
+        if (bodies.areLines() && context.console().interactiveInput()) {
+            context.err().println("tern pub: each line that you type is a message; Ctrl-D ends");
+            context.err().flush();
+        }
+        boolean isExport = false;
+        for (boolean isFirst = true; ; isFirst = false) {
+            if (source.isIdle()) {
+                sender.flush();
+            }
+            byte[] body = source.next();
+            if (body.length == 0) {
+                return;
+            }
+            isExport |= isFirst
+                    && common.json()
+                    && bodies.areLines()
+                    && ExportedMessage.fields(body).isPresent();
+            try {
+                CliMessage message = isExport
+                        ? ExportedMessage.read(body, NameEscaping.escape(topic), allProperties)
+                        : new CliMessage(NameEscaping.escape(topic), allProperties, body);
+                if (message.body().length > BodyOptions.SIZE_MAX) {
+                    throw new IllegalArgumentException(
+                            "too long for a message (expected: at most " + BodyOptions.SIZE_MAX + " bytes)");
+                }
+                sender.send(message);
+            } catch (IllegalArgumentException invalid) {
+                throw bodies.areLines()
+                        ? new InvalidRequestException(
+                                "line " + source.lineNumber() + ": " + invalid.getMessage(), invalid)
+                        : invalid;
+            }
+        }
+    }
+
+    private Duration retryDuration() {
+        Duration byDefault = bodies.areLines() ? STDIN_RETRY_DURATION : Duration.ZERO;
+        return retryFor == null ? byDefault : Amounts.duration("--retry-for", retryFor, Duration.ZERO, DELAY_MAX);
+    }
+
+    private Duration busyDuration() {
+        return retryFor == null && !bodies.areLines() ? BUSY_DURATION : retryDuration();
+    }
+
+    private Map<String, String> messageProperties() {
+        Map<String, String> allProperties = new LinkedHashMap<>(properties);
+        MessageTexts.checkProperties(properties);
+        keys.forEach(key -> MessageTexts.checkKey("--key", key));
+        MessageTexts.checkTag("--tag", tag);
+        if (!keys.isEmpty()) {
+            allProperties.put(PropertyNames.KEYS, MessageKeys.join(keys));
+        }
+        if (!tag.isEmpty()) {
+            allProperties.put(PropertyNames.TAGS, tag);
+        }
+        if (id != null) {
+            MessageTexts.checkId("--id", id);
+            if (!bodies.isSingle()) {
+                throw new UsageException(
+                        "--id: '" + id + "' (expected: for one message, with --body, --file or --size)");
+            }
+            allProperties.put(PropertyNames.UNIQUE_KEY, id);
+        }
+        if (priority != null) {
+            Ranges.check("--priority", priority, 0, Integer.MAX_VALUE);
+            allProperties.put(PropertyNames.PRIORITY, priority.toString());
+        }
+        if (delayLevel > 0) {
+            allProperties.put(PropertyNames.DELAY_LEVEL, Integer.toString(delayLevel));
+        }
+        deliverAtMs().ifPresent(ms -> allProperties.put(PropertyNames.TIMER_DELIVER_MS, Long.toString(ms)));
+        return allProperties;
+    }
+
+    private OptionalLong deliverAtMs() {
+        if ((delayLevel > 0 ? 1 : 0) + (delay == null ? 0 : 1) + (at == null ? 0 : 1) > 1) {
+            throw new UsageException("--delay, --at and --delay-level together (expected: one of them)");
+        }
+        long nowMs = context.clock().time();
+        if (delay != null) {
+            return OptionalLong.of(nowMs
+                    + Amounts.duration("--delay", delay, DELAY_MIN, DELAY_MAX).toMillis());
+        }
+        return at == null ? OptionalLong.empty() : OptionalLong.of(TimeArgument.future("--at", at, nowMs));
+    }
+}

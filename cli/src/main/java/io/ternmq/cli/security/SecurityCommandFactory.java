@@ -1,0 +1,26 @@
+package io.ternmq.cli.security;
+
+import io.ternmq.cli.command.CommandContext;
+import picocli.CommandLine;
+
+/** Creates the commands for access control and the audit log. */
+public final class SecurityCommandFactory {
+
+    private SecurityCommandFactory() {}
+
+    public static CommandLine user(CommandContext context) {
+        return new CommandLine(new UserCommands(context));
+    }
+
+    public static CommandLine grant(CommandContext context) {
+        return new CommandLine(new GrantCommands(context));
+    }
+
+    public static CommandLine token(CommandContext context) {
+        return new CommandLine(new TokenCommands(context));
+    }
+
+    public static CommandLine audit(CommandContext context) {
+        return new CommandLine(new AuditCommand(context));
+    }
+}

@@ -1,0 +1,76 @@
+package io.ternmq.cli.timer;
+
+import io.ternmq.admin.TimerAdmin;
+import io.ternmq.cli.argument.NameArguments;
+import io.ternmq.cli.argument.TimeArgument;
+import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.command.QueueCommand;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.Listing;
+import io.ternmq.cli.terminal.Ranges;
+import io.ternmq.cli.terminal.TextTable;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "list",
+        description = {
+            "Lists the delayed messages that are due next, from all producers. Messages that use one "
+                    + "of RocketMQ's 18 delay levels cannot be cancelled or moved; with --json their "
+                    + "recallHandle is empty.",
+            "With --json it prints an array of objects: topic, id, dueMs, recallHandle."
+        },
+        footer = {"  tern timer list", "  tern timer list orders --max 100 --json"})
+final class TimerListCommand extends QueueCommand {
+    private static final int COUNT_MAX = 1_000;
+
+    @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "only messages of this topic")
+    private String topic = "";
+
+    @Option(
+            names = "--max",
+            paramLabel = "N",
+            description = "maximum number of messages, up to 1000 (default: ${DEFAULT-VALUE})")
+    private int countMax = 20;
+
+    TimerListCommand(CommandContext context) {
+        super(context);
+    }
+
+    @Override
+    public Integer call() {
+        if (!topic.isEmpty()) {
+            NameArguments.checkTopic(topic);
+        }
+        Ranges.check("--max", countMax, 1, COUNT_MAX);
+        return server.administer(context, admin -> {
+            TimerAdmin.Listing next = admin.timers().next(topic, "", countMax);
+            print(next.messages());
+            if (!next.complete()) {
+                context.err()
+                        .println(
+                                "tern timer list: too many messages are pending to scan them all; earlier ones may be missing");
+            }
+            return ExitStatus.OK;
+        });
+    }
+
+    private void print(List<TimerAdmin.TimedMessage> messages) {
+        if (common.json()) {
+            var listing = new Listing("topic", "id", "dueMs", "recallHandle");
+            messages.forEach(one ->
+                    listing.row(one.topic(), one.message().id(), one.deliverAt().toEpochMilli(), one.handle()));
+            listing.print(true, context.out());
+        } else {
+            var table = new TextTable("DUE", "TOPIC", "ID");
+            long nowMs = context.clock().time();
+            messages.forEach(one -> table.row(
+                    TimeArgument.describe(one.deliverAt().toEpochMilli(), nowMs),
+                    one.topic(),
+                    one.message().id()));
+            table.print(context.out());
+        }
+    }
+}

@@ -1,0 +1,206 @@
+package io.ternmq.cli.topic;
+
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.TopicView;
+import io.ternmq.cli.command.Lookups;
+import io.ternmq.cli.command.ServerOptions;
+import io.ternmq.cli.terminal.Fields;
+import io.ternmq.cli.terminal.Ranges;
+import io.ternmq.cli.terminal.UsageException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * The command-line options for a topic's settings. A setting whose option is omitted keeps its value. A queue in a
+ * database has neither permissions nor compaction.
+ */
+final class TopicOptions {
+
+    private static final int QUEUES_MAX = 65_535;
+    private static final int QUEUES = 4;
+    private static final int DATABASE_QUEUES_MAX = 1_024;
+    private static final int DATABASE_QUEUES = 8;
+    private static final List<String> TYPES = List.of("normal", "fifo", "delay", "transaction", "priority", "any");
+    private static final String READ_WRITE = "read-write";
+    private static final String READ_ONLY = "read-only";
+    private static final String WRITE_ONLY = "write-only";
+    private static final String DEDUPLICATION = "deduplication.window";
+    private static final String OFF = "off";
+    private static final String RETENTION_TIME = "retention.time";
+    private static final String RETENTION_SIZE = "retention.size";
+    private static final String DEFAULT = "default";
+
+    @Option(names = "--partitions", paramLabel = "N", description = "number of partitions in all shards together")
+    private @Nullable Integer total;
+
+    @Option(
+            names = "--queues",
+            paramLabel = "N",
+            description = "number of queues on each broker (for a new topic 4, in a database 8)")
+    private @Nullable Integer queueCount;
+
+    @Option(
+            names = "--type",
+            paramLabel = "TYPE",
+            description = "normal, fifo, delay, transaction, priority or any. priority makes each queue one "
+                    + "priority, for all clients. Only gRPC clients are limited to messages of the type")
+    private @Nullable String type;
+
+    @Option(names = "--permission", paramLabel = "P", description = "read-write, read-only or write-only")
+    private @Nullable String permission;
+
+    @Option(
+            names = "--cleanup",
+            paramLabel = "POLICY",
+            description = "cleanup policy: delete, or compaction, which keeps the newest message of each key")
+    private @Nullable String cleanup;
+
+    @Option(
+            names = "--deduplicate",
+            paramLabel = "TIME",
+            description = "deduplication window, such as 10m: a message id sent again within it is stored only "
+                    + "once; off disables it")
+    private @Nullable String deduplicate;
+
+    @Option(
+            names = "--retention",
+            paramLabel = "TIME",
+            description = "how long messages are kept: a time such as 12h, 90d or 6mo, forever, consumed (until every "
+                    + "group has consumed them), or default. Older messages are deleted at once")
+    private @Nullable String retention;
+
+    @Option(
+            names = "--retention-size",
+            paramLabel = "SIZE",
+            description = "size of each queue, such as 10g, beyond which its oldest messages are deleted; off "
+                    + "removes the limit")
+    private @Nullable String retentionSize;
+
+    TopicAdmin.Change change(ServerOptions server) {
+        if (total != null && queueCount != null) {
+            throw new UsageException("--queues: " + queueCount + " (expected: none beside --partitions)");
+        } else if (total != null) {
+            Ranges.check("--partitions", total, 1, server.isDatabase() ? DATABASE_QUEUES_MAX : QUEUES_MAX);
+        } else if (queueCount != null) {
+            Ranges.check("--queues", queueCount, 1, server.isDatabase() ? DATABASE_QUEUES_MAX : QUEUES_MAX);
+        }
+        server.requireServerFor("--permission", permission);
+        server.requireServerFor("--cleanup", cleanup);
+        String access = permission == null ? null : checkedPermission(permission);
+        return new TopicAdmin.Change(
+                queueCount,
+                type == null ? null : checkedType(type),
+                cleanup == null ? null : isCompaction(cleanup),
+                access == null ? null : !access.equals(WRITE_ONLY),
+                access == null ? null : !access.equals(READ_ONLY),
+                attributes());
+    }
+
+    private @Nullable Map<String, String> attributes() {
+        Map<String, String> attributes = new LinkedHashMap<>();
+        put(attributes, DEDUPLICATION, deduplicate, OFF);
+        put(attributes, RETENTION_TIME, retention, DEFAULT);
+        put(attributes, RETENTION_SIZE, retentionSize, OFF);
+        return attributes.isEmpty() ? null : attributes;
+    }
+
+    private static void put(Map<String, String> attributes, String name, @Nullable String value, String none) {
+        if (value != null) {
+            attributes.put(name, value.equalsIgnoreCase(none) ? "" : value);
+        }
+    }
+
+    /** Formats the topic's own retention settings, each preceded by a comma; empty if it has none. */
+    static String retentionText(TopicView topic) {
+        String time = topic.attributes().get(RETENTION_TIME);
+        String size = topic.attributes().get(RETENTION_SIZE);
+        String kept = time == null
+                ? ""
+                : switch (time.toLowerCase(Locale.ROOT)) {
+                    case "forever" -> ", keeps messages forever";
+                    case "consumed" -> ", keeps messages until every group has consumed them";
+                    default -> ", keeps messages for " + time;
+                };
+        return size == null ? kept : kept + ", keeps " + size + " in each queue";
+    }
+
+    /** Creates a topic, with the default number of queues unless an option gives a number. */
+    TopicView create(AdminAreas admin, String name, TopicAdmin.Change change, ServerOptions server) {
+        int queues = Objects.requireNonNullElse(change.partitions(), server.isDatabase() ? DATABASE_QUEUES : QUEUES);
+        return total == null
+                ? admin.topics().put(name, change.withPartitions(queues))
+                : admin.topics().putWithTotal(name, total, change);
+    }
+
+    /** Applies a change to an existing topic, unless no option was given. */
+    TopicView update(AdminAreas admin, TopicView before, TopicAdmin.Change change) {
+        if (total != null) {
+            return admin.topics().putWithTotal(before.name(), total, change);
+        }
+        return change.equals(TopicAdmin.Change.NONE) ? before : admin.topics().update(before.name(), change);
+    }
+
+    private static String checkedType(String text) {
+        if (!TYPES.contains(text.toLowerCase(Locale.ROOT))) {
+            throw new UsageException(
+                    "--type: '" + text + "' (expected: normal, fifo, delay, transaction, priority or any)");
+        }
+        return text;
+    }
+
+    private static String checkedPermission(String text) {
+        String permission = text.toLowerCase(Locale.ROOT);
+        if (!List.of(READ_WRITE, READ_ONLY, WRITE_ONLY).contains(permission)) {
+            throw new UsageException("--permission: '" + text + "' (expected: " + READ_WRITE + ", " + READ_ONLY + " or "
+                    + WRITE_ONLY + ")");
+        }
+        return permission;
+    }
+
+    private static boolean isCompaction(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "compaction", "compact" -> true;
+            case "delete" -> false;
+            default -> throw new UsageException("--cleanup: '" + text + "' (expected: delete or compaction)");
+        };
+    }
+
+    Optional<String> givenType() {
+        return Optional.ofNullable(type).map(text -> text.toLowerCase(Locale.ROOT));
+    }
+
+    static String permission(TopicView topic) {
+        if (topic.readable()) {
+            return topic.writable() ? READ_WRITE : READ_ONLY;
+        }
+        return topic.writable() ? WRITE_ONLY : "none";
+    }
+
+    static Optional<String> deduplication(TopicView topic) {
+        return Optional.ofNullable(topic.attributes().get(DEDUPLICATION));
+    }
+
+    /** Returns the settings keyed by their JSON names, which are also the option names. */
+    static Map<String, Object> fields(ServerAdmin admin, TopicView topic) {
+        Map<String, Object> fields = Fields.of("queues", topic.partitions(), "type", topic.type());
+        if (topic.totalPartitions() > 0 && admin.shards().size() > 1) {
+            fields.put("partitions", topic.totalPartitions());
+        }
+        if (Lookups.hasSettings(admin)) {
+            fields.put("permission", permission(topic));
+            fields.put("cleanup", topic.compacted() ? "compaction" : "delete");
+        }
+        fields.put("deduplicate", deduplication(topic).orElse(OFF));
+        fields.put("retention", topic.attributes().getOrDefault(RETENTION_TIME, DEFAULT));
+        fields.put("retentionSize", topic.attributes().getOrDefault(RETENTION_SIZE, OFF));
+        return fields;
+    }
+}
