@@ -330,6 +330,41 @@ class ArchitectureTest {
             .whereLayer("settings")
             .mayNotAccessAnyLayer();
 
+    @ArchTest
+    static final ArchRule theCommandLinesPackagesPointDownwards = layeredArchitecture()
+            .consideringOnlyDependenciesInLayers()
+            .ensureAllClassesAreContainedInArchitectureIgnoring(not(resideInAPackage("io.ternmq.cli..")))
+            .layer("tree")
+            .definedBy("io.ternmq.cli")
+            .layer("commands")
+            .definedBy(
+                    "io.ternmq.cli.message",
+                    "io.ternmq.cli.topic",
+                    "io.ternmq.cli.group",
+                    "io.ternmq.cli.dlq",
+                    "io.ternmq.cli.timer",
+                    "io.ternmq.cli.security",
+                    "io.ternmq.cli.operator",
+                    "io.ternmq.cli.bench")
+            .layer("base")
+            .definedBy("io.ternmq.cli.command")
+            .layer("tools")
+            .definedBy("io.ternmq.cli.copy", "io.ternmq.cli.doctor", "io.ternmq.cli.load")
+            .layer("connections")
+            .definedBy("io.ternmq.cli.client", "io.ternmq.cli.database", "io.ternmq.cli.rest", "io.ternmq.cli.mqtt")
+            .layer("text")
+            .definedBy("io.ternmq.cli.argument", "io.ternmq.cli.terminal", "io.ternmq.cli.text")
+            .whereLayer("tree")
+            .mayNotBeAccessedByAnyLayer()
+            .whereLayer("base")
+            .mayOnlyAccessLayers("connections", "text")
+            .whereLayer("tools")
+            .mayOnlyAccessLayers("connections", "text")
+            .whereLayer("connections")
+            .mayOnlyAccessLayers("text")
+            .whereLayer("text")
+            .mayNotAccessAnyLayer();
+
     /** Settings are converted and checked once, before anything is opened. */
     @ArchTest
     static final ArchRule theWiringReadsOnlyTypedSettings = noClasses()
@@ -401,6 +436,51 @@ class ArchitectureTest {
                     .hasSizeLessThanOrEqualTo(40);
         }
     }
+
+    @ArchTest
+    static final ArchRule theLogsPackagesPointDownwards = layeredArchitecture()
+            .consideringOnlyDependenciesInLayers()
+            .ensureAllClassesAreContainedInArchitectureIgnoring(not(resideInAPackage("io.ternmq.log..")))
+            .layer("log")
+            .definedBy("io.ternmq.log")
+            .layer("recovery")
+            .definedBy("io.ternmq.log.recovery")
+            .layer("maintenance")
+            .definedBy("io.ternmq.log.maintenance")
+            .layer("checkpoint")
+            .definedBy("io.ternmq.log.checkpoint")
+            .layer("segment")
+            .definedBy("io.ternmq.log.segment")
+            .layer("append")
+            .definedBy("io.ternmq.log.append")
+            .layer("entry")
+            .definedBy("io.ternmq.log.entry")
+            .layer("index")
+            .definedBy("io.ternmq.log.index")
+            .layer("fault")
+            .definedBy("io.ternmq.log.fault")
+            .layer("storage")
+            .definedBy("io.ternmq.log.storage")
+            .whereLayer("log")
+            .mayNotBeAccessedByAnyLayer()
+            .whereLayer("recovery")
+            .mayOnlyAccessLayers("checkpoint", "segment", "append", "entry", "index", "fault", "storage")
+            .whereLayer("maintenance")
+            .mayOnlyAccessLayers("checkpoint", "segment", "append", "entry", "index", "fault", "storage")
+            .whereLayer("checkpoint")
+            .mayOnlyAccessLayers("append", "entry", "index", "fault", "storage")
+            .whereLayer("segment")
+            .mayOnlyAccessLayers("append", "entry", "index", "fault", "storage")
+            .whereLayer("append")
+            .mayOnlyAccessLayers("entry", "index", "storage")
+            .whereLayer("entry")
+            .mayOnlyAccessLayers("index", "fault", "storage")
+            .whereLayer("index")
+            .mayOnlyAccessLayers("storage")
+            .whereLayer("fault")
+            .mayNotAccessAnyLayer()
+            .whereLayer("storage")
+            .mayNotAccessAnyLayer();
 
     @ArchTest
     static final ArchRule theLogKnowsNoNetwork = noClasses()
