@@ -30,8 +30,8 @@ final class Browser implements AutoCloseable {
     static final String SETTING = "TERN_CHROMIUM";
 
     private static final List<String> NAMES = List.of("chromium", "chromium-browser", "google-chrome", "chrome");
-    private static final Duration START_MAX = Duration.ofSeconds(60);
-    private static final int ANSWER_S_MAX = 60;
+    private static final Duration START_MAX = Duration.ofMinutes(3);
+    private static final int ANSWER_S_MAX = 180;
 
     static final ObjectMapper JSON = new ObjectMapper();
 

@@ -3,8 +3,10 @@ package io.ternmq.tests.console;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.TernMQ;
+import io.ternmq.TernMQBuilder;
 import io.ternmq.TransactionChecker;
 import io.ternmq.embedded.EmbeddedNode;
+import io.ternmq.fixtures.FreePorts;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.server.ClusteredServer;
@@ -21,7 +23,9 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
@@ -29,6 +33,11 @@ import java.util.function.Supplier;
 final class Console implements AutoCloseable {
 
     private static final AtomicInteger DATABASES = new AtomicInteger();
+
+    /** The broker port of each cluster by its data directory, because a restart needs the same ports. */
+    private static final Map<String, Integer> CLUSTER_PORTS = new ConcurrentHashMap<>();
+
+    private static final int PORTS_OF_THREE_SHARDS = 30;
 
     private final int port;
     private final Supplier<TernMQ> clients;
@@ -64,6 +73,7 @@ final class Console implements AutoCloseable {
                 .value(ServerSetting.BROKER_PORT, "0", "test")
                 .value(ServerSetting.GRPC_PORT, "0", "test")
                 .value(ServerSetting.KAFKA_PORT, "0", "test")
+                .value(ServerSetting.MQTT_PORTS, "0", "test")
                 .value(ServerSetting.HTTP_PORTS, "0", "test");
         for (String setting : settings) {
             int equals = setting.indexOf('=');
@@ -93,18 +103,17 @@ final class Console implements AutoCloseable {
         return kafkaPort;
     }
 
-    /** One node, which replicates two shards through Raft. A restart needs the same ports, so they follow from the folder. */
+    /** One node, which replicates two shards through Raft. */
     private static Console cluster(SettingsReader reader) throws IOException {
-        int port = 30_000
-                + 30
-                        * Math.floorMod(
-                                reader.settings().get(ServerSetting.DATA_DIR).hashCode(), 90);
+        int port = CLUSTER_PORTS.computeIfAbsent(
+                reader.settings().get(ServerSetting.DATA_DIR), directory -> FreePorts.take(PORTS_OF_THREE_SHARDS) + 3);
         ClusteredServer node = ClusteredServer.start(reader.text("broker.port", "" + port, "test")
                 .text("http.port", "" + (port - 3), "test")
                 .text("grpc.enabled", "false", "test")
                 .text("mqtt.enabled", "false", "test")
                 .text("cluster.nodes", "127.0.0.1:" + port, "test")
                 .text("cluster.shards", "2", "test")
+                .text("cluster.election-timeout", "5s", "test")
                 .settings());
         String address = "tern://127.0.0.1:" + port;
         await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> {
@@ -143,8 +152,11 @@ final class Console implements AutoCloseable {
     }
 
     private static TernMQ open(String address) {
-        return TernMQ.at(address)
-                .transactions("shop", prepared -> TransactionChecker.Decision.UNKNOWN)
+        TernMQBuilder client = TernMQ.at(address);
+        if (address.startsWith("tern:")) {
+            client.set("request.timeout", "60s").set("connect.timeout", "60s");
+        }
+        return client.transactions("shop", prepared -> TransactionChecker.Decision.UNKNOWN)
                 .open();
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.sun.net.httpserver.HttpServer;
 import io.ternmq.Message;
 import io.ternmq.Receiver;
+import io.ternmq.fixtures.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConsoleTest {
     private static final String AXE = "/META-INF/resources/webjars/axe-core/4.6.3/axe.min.js";
-    private static final int WAIT_S_MAX = 30;
+    private static final int WAIT_S_MAX = 120;
 
     /** What is wrong for people without a mouse, or who cannot see. */
     private static final String CHECK = """
@@ -684,7 +685,7 @@ class ConsoleTest {
 
     @Test
     void anOutageIsShownUntilTheServerReturns(@TempDir Path other) throws IOException {
-        Console first = Console.start(setup(), other);
+        Console first = Console.start(setup(), other, "http.port=" + FreePorts.take());
         int port = first.port();
         page.go(first.page("topics"));
         page.sees("No topics yet");

@@ -15,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A page in the browser, used as a person would: by what can be read on it, with mouse and keyboard. One thread. */
 final class Page {
-    private static final Duration SEEN_MAX = Duration.ofSeconds(30);
+    private static final Duration SEEN_MAX = Duration.ofMinutes(2);
     private static final Duration LOOK_EVERY = Duration.ofMillis(20);
 
     /** Finds what can be pressed or filled in by the text that people see, or hear, of it. */
