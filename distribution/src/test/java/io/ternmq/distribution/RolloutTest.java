@@ -73,6 +73,12 @@ class RolloutTest {
         kubernetes.send("DELETE", sets(space) + "/ternmq", "");
         kubernetes.send("DELETE", pod(space, 0), ""); // as the garbage collector would
         helm(space, CLUSTER + ",image.tag=new").succeeds();
+        // The controller recreates the old pod if it learns of the two deletions in the other order.
+        if (patiently()
+                .until(() -> images(space).get(0), image -> !image.isEmpty())
+                .equals("ternmq:old")) {
+            kubernetes.send("DELETE", pod(space, 0), "");
+        }
         startPods(space, "ternmq:new", 0, 1, 2);
     }
 
