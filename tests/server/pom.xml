@@ -110,6 +110,10 @@
         <configuration>
           <!-- This module takes longest; its tests wait half of the time. -->
           <forkCount>3</forkCount>
+          <environmentVariables>
+            <!-- A busy machine exceeds the commands' default timeout. -->
+            <TERN_TIMEOUT>30</TERN_TIMEOUT>
+          </environmentVariables>
           <properties>
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled = true

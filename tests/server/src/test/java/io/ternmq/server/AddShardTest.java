@@ -272,11 +272,11 @@ class AddShardTest {
         isCluster = nodes > 1;
         moreSettings = List.of("external.address=" + external, "cluster.follower-read-lag=1", "mqtt.enabled=false");
         start(IntStream.range(0, nodes).toArray());
+        Clusters.awaitLeaders(running.values());
         token = Files.readString(data(0).resolve("http-token")).strip();
 
         Map<String, List<Integer>> received = new ConcurrentHashMap<>();
-        try (TernMQ mq =
-                TernMQ.at("tern://" + external).set("request.timeout", "60s").open()) {
+        try (TernMQ mq = PatientClient.open("tern://" + external)) {
             Producer producer = mq.producer().timeout(PATIENCE).open();
             patiently().untilAsserted(() -> api(0).text("PUT", "topics/old", "{\"partitions\": 1}"));
             var unusedReceipt = producer.send(Message.to("old").body("m"));
@@ -494,7 +494,7 @@ class AddShardTest {
     @Test
     void aServerOnARandomPortCannotAddAShard() {
         try (var server = ServerFixture.start(folder);
-                TernMQ mq = TernMQ.open("tern://" + server.address())) {
+                TernMQ mq = PatientClient.open("tern://" + server.address())) {
             assertThatThrownBy(() -> mq.admin().addShard(2))
                     .hasMessageContaining("broker.port: '0' (expected: a fixed port with several shards)");
         }
@@ -548,9 +548,7 @@ class AddShardTest {
     }
 
     private TernMQ open(int node) {
-        return TernMQ.at("tern://127.0.0.1:" + ports.get(node))
-                .set("request.timeout", "60s")
-                .open();
+        return PatientClient.open("tern://127.0.0.1:" + ports.get(node));
     }
 
     private ClusteredServer cluster(int node) {
@@ -568,6 +566,7 @@ class AddShardTest {
         replicas = replicaCount;
         ports = NodePorts.find(nodes + 1);
         start(IntStream.range(0, nodes).toArray());
+        Clusters.awaitLeaders(running.values());
         patiently().untilAsserted(() -> api(nodes - 1).get("topics"));
     }
 
@@ -597,7 +596,7 @@ class AddShardTest {
                     "cluster.replicas=" + replicas,
                     "cluster.follower-reads=true",
                     "cluster.balance-delay=1h",
-                    "cluster.election-timeout=2s"));
+                    "cluster.election-timeout=5s"));
         }
         ServerConfig config = ServerFixture.settings(data(node), settings.toArray(String[]::new));
         try {

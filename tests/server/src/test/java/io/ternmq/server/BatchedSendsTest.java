@@ -26,9 +26,7 @@ class BatchedSendsTest {
     @ValueSource(booleans = {true, false})
     void aMessageWithoutAKeyNeitherFailsNorReordersItsNeighbours(boolean isCompacted, @TempDir Path data) {
         try (ServerFixture server = ServerFixture.start(data);
-                TernMQ mq = TernMQ.at("tern://" + server.address())
-                        .set("request.timeout", "60s")
-                        .open()) {
+                TernMQ mq = PatientClient.open("tern://" + server.address())) {
             mq.admin().putTopic("prices", 1, isCompacted ? Map.of("cleanup.policy", "COMPACTION") : Map.of());
             Producer producer = mq.producer().timeout(PATIENCE).open();
             List<CompletableFuture<SendReceipt>> sends = new ArrayList<>();

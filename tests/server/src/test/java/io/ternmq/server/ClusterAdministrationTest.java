@@ -57,9 +57,7 @@ class ClusterAdministrationTest {
     /** A client registers with the leader, and again through the follower that routes list as a second broker. */
     private static void assertOneMemberPerClient(int port) {
         var api = new HttpApi(port - HTTP_PORT_BELOW, "");
-        try (TernMQ mq = TernMQ.at("tern://127.0.0.1:" + port)
-                .set("request.timeout", "30s")
-                .open()) {
+        try (TernMQ mq = PatientClient.open("tern://127.0.0.1:" + port)) {
             mq.admin().putTopic("jobs", 1);
             var unused = mq.consumer("workers").on("jobs", job -> {}).start();
             await().atMost(LONGEST).ignoreExceptions().untilAsserted(() -> {

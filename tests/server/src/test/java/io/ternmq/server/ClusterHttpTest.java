@@ -137,7 +137,7 @@ class ClusterHttpTest {
     @Test
     void sendsGoToAllShardsInTurn() throws Exception {
         makeTopic("spread", "{\"partitions\": 2}");
-        for (String path : List.of("spread/messages", "spread/messages?tag=a", "spread/messages?delay=1s")) {
+        for (String path : List.of("spread/messages", "spread/messages?tag=a", "spread/messages?delay=1h")) {
             for (int shard = 0; shard < BROKERS.size(); shard++) {
                 int at = shard;
                 await("%s at shard %d".formatted(path, shard))

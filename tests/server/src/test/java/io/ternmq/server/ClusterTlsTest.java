@@ -56,11 +56,12 @@ class ClusterTlsTest {
                 "http.port=" + httpPort,
                 "cluster.nodes=127.0.0.1:" + port,
                 "cluster.shards=2",
+                "cluster.election-timeout=5s",
                 "tls.certificate=" + pem.certificate(),
                 "tls.key=" + pem.key(),
                 "tls.client-authorities=" + pem.certificate(),
                 "tls.required=true"))) {
-            assertThat(server.config()).isNotNull();
+            Clusters.awaitLeaders(List.of(server));
             await("HTTP").atMost(LONGEST).ignoreExceptions().until(() -> {
                 String topics = topics(httpPort);
                 return topics.contains("\"items\"") && !topics.contains("\"missing\"");

@@ -28,9 +28,7 @@ class ExternalLeaseTest {
                         "grpc.enabled=false",
                         "mqtt.enabled=false",
                         "external.address=" + external);
-                TernMQ mq = TernMQ.at("tern://" + external)
-                        .set("request.timeout", "30s")
-                        .open()) {
+                TernMQ mq = PatientClient.open("tern://" + external)) {
             assertThat(server.address()).isNotEqualTo(external);
             mq.admin().putTopic("jobs", 1);
             var producer = mq.producer().timeout(LEASE).open();

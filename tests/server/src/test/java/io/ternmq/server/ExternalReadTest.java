@@ -50,7 +50,7 @@ class ExternalReadTest {
     }
 
     private static TernMQ open(String address) {
-        return TernMQ.at("tern://" + address).set("request.timeout", "30s").open();
+        return PatientClient.open("tern://" + address);
     }
 
     private static List<SendReceipt> readAll(TernMQ mq) {

@@ -121,7 +121,7 @@ class HttpNamesTest {
         assertThat(shop.send("POST", "groups/shop.other/take?topic=order.paid", "")
                         .body())
                 .contains("may not consume as a member of the group 'shop.other'");
-        try (TernMQ mq = TernMQ.at("tern://" + fixture.address())
+        try (TernMQ mq = PatientClient.at("tern://" + fixture.address())
                 .credentials(new Credentials("shop", "shop's secret"))
                 .open()) {
             assertThat(EngineMQ.engineOf(mq).readable("order%2Epaid").get())

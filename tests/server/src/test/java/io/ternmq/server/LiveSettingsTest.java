@@ -105,7 +105,7 @@ class LiveSettingsTest {
     @Test
     void limitsAndRatesApplyToEveryPortAndToOpenConnections() throws Exception {
         try (ServerFixture fixture = ServerFixture.start(folder);
-                TernMQ mq = TernMQ.open("tern://" + fixture.address())) {
+                TernMQ mq = PatientClient.open("tern://" + fixture.address())) {
             TernServer server = fixture.server();
             HttpApi api = api(server);
             mq.send(Message.to("orders").body("opens the connection"));
@@ -138,7 +138,7 @@ class LiveSettingsTest {
     @Test
     void theLimitsOfPendingAndUnacknowledgedMessagesChange() throws Exception {
         try (ServerFixture fixture = ServerFixture.start(folder, "grpc.enabled=false", "mqtt.enabled=false");
-                TernMQ mq = TernMQ.at("tern://" + fixture.address())
+                TernMQ mq = PatientClient.at("tern://" + fixture.address())
                         .transactions("shop", prepared -> TransactionChecker.Decision.UNKNOWN)
                         .open()) {
             HttpApi api = api(fixture.server());

@@ -225,6 +225,8 @@ class MqttTest {
                                 "--set",
                                 "http.enabled=false",
                                 "--set",
+                                "kafka.port=0",
+                                "--set",
                                 "mqtt.port=" + port)
                         .toArray(String[]::new));
         await().atMost(PATIENCE).until(() -> Files.readString(out).contains("recovery"));

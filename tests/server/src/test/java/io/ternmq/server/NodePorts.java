@@ -18,16 +18,16 @@ import java.util.stream.IntStream;
  */
 public final class NodePorts {
     private static final int FIRST = 15_000;
-    private static final int BLOCKS = 150;
+    private static final int BLOCKS = 156;
 
     /** Enough for three shards. */
-    private static final int BLOCK_SIZE = 30;
+    private static final int BLOCK_SIZE = 32;
 
-    /** HTTP is three below the broker's port. */
-    private static final int BELOW = 3;
+    /** {@code --port} opens Kafka's port five below the broker's. */
+    private static final int BELOW = 5;
 
-    /** More blocks than one process uses at a time, and few enough to leave most for others. */
-    private static final int RESERVED_MAX = 48;
+    /** More blocks than one process uses at a time, and few enough that three processes leave half free. */
+    private static final int RESERVED_MAX = 24;
 
     private static final Queue<DatagramSocket> RESERVATIONS = new ArrayDeque<>();
 

@@ -64,7 +64,7 @@ class OutageTest {
 
     @Test
     void aServerHoldsThroughAnOutageOfItsConsumersAndLosesNothing() {
-        try (TernMQ mq = TernMQ.open(address)) {
+        try (TernMQ mq = PatientClient.open(address)) {
             store(mq);
             try (Subscription billing = subscribe(mq)) {
                 await().atMost(PATIENCE).until(() -> failedCount.get() >= BACKLOG);

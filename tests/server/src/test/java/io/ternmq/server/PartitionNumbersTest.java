@@ -62,8 +62,10 @@ class PartitionNumbersTest {
             assertKeysFollow("2", 2, numbered);
         }
 
-        try (var cluster = ClusteredServer.start(
-                ServerFixture.settings(folder, settings("cluster.shards=3", "cluster.nodes=127.0.0.1:" + port)))) {
+        try (var cluster = ClusteredServer.start(ServerFixture.settings(
+                folder,
+                settings("cluster.shards=3", "cluster.election-timeout=5s", "cluster.nodes=127.0.0.1:" + port)))) {
+            Clusters.awaitLeaders(List.of(cluster));
             var attempt = new AtomicInteger();
             await().atMost(PATIENCE).pollInSameThread().ignoreExceptions().until(() -> {
                 String topic = "new-" + attempt.incrementAndGet();
@@ -94,9 +96,7 @@ class PartitionNumbersTest {
     }
 
     private TernMQ open() {
-        return TernMQ.at("tern://127.0.0.1:" + port)
-                .set("request.timeout", "30s")
-                .open();
+        return PatientClient.open("tern://127.0.0.1:" + port);
     }
 
     private void putTopic(String topic, int queues) {

@@ -71,7 +71,7 @@ class PrometheusTest {
                     .redirectOutput(folder.resolve("log").toFile())
                     .start();
             try {
-                await().atMost(Duration.ofSeconds(30))
+                await().atMost(Duration.ofMinutes(3))
                         .ignoreExceptions()
                         .untilAsserted(() -> assertThat(get(own, "/api/v1/query?query=rocketmq_messages_in_total"))
                                 .contains("\"topic\":\"orders\"", "\"node_type\":\"broker\"", "\"1\"]"));

@@ -57,6 +57,7 @@ class RepartitionTest {
     void orderedConsumersGetEachKeyInOrder(int nodes) throws Exception {
         ports = NodePorts.find(nodes);
         inParallel(nodes, this::start);
+        Clusters.awaitLeaders(running.values());
         HttpApi api = new HttpApi(ports.get(nodes - 1) - 3, "");
         patiently().untilAsserted(() -> api.get("topics"));
         try (TernMQ operator = open();
@@ -80,6 +81,7 @@ class RepartitionTest {
         assertOrderByRest(api);
         inParallel(nodes, this::stop);
         inParallel(nodes, this::start);
+        Clusters.awaitLeaders(running.values());
         patiently().untilAsserted(() -> api.get("topics"));
         assertOrderInJava();
     }
@@ -97,7 +99,14 @@ class RepartitionTest {
         sendByRest(api, 1);
         stop(0);
 
-        running.put(0, ClusteredServer.start(config(0, "cluster.nodes=127.0.0.1:" + ports.get(0), "cluster.shards=2")));
+        running.put(
+                0,
+                ClusteredServer.start(config(
+                        0,
+                        "cluster.nodes=127.0.0.1:" + ports.get(0),
+                        "cluster.shards=2",
+                        "cluster.election-timeout=5s")));
+        Clusters.awaitLeaders(running.values());
         try (TernMQ mq = open()) {
             Producer producer = mq.producer().timeout(PATIENCE).open();
             for (int round : ROUNDS.subList(2, ROUNDS.size())) {
@@ -233,9 +242,7 @@ class RepartitionTest {
     }
 
     private TernMQ open() {
-        return TernMQ.at("tern://127.0.0.1:" + ports.get(0))
-                .set("request.timeout", "60s")
-                .open();
+        return PatientClient.open("tern://127.0.0.1:" + ports.get(0));
     }
 
     private static void inParallel(int nodes, IntConsumer action) {
@@ -254,7 +261,7 @@ class RepartitionTest {
             settings.add(ports.stream()
                     .map(each -> "127.0.0.1:" + each)
                     .collect(Collectors.joining(",", "cluster.nodes=", "")));
-            settings.add("cluster.election-timeout=2s");
+            settings.addAll(List.of("cluster.election-timeout=5s", "cluster.balance-delay=1h"));
         }
         settings.addAll(List.of(more));
         return ServerFixture.settings(folder.resolve("n" + node), settings.toArray(String[]::new));

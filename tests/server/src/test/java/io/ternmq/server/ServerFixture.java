@@ -29,6 +29,15 @@ public final class ServerFixture implements AutoCloseable {
         return start(dataDir, SystemEpochClock.INSTANCE, settings);
     }
 
+    /** Starts on a port that no other process takes after the server has closed, unlike an ephemeral one. */
+    public static ServerFixture startOnReservedPort(Path dataDir) {
+        try {
+            return start(dataDir, "broker.port=" + NodePorts.find(1).get(0));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     public static ServerFixture start(Path dataDir, EpochClock clock, String... settings) {
         try {
             return new ServerFixture(TernServer.start(settings(dataDir, settings), clock, SystemNanoClock.INSTANCE));

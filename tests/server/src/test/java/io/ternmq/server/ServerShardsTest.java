@@ -68,7 +68,7 @@ class ServerShardsTest {
 
         List<String> received = new CopyOnWriteArrayList<>();
         try (var fixture = start(3);
-                TernMQ mq = TernMQ.open("tern://" + fixture.address());
+                TernMQ mq = PatientClient.open("tern://" + fixture.address());
                 var unused = mq.consumer("billing")
                         .on("orders", message -> received.add(message.id()))
                         .start()) {
@@ -82,7 +82,7 @@ class ServerShardsTest {
     void anIdIsStoredOnceAfterItsTopicHasGrownOntoAnAddedShard() throws Exception {
         var api = new HttpApi(port - 3, "");
         try (var fixture = start(1);
-                TernMQ mq = TernMQ.open("tern://" + fixture.address())) {
+                TernMQ mq = PatientClient.open("tern://" + fixture.address())) {
             mq.admin().putTopic("orders", 1, Map.of("deduplication.window", "1h"));
             SendReceipt original = mq.send(Message.to("orders").id("a").body("m"));
             var unused = mq.admin().addShard(2);
@@ -104,7 +104,7 @@ class ServerShardsTest {
         try (var unused = start(1)) {
             api.text("PUT", "topics/prices", "{\"partitions\": 1, \"compacted\": true}");
         }
-        try (var unused = ClusteredServer.start(ServerFixture.settings(
+        try (var cluster = ClusteredServer.start(ServerFixture.settings(
                 folder,
                 "broker.port=" + port,
                 "grpc.enabled=false",
@@ -113,6 +113,7 @@ class ServerShardsTest {
                 "cluster.nodes=127.0.0.1:" + port,
                 "cluster.election-timeout=10s",
                 "cluster.shards=2"))) {
+            Clusters.awaitLeaders(List.of(cluster));
             Awaitility.await()
                     .atMost(Duration.ofMinutes(2))
                     .ignoreExceptions()
@@ -139,7 +140,7 @@ class ServerShardsTest {
                         "broker.port=" + port,
                         "grpc.enabled=false",
                         "http.port=" + (port - 3));
-                TernMQ mq = TernMQ.open("tern://" + fixture.address())) {
+                TernMQ mq = PatientClient.open("tern://" + fixture.address())) {
             api.text("PUT", "topics/prices", "{\"partitions\": 2, \"compacted\": true}");
             for (String key : keys) {
                 mq.send(Message.to("prices").key(key).body("first"));

@@ -39,7 +39,7 @@ class ShardedApiAdminTest {
                         "grpc.enabled=false",
                         "mqtt.enabled=false",
                         "http.enabled=false");
-                TernMQ mq = TernMQ.open("tern://" + server.address() + ",127.0.0.1:" + ports.get(1))) {
+                TernMQ mq = PatientClient.open("tern://" + server.address() + ",127.0.0.1:" + ports.get(1))) {
             mq.admin().putTopic("orders", 1);
 
             assertThat(mq.admin().deleteTopic("orders")).isTrue();
@@ -57,7 +57,7 @@ class ShardedApiAdminTest {
                         "grpc.enabled=false",
                         "mqtt.enabled=false",
                         "http.enabled=false");
-                TernMQ mq = TernMQ.open("tern://" + server.address())) {
+                TernMQ mq = PatientClient.open("tern://" + server.address())) {
             Admin admin = mq.admin();
             admin.putTopic("orders", 1);
             List<SendReceipt> receipts =

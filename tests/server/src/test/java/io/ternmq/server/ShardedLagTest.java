@@ -78,7 +78,7 @@ class ShardedLagTest {
     }
 
     private static void assertLagEverywhere(String group, String topic) {
-        try (TernMQ mq = TernMQ.open("tern://" + server.address())) {
+        try (TernMQ mq = PatientClient.open("tern://" + server.address())) {
             Admin admin = mq.admin();
             await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
                 assertThat(api.get("groups/" + group).get("lagMessages").asInt())

@@ -85,9 +85,7 @@ class ShardedPriorityTest {
 
     /** Repeats a failed scenario, because a receive skips a shard that a busy machine has stalled. */
     private void onNewTopic(boolean isExternal, ThrowingConsumer<Receiver> scenario) {
-        try (TernMQ mq = TernMQ.at("tern://" + (isExternal ? external : server.address()))
-                .set("request.timeout", "30s")
-                .open()) {
+        try (TernMQ mq = PatientClient.open("tern://" + (isExternal ? external : server.address()))) {
             await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
                 topic = "jobs-" + UUID.randomUUID();
                 mq.admin().putTopic(topic, 4, Map.of("message.type", "PRIORITY"));

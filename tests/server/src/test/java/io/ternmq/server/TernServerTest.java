@@ -53,7 +53,7 @@ class TernServerTest {
     @Test
     void freesPortsAndFolderWhenItCloses() {
         int port;
-        try (var first = ServerFixture.start(folder)) {
+        try (var first = ServerFixture.startOnReservedPort(folder)) {
             port = first.server().brokerPort();
         }
         try (var second = ServerFixture.start(folder, "broker.port=" + port)) {

@@ -102,7 +102,7 @@ class UserFilesTest {
                         "tls.certificate=" + pem.certificate(),
                         "tls.key=" + pem.key(),
                         "tls.required=true");
-                TernMQ mq = TernMQ.at("tern://" + server.address())
+                TernMQ mq = PatientClient.at("tern://" + server.address())
                         .tls(Tls.trusting(trusted))
                         .open()) {
             mq.send(Message.to("orders").body("x"));

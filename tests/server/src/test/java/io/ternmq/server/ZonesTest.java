@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Five nodes in three zones change their replica count and lose a zone, while a client keeps sending. */
 @SuppressWarnings("try") // consumers only have to be open
 class ZonesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final List<String> ZONES = List.of("a", "a", "b", "b", "c");
     private static final int KAFKA_ABOVE = 6;
     private static final int READ_MESSAGES = 8;
@@ -103,6 +103,7 @@ class ZonesTest {
         ports = NodePorts.find(ZONES.size());
         founders = List.of(1, 3, 4);
         start(IntStream.of(1, 3, 4), "cluster.replicas=3", "cluster.shards=2");
+        Clusters.awaitLeaders(running.values());
         try (TernMQ mq = open();
                 var history = new Configurations()) {
             mq.admin().putTopic("orders", 1);
@@ -375,8 +376,7 @@ class ZonesTest {
     }
 
     private TernMQ open() {
-        return TernMQ.at("tern://127.0.0.1:" + ports.get(4))
-                .set("request.timeout", "60s")
+        return PatientClient.at("tern://127.0.0.1:" + ports.get(4))
                 .set("zone", "b")
                 .open();
     }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ternmq.Credentials;
 import io.ternmq.TernMQ;
 import io.ternmq.cli.client.CredentialsFile;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import java.io.IOException;
 import java.net.CookieManager;
@@ -58,7 +59,7 @@ final class SecuredServer implements AutoCloseable {
     }
 
     TernMQ client(Credentials user) {
-        return TernMQ.at("tern://" + fixture.address()).credentials(user).open();
+        return PatientClient.at("tern://" + fixture.address()).credentials(user).open();
     }
 
     HttpRequest.Builder request(String method, String path, String body) {

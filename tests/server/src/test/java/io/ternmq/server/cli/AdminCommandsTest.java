@@ -13,6 +13,7 @@ import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.route.ServerList;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.server.NodePorts;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -193,7 +194,7 @@ class AdminCommandsTest {
     @Test
     void aBlockedKeyIsListedAndItsMessageSkipped() {
         start();
-        try (TernMQ mq = TernMQ.open("tern://" + server.address())) {
+        try (TernMQ mq = PatientClient.open("tern://" + server.address())) {
             mq.send(Message.to("orders").orderingGroup("customer-7").body("poison"));
             mq.send(Message.to("orders").orderingGroup("customer-7").body("next"));
             Duration lease = Duration.ofMinutes(5);
@@ -218,7 +219,7 @@ class AdminCommandsTest {
     void aCompressedDeadLetterIsRedrivenWhole() {
         start();
         String body = "large ".repeat(10_000);
-        try (TernMQ mq = TernMQ.open("tern://" + server.address())) {
+        try (TernMQ mq = PatientClient.open("tern://" + server.address())) {
             mq.send(Message.to("orders").body(body));
         }
         failAll("billing", 1);
@@ -230,7 +231,7 @@ class AdminCommandsTest {
     }
 
     private void failAll(String group, int count) {
-        try (TernMQ mq = TernMQ.open("tern://" + server.address())) {
+        try (TernMQ mq = PatientClient.open("tern://" + server.address())) {
             mq.consumer(group)
                     .on("orders", order -> {
                         throw new IllegalStateException("no such account");

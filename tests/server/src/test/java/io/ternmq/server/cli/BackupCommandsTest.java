@@ -13,6 +13,7 @@ import io.ternmq.embedded.EmbeddedNode;
 import io.ternmq.server.ClusteredServer;
 import io.ternmq.server.HttpApi;
 import io.ternmq.server.NodePorts;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import io.ternmq.web.WebOptions;
 import io.ternmq.web.WebServer;
@@ -114,7 +115,7 @@ class BackupCommandsTest {
             patiently().until(() -> isIdle(api));
             tern.succeed("backup");
             assertThat(tern.out()).contains("written by the server");
-            try (TernMQ mq = TernMQ.at("tern://" + server.address()).open()) {
+            try (TernMQ mq = PatientClient.open("tern://" + server.address())) {
                 Backup backup = mq.admin().backup();
                 assertThat(mq.admin().backups()).hasSize(2).startsWith(backup);
                 assertThat(mq.admin().lastBackup()).contains(backup);
@@ -213,7 +214,7 @@ class BackupCommandsTest {
     @SuppressWarnings("try") // the nodes are only held
     void aClusterThatRestartsOnEmptyDisksDoesNotBuryItsBackups() throws Exception {
         int port = NodePorts.find(1).get(0);
-        String[] settings = {"broker.port=" + port, "cluster.nodes=127.0.0.1:" + port};
+        String[] settings = {"broker.port=" + port, "cluster.nodes=127.0.0.1:" + port, "cluster.election-timeout=5s"};
         var tern = new ServerCommands("127.0.0.1:" + port);
         String backup = "backup " + folder.resolve("backups");
         try (var lost = ClusteredServer.start(ServerFixture.settings(folder.resolve("lost"), settings))) {

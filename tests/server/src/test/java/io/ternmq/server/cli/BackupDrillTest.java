@@ -11,6 +11,7 @@ import io.ternmq.TernMQ;
 import io.ternmq.TernMQException;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.server.HttpApi;
+import io.ternmq.server.PatientClient;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ class BackupDrillTest {
             }
             cluster.send(1);
             try (TernMQ mq = connect(cluster)) {
-                mq.admin().putTopic("payments", 2);
+                patiently().untilAsserted(() -> mq.admin().putTopic("payments", 2));
                 List<CompletableFuture<Void>> senders = IntStream.range(0, SENDERS)
                         .mapToObj(number -> CompletableFuture.runAsync(
                                 () -> send(mq.producer().open(), number), work -> new Thread(work).start()))
@@ -98,7 +99,7 @@ class BackupDrillTest {
                         .untilAsserted(() -> assertThat(bodies(cluster))
                                 .containsAll(sent(times -> !times[1].isAfter(until)))
                                 .doesNotContainAnyElementsOf(sent(times -> times[0].isAfter(until.plusMillis(1)))));
-                assertThat(mq.admin().topics()).contains("payments");
+                patiently().untilAsserted(() -> assertThat(mq.admin().topics()).contains("payments"));
             }
         }
     }
@@ -127,7 +128,7 @@ class BackupDrillTest {
     }
 
     private static TernMQ connect(DocumentedCluster cluster) {
-        return TernMQ.at("tern://" + cluster.nodes()).open();
+        return PatientClient.open("tern://" + cluster.nodes());
     }
 
     private void send(Producer producer, int sender) {

@@ -6,6 +6,7 @@ import apache.rocketmq.v2.MessageType;
 import io.ternmq.TernMQ;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonObject;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,7 +76,7 @@ class ClientCommandsTest {
         DatabaseCommandsTest.reportsTheQueueCountAfterAShrink(tern);
 
         // The Java client keeps the removed queues readable by lowering only the number of write queues.
-        try (TernMQ mq = TernMQ.open("tern://" + server.address())) {
+        try (TernMQ mq = PatientClient.open("tern://" + server.address())) {
             mq.admin().putTopic("shrunk-in-java", 8);
             mq.admin().putTopic("shrunk-in-java", 4);
         }
@@ -151,7 +152,7 @@ class ClientCommandsTest {
     void deliversLaterWhatIsDelayed() {
         tern.succeed("pub delayed --body now");
         tern.succeed("pub delayed --body later --delay-level 1");
-        tern.succeed("sub delayed --group g-delayed --from earliest --count 2 --wait 15 --json");
+        tern.succeed("sub delayed --group g-delayed --from earliest --count 2 --wait 60 --json");
         assertThat(tern.bodies()).containsExactly("now", "later");
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.server.ClusteredServer;
+import io.ternmq.server.Clusters;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerFixture;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ class ClusterAddTest {
         var ports = NodePorts.find(2);
         String added = "127.0.0.1:" + ports.get(1);
         try (ClusteredServer first = start("first", ports.get(0), "cluster.nodes=127.0.0.1:" + ports.get(0))) {
+            Clusters.awaitLeaders(List.of(first));
             String known = first.config().cluster().own().toString();
             CompletableFuture<Integer> ended = CompletableFuture.supplyAsync(
                     () -> tern.run("cluster", "add", added, "--connect", known), task -> new Thread(task).start());
@@ -62,6 +64,7 @@ class ClusterAddTest {
                 "grpc.enabled=false",
                 "http.enabled=false",
                 "mqtt.enabled=false",
+                "cluster.election-timeout=5s",
                 cluster));
     }
 }

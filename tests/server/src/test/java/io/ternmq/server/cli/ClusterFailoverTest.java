@@ -248,8 +248,12 @@ class ClusterFailoverTest {
     @Test
     void withoutTlsTheFirstUserIsRejectedUntilTheKeyIsCopied() throws Exception {
         try (var cluster = new DocumentedCluster(directory, 1)) {
-            cluster.follow(START);
+            // The rejections name the followers, so node 1 has to stay the leader.
+            for (String command : documented(START).subList(0, 3)) {
+                TestNode unused = cluster.start(command + " --set cluster.election-timeout=5s");
+            }
             cluster.transferTo(1);
+            cluster.check();
             String create = "tern user create admin --role admin --save admin --connect " + address(1);
             assertThat(cluster.run(create)).isNotZero();
             assertThat(cluster.output())

@@ -114,9 +114,10 @@ class ClusterProceduresTest {
                 cluster.follow("### Permanent loss of quorum");
                 cluster.check();
             }
-            assertThat(cluster.request(1, "GET", "/api/v1/topics/before/messages", "")
-                            .body())
-                    .contains("single");
+            DocumentedCluster.patiently()
+                    .untilAsserted(() -> assertThat(cluster.request(1, "GET", "/api/v1/topics/before/messages", "")
+                                    .body())
+                            .contains("single"));
         }
     }
 

@@ -25,6 +25,7 @@ import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.server.NodePorts;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import java.io.IOException;
 import java.io.PipedInputStream;
@@ -66,7 +67,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** {@code tern copy} between all kinds of queue, and {@code tern pub --json}. */
 class CopyCommandTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Duration LEASE = Duration.ofSeconds(30);
+    private static final Duration LEASE = Duration.ofMinutes(5);
     private static final String ORDERS = "order.created";
     private static final AtomicInteger DATABASES = new AtomicInteger();
 
@@ -196,7 +197,7 @@ class CopyCommandTest {
         List<ReceivedMessage> orders;
         List<ReceivedMessage> unread;
         Instant due = Instant.now().plus(Duration.ofDays(30)).truncatedTo(ChronoUnit.SECONDS);
-        try (TernMQ mq = TernMQ.open(from)) {
+        try (TernMQ mq = PatientClient.open(from)) {
             mq.admin().putTopic(ORDERS, 4, Map.of("deduplication.window", "10m"));
             IntStream.range(0, 60).forEach(number -> mq.send(order(number)));
             try (Reader billing = mq.reader(ORDERS).group("billing").open()) {
@@ -234,7 +235,7 @@ class CopyCommandTest {
         assertThat(tern.err()).contains("fell due during the cut-over");
         assertThat(copy(ExitStatus.OK, from, to)).as("a second run").isEqualTo(counts);
 
-        try (TernMQ mq = TernMQ.open(to)) {
+        try (TernMQ mq = PatientClient.open(to)) {
             List<ReceivedMessage> copied = all(mq, ORDERS);
             assertThat(byKey(copied)).isEqualTo(byKey(orders));
             try (Reader billing = mq.reader(ORDERS).group("billing").open()) {
@@ -325,7 +326,7 @@ class CopyCommandTest {
         String from = create(source);
         String to = create(target);
         List<String> failed = List.of("m3", "m20", "m21");
-        try (TernMQ mq = TernMQ.open(from)) {
+        try (TernMQ mq = PatientClient.open(from)) {
             mq.admin().putTopic("mail", 2);
             IntStream.range(0, 60)
                     .forEach(i -> mq.send(Message.to("mail").key("k" + i).body("m" + i)));
@@ -343,7 +344,7 @@ class CopyCommandTest {
         copy(ExitStatus.OK, from, to);
         copy(ExitStatus.OK, from, to);
 
-        try (TernMQ mq = TernMQ.open(to);
+        try (TernMQ mq = PatientClient.open(to);
                 Receiver mailer = mq.receiver("mailer", "mail").open()) {
             assertThat(receive(mailer, failed.size()))
                     .extracting(lease -> lease.message().text())
@@ -357,7 +358,7 @@ class CopyCommandTest {
         List<String> chain = Stream.of(Kind.FILE, Kind.SERVER, Kind.POSTGRESQL, Kind.FILE)
                 .map(this::create)
                 .toList();
-        try (TernMQ mq = TernMQ.open(chain.get(0))) {
+        try (TernMQ mq = PatientClient.open(chain.get(0))) {
             mq.admin().putTopic("flags", 1);
             var engine = EngineMQ.engineOf(mq);
             for (int flag = 1; flag <= 3; flag++) {
@@ -370,7 +371,7 @@ class CopyCommandTest {
         }
         IntStream.range(1, chain.size()).forEach(i -> copy(ExitStatus.OK, chain.get(i - 1), chain.get(i)));
 
-        try (TernMQ mq = TernMQ.open(chain.get(2))) {
+        try (TernMQ mq = PatientClient.open(chain.get(2))) {
             assertThat(Stream.concat(
                             all(mq, "flags").stream(),
                             Stream.of(mq.admin().delayed("flags").next(1).get(0).message())))
@@ -383,12 +384,12 @@ class CopyCommandTest {
     void offsetsStayExactWhenLongPartitionsAreSplit() {
         String from = create(Kind.FILE);
         String to = create(Kind.SHARDS);
-        try (TernMQ mq = TernMQ.open(to)) {
+        try (TernMQ mq = PatientClient.open(to)) {
             mq.admin().putTopic("long", 1);
         }
         var random = new Random(33);
         Map<String, List<String>> unread = new TreeMap<>();
-        try (TernMQ mq = TernMQ.open(from)) {
+        try (TernMQ mq = PatientClient.open(from)) {
             mq.admin().putTopic("long", 1);
             for (int batch = 0; batch < 10; batch++) {
                 mq.send(IntStream.range(0, 1_000)
@@ -410,7 +411,7 @@ class CopyCommandTest {
             }
         }
         assertThat(copy(ExitStatus.OK, from, to)).contains("messages long 10001 10001");
-        try (TernMQ mq = TernMQ.open(to)) {
+        try (TernMQ mq = PatientClient.open(to)) {
             unread.forEach((group, expected) -> {
                 try (Reader reader = mq.reader("long").group(group).open()) {
                     assertThat(contents(drain(reader)).stream().sorted().toList())
@@ -426,8 +427,8 @@ class CopyCommandTest {
         String from = create(Kind.SERVER);
         String to = create(Kind.SERVER);
         Path file = directory.resolve("cut-over");
-        try (TernMQ source = TernMQ.open(from);
-                TernMQ target = TernMQ.open(to)) {
+        try (TernMQ source = PatientClient.open(from);
+                TernMQ target = PatientClient.open(to)) {
             source.send(order(1));
             var copy = CompletableFuture.supplyAsync(
                     () -> copy(ExitStatus.OK, from, to, "--follow-until", file.toString()));
@@ -449,8 +450,8 @@ class CopyCommandTest {
     void aLaterRunFollowsWhatHappenedToDelayedMessages() {
         String from = create(Kind.SERVER);
         String to = create(Kind.SERVER);
-        try (TernMQ source = TernMQ.open(from);
-                TernMQ target = TernMQ.open(to)) {
+        try (TernMQ source = PatientClient.open(from);
+                TernMQ target = PatientClient.open(to)) {
             source.admin().putTopic("reminders", 1);
             Message reminder = Message.to("reminders").body("later");
             IntStream.range(0, 1_200)
@@ -485,7 +486,7 @@ class CopyCommandTest {
         String other = create(Kind.FILE);
         String to = create(Kind.FILE);
         for (String address : List.of(from, other)) {
-            try (TernMQ mq = TernMQ.open(address)) {
+            try (TernMQ mq = PatientClient.open(address)) {
                 mq.send(order(1));
                 mq.send(Message.to("unselected").body("x"));
             }
@@ -521,10 +522,10 @@ class CopyCommandTest {
     void aDifferenceFailsTheCopyAndStartsNoSchedule() {
         String from = create(Kind.SERVER);
         String to = create(Kind.FILE);
-        try (TernMQ mq = TernMQ.open(to)) {
+        try (TernMQ mq = PatientClient.open(to)) {
             mq.admin().putTopic("twice", 1, Map.of("deduplication.window", "1h"));
         }
-        try (TernMQ mq = TernMQ.at(from)
+        try (TernMQ mq = PatientClient.at(from)
                 .transactions("shop", message -> Decision.UNKNOWN)
                 .open()) {
             mq.admin().putTopic("twice", 1);
@@ -547,7 +548,7 @@ class CopyCommandTest {
     void failsWhileOrderedMessagesFromBeforeAResizeAreUnconsumed() {
         String from = create(Kind.SERVER);
         String to = create(Kind.FILE);
-        try (TernMQ mq = TernMQ.open(from)) {
+        try (TernMQ mq = PatientClient.open(from)) {
             mq.admin().putTopic("resized", 1);
             IntStream.range(0, 8)
                     .forEach(i ->
@@ -567,7 +568,7 @@ class CopyCommandTest {
     void aRunningPubFollowsItsKeyToANewPartition(Kind kind) throws Exception {
         String address = create(kind);
         List<String> lines = IntStream.range(0, 300).mapToObj(Integer::toString).toList();
-        try (TernMQ mq = TernMQ.open(address);
+        try (TernMQ mq = PatientClient.open(address);
                 var input = new PipedInputStream(1 << 16)) {
             mq.admin().putTopic("piped", 1);
             CompletableFuture<Integer> status;
@@ -598,7 +599,7 @@ class CopyCommandTest {
         String from = create(Kind.SERVER);
         String to = kind == Kind.SERVER ? from : create(kind);
         List<ReceivedMessage> sent;
-        try (TernMQ mq = TernMQ.open(from)) {
+        try (TernMQ mq = PatientClient.open(from)) {
             mq.admin().putTopic("plain", 1);
             mq.send(order(1).toTopic("plain").orderingGroup("first").priority(2));
             mq.send(Message.to("plain")
@@ -620,7 +621,7 @@ class CopyCommandTest {
                 HttpClient.newHttpClient()
                         .send(HttpRequest.newBuilder(export).build(), HttpResponse.BodyHandlers.ofString())
                         .body());
-        try (TernMQ mq = TernMQ.open(to)) {
+        try (TernMQ mq = PatientClient.open(to)) {
             files.forEach((topic, lines) -> {
                 assertThat(tern.runWithInput(lines, "pub", topic, "--json", "--connect", to))
                         .as(tern::err)

@@ -24,6 +24,7 @@ import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.runtime.message.Awaiting;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import java.io.ByteArrayInputStream;
 import java.io.PrintWriter;
@@ -112,7 +113,7 @@ class DlqCommandsTest {
         String group = "billing-" + way;
         List<String> billed = new CopyOnWriteArrayList<>();
         List<String> mailed = new CopyOnWriteArrayList<>();
-        try (TernMQ mq = TernMQ.open("tern://" + server.address())) {
+        try (TernMQ mq = PatientClient.open("tern://" + server.address())) {
             mq.admin().putTopic(way, 2);
             ConsumerBuilder billing =
                     mq.consumer(group).retry(Retry.every(Duration.ofMillis(10)).attempts(1));
@@ -161,7 +162,7 @@ class DlqCommandsTest {
 
     @Test
     void retriedDeadLettersOfAnOrderingGroupAreDeliveredInOrder() {
-        try (TernMQ mq = TernMQ.open("tern://" + server.address())) {
+        try (TernMQ mq = PatientClient.open("tern://" + server.address())) {
             for (String step : List.of("created", "paid", "shipped")) {
                 mq.send(Message.to("steps").orderingGroup("order-7").body(step));
             }

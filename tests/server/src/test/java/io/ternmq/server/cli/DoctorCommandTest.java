@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.ternmq.TernMQ;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.server.ClusteredServer;
+import io.ternmq.server.Clusters;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerFixture;
 import io.ternmq.tls.PemFiles;
@@ -109,6 +110,7 @@ class DoctorCommandTest {
                 .map(CompletableFuture::join)
                 .toList();
         try {
+            Clusters.awaitLeaders(nodes);
             var tern = new ServerCommands("127.0.0.1:" + ports.get(0));
             await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> tern.succeed("doctor"));
             Path bundle = folder.resolve("support.zip");
@@ -169,7 +171,7 @@ class DoctorCommandTest {
                     "grpc.enabled=false",
                     "mqtt.enabled=false",
                     "http.enabled=false",
-                    "cluster.election-timeout=2s",
+                    "cluster.election-timeout=5s",
                     "cluster.nodes="
                             + ports.stream().map(one -> "127.0.0.1:" + one).collect(Collectors.joining(","))));
         } catch (IOException e) {

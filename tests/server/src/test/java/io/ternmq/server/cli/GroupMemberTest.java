@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Filter;
 import io.ternmq.StartAt;
-import io.ternmq.TernMQ;
 import io.ternmq.cli.client.CliConnection;
 import io.ternmq.cli.client.CliMessage;
 import io.ternmq.cli.client.MessageDetails;
@@ -15,6 +14,7 @@ import io.ternmq.cli.client.QueueAccess.Member;
 import io.ternmq.cli.client.ServerQueue;
 import io.ternmq.client.route.ServerList;
 import io.ternmq.protocol.remoting.HostPort;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -34,6 +34,7 @@ class GroupMemberTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Duration SHORT = Duration.ofMillis(300);
+    private static final Duration QUIET = SHORT.multipliedBy(4);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int QUEUES = 4;
 
@@ -45,7 +46,7 @@ class GroupMemberTest {
 
     @BeforeEach
     void start() {
-        server = ServerFixture.start(folder);
+        server = ServerFixture.startOnReservedPort(folder);
         HostPort address = new HostPort("127.0.0.1", server.server().nameServerPort());
         connection = new CliConnection(new CliConnection.Options(
                 ServerList.of(List.of(address)),
@@ -68,7 +69,7 @@ class GroupMemberTest {
         try (Member first = member()) {
             first.join();
             send(QUEUES);
-            assertThat(bodies(first)).hasSize(QUEUES);
+            assertThat(bodies(first, QUEUES)).hasSize(QUEUES);
             try (Member second = member()) {
                 second.join();
                 await().atMost(PATIENCE).untilAsserted(() -> {
@@ -109,9 +110,9 @@ class GroupMemberTest {
         send(QUEUES);
         try (Member member = member()) {
             member.join();
-            assertThat(bodies(member)).hasSize(QUEUES);
+            assertThat(bodies(member, QUEUES)).hasSize(QUEUES);
             new ServerCommands(server.address()).succeed("group reset G --topic T --to earliest");
-            assertThat(bodies(member)).hasSize(QUEUES);
+            assertThat(bodies(member, QUEUES)).hasSize(QUEUES);
         }
     }
 
@@ -181,17 +182,22 @@ class GroupMemberTest {
 
     private Member member() {
         var subscription = new QueueAccess.Subscription("G", "T", Filter.all(), StartAt.EARLIEST);
-        return new ServerQueue(connection, () -> TernMQ.open("tern://" + server.address()))
+        return new ServerQueue(connection, () -> PatientClient.open("tern://" + server.address()))
                 .member(subscription, notice -> {});
     }
 
     /** Everything until nothing more comes for a while. */
     private static List<String> bodies(Member member) {
+        return bodies(member, 0);
+    }
+
+    /** Waits longer for the first {@code expected} messages. */
+    private static List<String> bodies(Member member, int expected) {
         List<String> bodies = new ArrayList<>();
-        MessageDetails message = member.next(SHORT.multipliedBy(4));
+        MessageDetails message = member.next(expected > 0 ? PATIENCE : QUIET);
         while (message != null) {
             bodies.add(message.queueId() + "/" + message.queueOffset());
-            message = member.next(SHORT.multipliedBy(4));
+            message = member.next(bodies.size() < expected ? PATIENCE : QUIET);
         }
         return bodies;
     }

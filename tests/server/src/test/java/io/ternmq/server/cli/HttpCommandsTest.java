@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.ternmq.Receiver;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
+import io.ternmq.fixtures.FreePorts;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import io.ternmq.web.TernConsole;
 import java.io.IOException;
@@ -27,7 +29,7 @@ class HttpCommandsTest {
     @Test
     void onAServer() throws IOException {
         try (var server = ServerFixture.start(folder.resolve("data"));
-                TernMQ mq = TernMQ.open("tern://" + server.address())) {
+                TernMQ mq = PatientClient.open("tern://" + server.address())) {
             var tern = new ServerCommands(
                     "http://127.0.0.1:" + server.server().httpPorts().get(0) + "/");
             everydayCommandsWork(tern, mq);
@@ -70,7 +72,7 @@ class HttpCommandsTest {
         assertThat(invalid.err()).contains("--connect");
 
         String url;
-        try (var server = ServerFixture.start(folder.resolve("data"))) {
+        try (var server = ServerFixture.start(folder.resolve("data"), "http.port=" + FreePorts.take())) {
             url = "http://127.0.0.1:" + server.server().httpPorts().get(0);
             new ServerCommands(url).misuse("bench");
             var elsewhere = new ServerCommands(url + "/elsewhere");

@@ -8,6 +8,7 @@ import io.ternmq.Retry;
 import io.ternmq.TernMQ;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,7 +66,7 @@ class NamesInCommandsTest {
 
     private static void retriesKeepTheSpelling(ServerCommands tern, String address) {
         List<String> seen = new CopyOnWriteArrayList<>();
-        try (TernMQ mq = TernMQ.open(address)) {
+        try (TernMQ mq = PatientClient.open(address)) {
             mq.consumer("shop.billing")
                     .allocate(AllocationStrategies.average())
                     .retry(Retry.every(Duration.ofMillis(10)).attempts(2))

@@ -32,7 +32,7 @@ class OutageTest {
 
     @Test
     void linesWaitWhileTheServerIsAwayAndEachIsStoredOnce() throws Exception {
-        ServerFixture server = ServerFixture.start(folder.resolve("data"));
+        ServerFixture server = ServerFixture.startOnReservedPort(folder.resolve("data"));
         String address = server.address();
         String port = address.substring(address.indexOf(':') + 1);
         var lines = new PipedOutputStream();
@@ -89,7 +89,7 @@ class OutageTest {
 
     @Test
     void linesGoToTheServerThatIsNamedNextWhenOneIsGone() throws Exception {
-        ServerFixture gone = ServerFixture.start(folder.resolve("gone"));
+        ServerFixture gone = ServerFixture.startOnReservedPort(folder.resolve("gone"));
         var lines = new PipedOutputStream();
         try (ServerFixture left = ServerFixture.start(folder.resolve("left"))) {
             new CommandRun().run("topic", "create", "logs", "--connect", left.address());

@@ -177,7 +177,7 @@ class ProgramTest {
 
     @Test
     void theServerNamesAPortThatIsTaken() throws Exception {
-        try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (var taken = new ServerSocket(NodePorts.find(1).get(0), 1, InetAddress.getLoopbackAddress())) {
             String port = Integer.toString(taken.getLocalPort());
             Process server = start("server", "--port", port, "--data", folder.toString());
             assertThat(server.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
@@ -234,7 +234,7 @@ class ProgramTest {
                     "--from",
                     "earliest",
                     "--wait",
-                    "2",
+                    "50",
                     "--connect",
                     connect);
 

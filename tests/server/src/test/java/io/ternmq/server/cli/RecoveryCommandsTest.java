@@ -22,6 +22,7 @@ import io.ternmq.junit.TestClock;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.server.HttpApi;
 import io.ternmq.server.NodePorts;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +62,7 @@ class RecoveryCommandsTest {
                         "broker.port=" + port,
                         "grpc.enabled=false",
                         "mqtt.enabled=false");
-                TernMQ mq = TernMQ.at("tern://" + server.address()).open()) {
+                TernMQ mq = PatientClient.open("tern://" + server.address())) {
             var tern = new ServerCommands(server.address());
             mq.admin().putTopic("orders", 2, Map.of("retention.time", "365d"));
             IntStream.range(0, 20).forEach(i -> mq.send(Message.to("orders").body("old " + i)));
@@ -105,7 +106,7 @@ class RecoveryCommandsTest {
     void aRecoveryLeavesOutTheTimersThatWereCancelledSince(int shards, boolean deletes) throws Exception {
         Path backups = folder.resolve("backups");
         try (var server = start("data", shards);
-                TernMQ mq = TernMQ.open("tern://" + server.address())) {
+                TernMQ mq = PatientClient.open("tern://" + server.address())) {
             var tern = new ServerCommands(server.address());
             mq.admin().putTopic("orders", 1);
             List<SendReceipt> timers = IntStream.range(0, 6)
@@ -138,7 +139,7 @@ class RecoveryCommandsTest {
     void aSalvageRebuildsATopicWhoseCreationIsLost(int shards, int damagedShards) throws Exception {
         Path backups = folder.resolve("backups");
         try (var server = start("old", shards);
-                TernMQ mq = TernMQ.open("tern://" + server.address())) {
+                TernMQ mq = PatientClient.open("tern://" + server.address())) {
             mq.send(Message.to("deleted").body("gone"));
             mq.admin().deleteTopic("deleted");
             mq.admin().putTopic("invoices", 2);
@@ -157,7 +158,7 @@ class RecoveryCommandsTest {
                 "restore", backups.toString(), "--data", folder.resolve("new").toString(), "--salvage");
 
         try (var server = start("new", shards);
-                TernMQ mq = TernMQ.open("tern://" + server.address())) {
+                TernMQ mq = PatientClient.open("tern://" + server.address())) {
             mq.admin().putTopic("later", 8);
             assertThat(mq.admin().topic("later").orElseThrow().messages()).isZero();
             assertThat(mq.admin().messages("invoices").browse(MessageSelection.ALL))
@@ -198,9 +199,7 @@ class RecoveryCommandsTest {
     void aGroupContinuesInARecoveredTopicAndSkipsNothingNew(int shards, boolean deletes) throws Exception {
         Path backups = folder.resolve("backups");
         try (var server = start("data", shards);
-                TernMQ mq = TernMQ.at("tern://" + server.address())
-                        .set("request.timeout", "30s")
-                        .open()) {
+                TernMQ mq = PatientClient.open("tern://" + server.address())) {
             var tern = new ServerCommands(server.address());
             var engine = EngineMQ.engineOf(mq);
             engine.serverAdmin().topics().createWithTotal("orders", 5, TopicAdmin.Change.NONE);
@@ -249,7 +248,7 @@ class RecoveryCommandsTest {
                         "broker.port=" + NodePorts.find(1).get(0),
                         "grpc.enabled=false",
                         "mqtt.enabled=false");
-                TernMQ mq = TernMQ.at("tern://" + server.address()).open()) {
+                TernMQ mq = PatientClient.open("tern://" + server.address())) {
             var tern = new ServerCommands(server.address());
             mq.admin().putTopic("orders", 3);
             Producer producer = mq.producer().selector(QueueSelectors.inTurn()).open();
@@ -277,7 +276,7 @@ class RecoveryCommandsTest {
         int port = NodePorts.find(1).get(0);
         String[] settings = {"broker.port=" + port, "grpc.enabled=false", "mqtt.enabled=false"};
         List<String> read = new ArrayList<>();
-        try (TernMQ mq = TernMQ.at("tern://127.0.0.1:" + port).open()) {
+        try (TernMQ mq = PatientClient.open("tern://127.0.0.1:" + port)) {
             Reader reader;
             try (var server = ServerFixture.start(folder.resolve("old"), settings)) {
                 mq.admin().putTopic("orders", 1);

@@ -11,6 +11,7 @@ import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.server.HttpApi;
 import io.ternmq.server.NodePorts;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,9 +48,7 @@ class UnevenPartitionsTest {
                 "feature.level=2");
         tern = new ServerCommands(server.address());
         rest = new HttpApi(server.server().httpPorts().get(0), "");
-        mq = TernMQ.at("tern://" + server.address())
-                .set("request.timeout", "30s")
-                .open();
+        mq = PatientClient.open("tern://" + server.address());
         // It is in the first shard, which the extra partitions of all later topics therefore avoid.
         tern.succeed("topic create old --partitions 13");
         tern.succeed("upgrade finalize");

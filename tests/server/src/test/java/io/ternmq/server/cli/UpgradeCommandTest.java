@@ -8,6 +8,7 @@ import io.ternmq.TernMQ;
 import io.ternmq.server.ChildJvm;
 import io.ternmq.server.HttpApi;
 import io.ternmq.server.NodePorts;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ class UpgradeCommandTest {
         ServerFixture.start(folder, port, "grpc.enabled=false", "feature.level=2")
                 .close();
         try (var server = ServerFixture.start(folder, port, "grpc.enabled=false");
-                TernMQ mq = TernMQ.open("tern://" + server.address())) {
+                TernMQ mq = PatientClient.open("tern://" + server.address())) {
             var tern = new ServerCommands(server.address());
             tern.succeed("cluster add-shard --shards 2");
             tern.succeed("doctor");

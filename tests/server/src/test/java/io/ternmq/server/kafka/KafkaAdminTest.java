@@ -7,6 +7,7 @@ import io.ternmq.Message;
 import io.ternmq.TernMQ;
 import io.ternmq.kafka.api.AlterConfigsApi;
 import io.ternmq.kafka.codec.KafkaError;
+import io.ternmq.server.PatientClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,8 +77,7 @@ class KafkaAdminTest {
         create(topic, partitions);
 
         assertThat(partitions(topic)).isEqualTo(partitions);
-        try (TernMQ queue =
-                TernMQ.at(server.url()).set("request.timeout", "30s").open()) {
+        try (TernMQ queue = PatientClient.open(server.url())) {
             var producer = queue.producer().open();
             for (int i = 0; i < 6; i++) {
                 producer.send(Message.to(topic).body("plain"));
@@ -186,8 +186,7 @@ class KafkaAdminTest {
         assertThat(configs("kept")).containsAllEntriesOf(topic.configs()).containsEntry("cleanup.policy", "delete");
 
         alter("kept", "retention.ms", "90001", AlterConfigOp.OpType.SET);
-        try (TernMQ queue =
-                TernMQ.at(server.url()).set("request.timeout", "30s").open()) {
+        try (TernMQ queue = PatientClient.open(server.url())) {
             assertThat(queue.admin().topicSettings("kept").orElseThrow().attributes())
                     .containsEntry("retention.time", "90001ms")
                     .containsEntry("retention.size", "5000");
@@ -207,8 +206,7 @@ class KafkaAdminTest {
 
     @Test
     void unlimitedRetentionReplacesDeletionOnConsumption() throws Exception {
-        try (TernMQ queue =
-                TernMQ.at(server.url()).set("request.timeout", "30s").open()) {
+        try (TernMQ queue = PatientClient.open(server.url())) {
             queue.admin().putTopic("work", 1, Map.of("retention.time", "consumed"));
 
             alter("work", "retention.bytes", "5000", AlterConfigOp.OpType.SET);

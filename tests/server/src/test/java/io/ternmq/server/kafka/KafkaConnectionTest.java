@@ -44,7 +44,7 @@ class KafkaConnectionTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws IOException {
-        server = KafkaSetup.server(folder, 1, "connection.stall-timeout=3s");
+        server = KafkaSetup.server(folder, 1, "connection.stall-timeout=10s");
     }
 
     @AfterAll

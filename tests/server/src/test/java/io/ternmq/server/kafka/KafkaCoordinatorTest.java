@@ -17,6 +17,7 @@ import io.ternmq.kafka.api.OffsetFetchApi;
 import io.ternmq.kafka.api.SyncGroupApi;
 import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.runtime.EngineMQ;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -55,7 +56,7 @@ class KafkaCoordinatorTest {
     }
 
     private void administer(Consumer<ServerAdmin> operation) {
-        try (TernMQ mq = TernMQ.open("tern://" + server.address())) {
+        try (TernMQ mq = PatientClient.open("tern://" + server.address())) {
             operation.accept(EngineMQ.engineOf(mq).serverAdmin());
         }
     }

@@ -8,6 +8,7 @@ import io.ternmq.Message;
 import io.ternmq.TernMQ;
 import io.ternmq.kafka.api.FetchApi;
 import io.ternmq.kafka.codec.KafkaError;
+import io.ternmq.server.PatientClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -92,7 +93,7 @@ class KafkaFetchTest {
     void anotherProtocolsDeletionIsANullValue() throws Exception {
         try (var server = KafkaSetup.server(folder, 1);
                 var producer = server.producer();
-                TernMQ mq = TernMQ.open(server.url());
+                TernMQ mq = PatientClient.open(server.url());
                 var client = new WireClient(server.kafkaPorts().get(0))) {
             create(server, 1, "compact");
             producer.send(new ProducerRecord<>("table", "account".getBytes(UTF_8), new byte[0]))

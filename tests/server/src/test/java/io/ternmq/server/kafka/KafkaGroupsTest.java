@@ -12,6 +12,7 @@ import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.runtime.EngineMQ;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.cli.CommandRun;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -84,7 +85,7 @@ class KafkaGroupsTest {
 
     private record Installation(KafkaSetup setup, TernMQ mq, Admin kafka) implements AutoCloseable {
         static Installation of(KafkaSetup setup) {
-            return new Installation(setup, TernMQ.open(setup.url()), Admin.create(setup.clientSettings()));
+            return new Installation(setup, PatientClient.open(setup.url()), Admin.create(setup.clientSettings()));
         }
 
         ServerAdmin tern() {

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ternmq.TernMQ;
 import io.ternmq.server.HttpApi;
 import io.ternmq.server.NodePorts;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -133,7 +134,7 @@ class KafkaNamesTest {
                             .members())
                     .hasSize(1);
         }
-        try (TernMQ mq = TernMQ.open("tern://" + server.address());
+        try (TernMQ mq = PatientClient.open("tern://" + server.address());
                 var receiver = mq.receiver("java " + LONG_GROUP, TOPIC).open()) {
             assertThat(receiver.receive(1, PATIENCE, Duration.ofSeconds(20)))
                     .singleElement()

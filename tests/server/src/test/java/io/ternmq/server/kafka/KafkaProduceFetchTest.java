@@ -9,6 +9,7 @@ import io.ternmq.ReceivedMessage;
 import io.ternmq.TernMQ;
 import io.ternmq.fixtures.FreePorts;
 import io.ternmq.kafka.api.FetchApi;
+import io.ternmq.server.PatientClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +44,7 @@ class KafkaProduceFetchTest {
     @BeforeAll
     static void start(@TempDir Path folder) throws IOException {
         server = KafkaSetup.server(folder, 2);
-        mq = TernMQ.open(server.url());
+        mq = PatientClient.open(server.url());
     }
 
     @AfterAll
@@ -203,7 +204,7 @@ class KafkaProduceFetchTest {
     @Tag("slow")
     void clientsFollowTheLeadersOfACluster(@TempDir Path folder) throws Exception {
         try (KafkaSetup cluster = KafkaSetup.cluster(folder, 3);
-                TernMQ admin = TernMQ.open(cluster.url())) {
+                TernMQ admin = PatientClient.open(cluster.url())) {
             admin.admin().putTopic("spread", 6);
             int leaderPort;
             try (var producer = cluster.producer()) {
@@ -231,7 +232,7 @@ class KafkaProduceFetchTest {
     @Tag("slow")
     void aClientOfTheExternalAddressSeesOneBrokerThatServesAllShards(@TempDir Path folder) throws Exception {
         try (KafkaSetup cluster = KafkaSetup.cluster(folder, 2, "external.address=localhost:" + FreePorts.take());
-                TernMQ admin = TernMQ.open(cluster.url())) {
+                TernMQ admin = PatientClient.open(cluster.url())) {
             for (int clientPort : cluster.clientPorts()) {
                 String bootstrap = "bootstrap.servers=127.0.0.1:" + (clientPort + 5);
                 String topic = "outside-" + clientPort;

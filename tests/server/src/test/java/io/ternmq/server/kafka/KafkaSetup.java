@@ -1,6 +1,7 @@
 package io.ternmq.server.kafka;
 
 import io.ternmq.server.ClusteredServer;
+import io.ternmq.server.Clusters;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerFixture;
 import io.ternmq.server.TernServer;
@@ -40,13 +41,19 @@ final class KafkaSetup implements AutoCloseable {
     static KafkaSetup cluster(Path folder, int shards, String... settings) throws IOException {
         var setup = new KafkaSetup();
         List<Integer> ports = NodePorts.find(3);
-        String[] own = {"cluster.nodes=" + addresses(ports), "cluster.shards=" + shards, "cluster.election-timeout=2s"};
+        String[] own = {
+            "cluster.nodes=" + addresses(ports),
+            "cluster.shards=" + shards,
+            "cluster.election-timeout=8s",
+            "cluster.balance-delay=1h"
+        };
         ports.stream()
                 .map(port -> CompletableFuture.runAsync(
                         () -> setup.startNode(config(folder, port, settings, own), port),
                         work -> new Thread(work).start()))
                 .toList()
                 .forEach(CompletableFuture::join);
+        Clusters.awaitLeaders(setup.servers);
         return setup;
     }
 

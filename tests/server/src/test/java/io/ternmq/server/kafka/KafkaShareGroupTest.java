@@ -9,6 +9,7 @@ import io.ternmq.TernMQ;
 import io.ternmq.kafka.api.ShareAcknowledgeApi;
 import io.ternmq.kafka.api.ShareFetchApi;
 import io.ternmq.kafka.codec.KafkaError;
+import io.ternmq.server.PatientClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -190,7 +191,7 @@ class KafkaShareGroupTest {
         create(admin, "failing", 1, EARLIEST, "share.delivery.count.limit=3");
         send(server, "failing", List.of("accept", "release", "reject"));
         List<String> seen = new ArrayList<>();
-        try (TernMQ tern = TernMQ.open(server.url());
+        try (TernMQ tern = PatientClient.open(server.url());
                 var consumer = consumer(server, "failing", EXPLICIT)) {
             tern.admin().configureGroup("failing", group -> group.retryDelays(List.of(Duration.ofMillis(50))));
             while (seen.size() < 5) {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.ternmq.Message;
 import io.ternmq.TernMQ;
 import io.ternmq.protocol.attribute.TopicSetting;
+import io.ternmq.server.PatientClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,7 +50,7 @@ class KafkaTopicSettingsTest {
     static void start(@TempDir Path folder) throws IOException {
         server = KafkaSetup.server(folder, 1);
         admin = Admin.create(server.clientSettings());
-        mq = TernMQ.at(server.url()).set("request.timeout", "30s").open();
+        mq = PatientClient.open(server.url());
     }
 
     @AfterAll
@@ -164,8 +165,7 @@ class KafkaTopicSettingsTest {
                     Map.of("cleanup.policy", "compact", "max.compaction.lag.ms", "1", "min.insync.replicas", "2"));
             assertThatThrownBy(() -> set(client, "table", Map.of("min.insync.replicas", "3")))
                     .hasMessageContaining("at most 2");
-            try (TernMQ own =
-                    TernMQ.at(cluster.url()).set("request.timeout", "30s").open()) {
+            try (TernMQ own = PatientClient.open(cluster.url())) {
                 assertThatThrownBy(() -> own.admin().putTopic("table", 1, Map.of("min.insync.replicas", "3")))
                         .hasMessageContaining("at most 2");
             }

@@ -16,6 +16,7 @@ import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.junit.TestClock;
 import io.ternmq.runtime.EngineMQ;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.cli.CommandRun;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -127,8 +128,8 @@ class MovedRecordsTest {
         KafkaSetup from = SERVERS.get(fromShards);
         KafkaSetup to = SERVERS.get(toShards);
         String topic = create(from, "keys" + fromShards + toShards + partitions, partitions);
-        try (TernMQ source = open(from.url());
-                TernMQ target = open(to.url())) {
+        try (TernMQ source = PatientClient.open(from.url());
+                TernMQ target = PatientClient.open(to.url())) {
             IntStream.range(0, 20)
                     .forEach(i -> source.send(Message.to(topic).key("k" + i).body("old")));
             copy(from.url(), to.url(), topic);
@@ -199,7 +200,7 @@ class MovedRecordsTest {
     }
 
     private static void reschedule(String address, String topic, Duration delay) {
-        try (TernMQ mq = open(address)) {
+        try (TernMQ mq = PatientClient.open(address)) {
             DelayedQueue delayed = mq.admin().delayed(topic);
             delayed.next(100)
                     .forEach(entry -> assertThat(
@@ -217,7 +218,7 @@ class MovedRecordsTest {
                 ? SERVERS.get(1).url()
                 : copy(SERVERS.get(1).url(), queue(engine, topic), topic);
         String redriven = topic + "r";
-        try (TernMQ mq = open(address);
+        try (TernMQ mq = PatientClient.open(address);
                 Receiver receiver = mq.receiver(topic, topic).open()) {
             mq.admin().putTopic(redriven, 1);
             DeadLetterQueue dead = mq.admin().deadLetters(topic);
@@ -283,14 +284,8 @@ class MovedRecordsTest {
                 : DatabaseServer.shared(DatabaseKind.valueOf(kind)).createDatabase(name.toLowerCase(Locale.ROOT));
     }
 
-    private static TernMQ open(String address) {
-        return address.startsWith("tern:")
-                ? TernMQ.at(address).set("request.timeout", "30s").open()
-                : TernMQ.open(address);
-    }
-
     private static String create(KafkaSetup server, String topic, int partitions) {
-        try (TernMQ mq = open(server.url())) {
+        try (TernMQ mq = PatientClient.open(server.url())) {
             return EngineMQ.engineOf(mq)
                     .serverAdmin()
                     .topics()

@@ -22,6 +22,7 @@ import io.ternmq.admin.SentMessage;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.runtime.EngineMQ;
+import io.ternmq.server.PatientClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -147,8 +148,7 @@ class OwnSendsTest {
     }
 
     private static TernMQ open(KafkaSetup server) {
-        return TernMQ.at(server.url())
-                .set("request.timeout", "60s")
+        return PatientClient.at(server.url())
                 .transactions("shop", message -> TransactionChecker.Decision.UNKNOWN)
                 .open();
     }

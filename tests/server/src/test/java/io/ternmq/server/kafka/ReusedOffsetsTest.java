@@ -12,7 +12,9 @@ import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
 import io.ternmq.UnavailableException;
 import io.ternmq.server.ClusteredServer;
+import io.ternmq.server.Clusters;
 import io.ternmq.server.NodePorts;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import io.ternmq.server.TernServer;
 import io.ternmq.server.cli.CommandRun;
@@ -94,7 +96,7 @@ class ReusedOffsetsTest {
         } else {
             run("backup", path("backup"), "--connect", url);
         }
-        TernMQ mq = keep(TernMQ.open(url));
+        TernMQ mq = keep(PatientClient.open(url));
         Reader late =
                 keep(mq.reader(TOPIC).group("late").startAt(StartAt.EARLIEST).open());
         addConsumers(mq);
@@ -229,7 +231,7 @@ class ReusedOffsetsTest {
     private List<String> send(String prefix, int count) {
         List<String> bodies =
                 IntStream.range(0, count).mapToObj(i -> prefix + "-" + i).toList();
-        try (TernMQ mq = TernMQ.open(url)) {
+        try (TernMQ mq = PatientClient.open(url)) {
             bodies.forEach(body -> mq.send(Message.to(TOPIC).body(body)));
         }
         return bodies;
@@ -247,9 +249,11 @@ class ReusedOffsetsTest {
         if (loss == Loss.RESCUE) {
             settings.add("cluster.nodes=127.0.0.1:" + ports.get(0));
             settings.add("cluster.shards=1");
+            settings.add("cluster.election-timeout=5s");
         }
         ServerConfig config = ServerFixture.settings(folder.resolve(data), settings.toArray(String[]::new));
         server = loss == Loss.RESCUE ? ClusteredServer.start(config) : TernServer.start(config);
+        Clusters.awaitLeaders(List.of(server));
         await().atMost(Duration.ofMinutes(1)).until(() -> tern.run("topic", "list", "--connect", url) == 0);
     }
 

@@ -13,6 +13,7 @@ import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.server.NodePorts;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.cli.CommandRun;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -57,7 +58,7 @@ class SamePartitionsTest {
         int httpPort = NodePorts.find(1).get(0);
         httpUrl = "http://127.0.0.1:" + httpPort;
         server = KafkaSetup.server(folder, 3, "http.enabled=true", "http.port=" + httpPort);
-        mq = TernMQ.open(server.url());
+        mq = PatientClient.open(server.url());
         for (String topic : List.of(TOPIC, "sent")) {
             tern("topic create " + topic + " --partitions 5");
         }

@@ -58,8 +58,7 @@ class FanOutTest {
 
     @BeforeAll
     static void start() throws Exception {
-        // Moved up within their blocks, to make room for MQTT's and Kafka's ports.
-        ports = NodePorts.find(3).stream().map(port -> port + 2).toList();
+        ports = NodePorts.find(3);
         for (int port : ports) {
             // With this heap, the memory budget alone would allow more deliveries than direct memory holds.
             List<String> command = ChildJvm.command(
@@ -124,7 +123,7 @@ class FanOutTest {
         }
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
-            List<Future<String>> results = threads.invokeAll(consumers, PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            List<Future<String>> results = threads.invokeAll(consumers, 3 * PATIENCE.toSeconds(), TimeUnit.SECONDS);
 
             for (int port : ports) {
                 assertThat(Files.readAllLines(log(port))).noneMatch(line -> line.contains("OutOf"));

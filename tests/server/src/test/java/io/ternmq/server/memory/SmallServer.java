@@ -62,6 +62,7 @@ final class SmallServer implements AutoCloseable {
                 "--set=mqtt.topic-aliases-max=64");
         if (classPath.equals(ChildJvm.CLASS_PATH)) {
             command.add("--set=mqtt.topics-max=1000000");
+            command.add("--set=kafka.port=0");
         }
         if (heap.equals(HEAP)) { // More than the heap could hold.
             command.addAll(List.of("--set=mqtt.sessions-max=25000", "--set=mqtt.retained-max=100000"));

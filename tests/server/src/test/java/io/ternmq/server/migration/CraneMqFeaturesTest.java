@@ -22,6 +22,7 @@ import io.ternmq.TernMQ;
 import io.ternmq.TernMQException;
 import io.ternmq.server.HttpApi;
 import io.ternmq.server.NodePorts;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import io.ternmq.server.registry.RegistryFixture;
 import java.io.IOException;
@@ -80,7 +81,7 @@ class CraneMqFeaturesTest {
     @Test
     void sendsTimeOutWhileTheServerIsDownAndDataSurvivesARestart(@TempDir Path data) {
         String address;
-        try (var first = ServerFixture.start(data);
+        try (var first = ServerFixture.startOnReservedPort(data);
                 TernMQ client = connect("tern://" + first.address())) {
             address = first.address();
             client.send(Message.to("kept").body("consumed"));
@@ -192,7 +193,7 @@ class CraneMqFeaturesTest {
         Map<TernMQ, Integer> groupSizes = new ConcurrentHashMap<>();
         List<Subscription> members = new ArrayList<>();
         try (TernMQ other =
-                TernMQ.at("tern://" + server.address()).instance("other").open()) {
+                PatientClient.at("tern://" + server.address()).instance("other").open()) {
             for (TernMQ client : List.of(mq, other)) {
                 members.add(client.consumer(name)
                         .allocate(strategy)

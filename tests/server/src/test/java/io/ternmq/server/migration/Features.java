@@ -12,6 +12,7 @@ import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.Transaction;
 import io.ternmq.TransactionChecker;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import io.ternmq.server.registry.RegistryFixture;
 import java.nio.file.Path;
@@ -37,8 +38,7 @@ final class Features {
     }
 
     static TernMQ connect(String address) {
-        return TernMQ.at(address)
-                .set("request.timeout", "30s")
+        return PatientClient.at(address)
                 .transactions("producers", message -> TransactionChecker.Decision.UNKNOWN)
                 .open();
     }

@@ -55,7 +55,7 @@ class LmqFeaturesTest {
             SettingsReader reader = new SettingsReader()
                     .config(consul.address("lmq.properties"))
                     .text("data.dir", folder.resolve("data").toString(), "test");
-            List.of("nameserver.port", "broker.port", "grpc.port", "http.port", "mqtt.port")
+            List.of("nameserver.port", "broker.port", "grpc.port", "http.port", "mqtt.port", "kafka.port")
                     .forEach(port -> reader.text(port, "0", "test"));
             try (TernServer server = TernServer.start(reader.settings());
                     TernMQ client = connect("tern+" + consul.address("lmq"))) {

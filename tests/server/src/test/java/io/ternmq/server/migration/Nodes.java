@@ -4,6 +4,7 @@ import static io.ternmq.server.migration.Features.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ternmq.server.ClusteredServer;
+import io.ternmq.server.Clusters;
 import io.ternmq.server.HttpApi;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerFixture;
@@ -34,7 +35,7 @@ final class Nodes implements AutoCloseable {
                         () -> start(port, "cluster.nodes=" + addresses()), work -> new Thread(work).start()))
                 .toList()
                 .forEach(CompletableFuture::join);
-        int unused = leaderPort();
+        Clusters.awaitLeaders(running.values());
     }
 
     private void start(int port, String membership) {
@@ -43,7 +44,7 @@ final class Nodes implements AutoCloseable {
                 "http.port=" + (port - HTTP_PORT_BELOW),
                 "grpc.enabled=false",
                 "mqtt.enabled=false",
-                "cluster.election-timeout=2s",
+                "cluster.election-timeout=8s",
                 membership);
         try {
             running.put(

@@ -17,6 +17,7 @@ import io.ternmq.registry.ServiceAddress;
 import io.ternmq.registry.ServiceInstance;
 import io.ternmq.server.ClusteredServer;
 import io.ternmq.server.NodePorts;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import io.ternmq.server.TernServer;
 import io.ternmq.server.cli.DocumentedExample;
@@ -117,7 +118,7 @@ class RegistryTest {
             }
             try (ServerFixture successor = server(registry, "new")) {
                 sendUntilReceived(mq, "to the successor", received);
-                try (TernMQ direct = TernMQ.open("tern://" + successor.address())) {
+                try (TernMQ direct = PatientClient.open("tern://" + successor.address())) {
                     assertThat(direct.admin().topics()).contains("orders");
                 }
             }
@@ -309,14 +310,24 @@ class RegistryTest {
                 .text("log.retention-time", "9d", "an earlier file")
                 .config(registry.address("shop.properties"));
         Map.of(
-                        "data.dir", folder.resolve("data").toString(),
-                        "registry.credentials-file", credentialsFile(registry).toString(),
-                        "nameserver.port", "0",
-                        "broker.port", "0",
-                        "http.port", "0",
-                        "grpc.enabled", "false",
-                        "mqtt.enabled", "false",
-                        "connection.count-max", "99")
+                        "data.dir",
+                        folder.resolve("data").toString(),
+                        "registry.credentials-file",
+                        credentialsFile(registry).toString(),
+                        "nameserver.port",
+                        "0",
+                        "broker.port",
+                        "0",
+                        "http.port",
+                        "0",
+                        "kafka.port",
+                        "0",
+                        "grpc.enabled",
+                        "false",
+                        "mqtt.enabled",
+                        "false",
+                        "connection.count-max",
+                        "99")
                 .forEach((key, value) -> reader.text(key, value, "--set"));
         return reader;
     }
@@ -371,6 +382,7 @@ class RegistryTest {
     private ServerFixture server(RegistryFixture registry, String name) throws IOException {
         return ServerFixture.start(
                 folder.resolve(name),
+                "broker.port=" + NodePorts.find(1).get(0),
                 "registry.address=" + registry.address("shop"),
                 "registry.credentials-file=" + credentialsFile(registry),
                 "grpc.enabled=false",

@@ -1,0 +1,29 @@
+package io.ternmq.server;
+
+import static org.awaitility.Awaitility.await;
+
+import io.ternmq.node.ShardHandle;
+import java.time.Duration;
+import java.util.Collection;
+
+/** Waits for clusters whose nodes run in this process. */
+public final class Clusters {
+    private Clusters() {}
+
+    /**
+     * Waits until every node is ready and reaches the leader of each shard. A node's start waits only five seconds for
+     * that. Standalone servers need no wait.
+     */
+    public static void awaitLeaders(Collection<? extends AutoCloseable> servers) {
+        await("a leader for each shard")
+                .atMost(Duration.ofMinutes(3))
+                .until(() -> servers.stream()
+                        .allMatch(server -> !(server instanceof ClusteredServer node) || hasLeaders(node)));
+    }
+
+    private static boolean hasLeaders(ClusteredServer node) {
+        return node.isReady()
+                && node.node().router().shards().stream()
+                        .noneMatch(shard -> shard.state() == ShardHandle.State.LEADERLESS);
+    }
+}
