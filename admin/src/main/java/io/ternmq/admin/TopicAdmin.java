@@ -99,7 +99,7 @@ public interface TopicAdmin {
 
     /**
      * Deletes a topic's stored messages and returns their number. The topic, its offsets, its delayed messages and its
-     * groups' retries and dead letters stay.
+     * groups' retry topics and dead letters stay.
      */
     @Audited("topic purge")
     @Requires(Role.APPLICATION)

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
         name = "purge",
         description = {
             "Permanently deletes a topic's stored messages. The topic, its offsets, its delayed messages and its "
-                    + "groups' retries and dead letters stay. Asks for confirmation; without a terminal, --yes is required.",
+                    + "groups' retry topics and dead letters stay. Asks for confirmation; without a terminal, --yes is required.",
             "With --json it prints an object: topic, purged."
         },
         footer = "  tern topic purge orders --yes")

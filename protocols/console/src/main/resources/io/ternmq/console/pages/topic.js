@@ -148,7 +148,7 @@ function changeRetention(topic, reload) {
 function purgeTopic(topic, reload) {
   ask({
     title: t('Purge {name}?', { name: topic.name }),
-    text: t('This deletes {n} message{n:s}. The topic, its delayed messages, retries and dead letters stay. It cannot be undone.', { n: topic.messages }),
+    text: t('This deletes {n} message{n:s}. The topic, its delayed messages, retry topics and dead letters stay. It cannot be undone.', { n: topic.messages }),
     typed: topic.name,
     isDanger: true,
     action: t('Delete {n} message{n:s}', { n: topic.messages }),

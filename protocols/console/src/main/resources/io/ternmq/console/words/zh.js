@@ -640,7 +640,7 @@ export default {
   'Size limit per partition': '每个分区的大小上限',
   'Beyond it, the oldest messages are deleted, consumed or not. Empty for no limit.': '超过后删除最早的消息，无论是否已消费。留空表示不限制。',
   'Purge {name}?': '清空 {name}？',
-  'This deletes {n} message{n:s}. The topic, its delayed messages, retries and dead letters stay. It cannot be undone.': '将删除 {n} 条消息。主题及其延迟消息、重试消息和死信会保留。此操作无法撤销。',
+  'This deletes {n} message{n:s}. The topic, its delayed messages, retry topics and dead letters stay. It cannot be undone.': '将删除 {n} 条消息。主题及其延迟消息、重试主题和死信会保留。此操作无法撤销。',
   'Purged {n} message{n:s}': '已清空 {n} 条消息',
   'Retries and dead letters': '重试消息和死信',
   'Timers': '定时消息',
