@@ -457,7 +457,10 @@ final class ServerProcess implements AutoCloseable {
         builder.environment().put("JAVA_HOME", jdk().home().toString());
         // Not for single servers, whose resident memory is measured.
         String pages = isNode(command) ? " " + System.getProperty("jvm.pages", "") : "";
-        builder.environment().put("TERN_JAVA_OPTS", QUICK_COMPILER + " -XX:-BytecodeVerificationRemote" + pages);
+        // The tests' memory limits are those of a small machine.
+        String cores = Runtime.getRuntime().availableProcessors() > 3 ? " -XX:ActiveProcessorCount=3" : "";
+        String options = QUICK_COMPILER + " -XX:-BytecodeVerificationRemote" + pages + cores;
+        builder.environment().put("TERN_JAVA_OPTS", options);
         return builder.start();
     }
 
