@@ -104,7 +104,9 @@ final class TransactionScope implements TransactionSynchronization, BooleanSuppl
 
     /** Returns whether the thread runs a callback of a committed transaction, and has not begun a new one. */
     static boolean isAfterCommit() {
-        return getResource(KEY) instanceof TransactionScope scope && scope.hasCommitted();
+        return isActualTransactionActive()
+                && getResource(KEY) instanceof TransactionScope scope
+                && scope.hasCommitted();
     }
 
     private boolean hasCommitted() {
