@@ -82,7 +82,7 @@ class AdminCommandsTest {
 
     @Test
     void withoutUsersAReachableServerRequiresItsTokenForNonRocketMqOperations() throws Exception {
-        start("server.host=0.0.0.0");
+        start("server.host=0.0.0.0", "server.advertise=127.0.0.1");
         tern.succeed("topic create orders");
         tern.fail("alert channel ops --kind webhook --url http://127.0.0.1:1/hook --off");
         assertThat(tern.err()).contains("alerts: not on this port", "--token");
