@@ -20,20 +20,22 @@ final class FaultyDirectory implements LogDirectory {
 
     @Override
     public StorageFile open(String name, OpenMode mode) throws IOException {
-        disk.requireAlive(generation);
-        @Nullable FaultyFile file = disk.find(path + name);
-        if (mode == OpenMode.CREATE) {
-            disk.windowsRules().create(path + name, file != null);
-            if (file == null) {
-                file = disk.create(path + name);
-            } else {
-                file.truncate(0);
+        synchronized (disk) {
+            disk.requireAlive(generation);
+            @Nullable FaultyFile file = disk.find(path + name);
+            if (mode == OpenMode.CREATE) {
+                disk.windowsRules().create(path + name, file != null);
+                if (file == null) {
+                    file = disk.create(path + name);
+                } else {
+                    file.truncate(0);
+                }
             }
+            if (file == null) {
+                throw new NoSuchFileException(path + name);
+            }
+            return new FaultyHandle(disk, file, generation, disk.windowsRules().open(path + name));
         }
-        if (file == null) {
-            throw new NoSuchFileException(path + name);
-        }
-        return new FaultyHandle(disk, file, generation, disk.windowsRules().open(path + name));
     }
 
     @Override
@@ -43,37 +45,45 @@ final class FaultyDirectory implements LogDirectory {
 
     @Override
     public List<String> list() throws IOException {
-        disk.requireAlive(generation);
-        return disk.paths().stream()
-                .filter(file -> file.startsWith(path) && file.indexOf('/', path.length()) < 0)
-                .map(file -> file.substring(path.length()))
-                .toList();
+        synchronized (disk) {
+            disk.requireAlive(generation);
+            return disk.paths().stream()
+                    .filter(file -> file.startsWith(path) && file.indexOf('/', path.length()) < 0)
+                    .map(file -> file.substring(path.length()))
+                    .toList();
+        }
     }
 
     @Override
     public void delete(String name) throws IOException {
-        disk.requireAlive(generation);
-        if (disk.nextDeleteFails()) {
-            throw new IOException("injected: a file could not be deleted");
+        synchronized (disk) {
+            disk.requireAlive(generation);
+            if (disk.nextDeleteFails()) {
+                throw new IOException("injected: a file could not be deleted");
+            }
+            disk.windowsRules().delete(path + name);
+            disk.delete(path + name);
         }
-        disk.windowsRules().delete(path + name);
-        disk.delete(path + name);
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
-        disk.requireAlive(generation);
-        if (disk.find(path + from) == null) {
-            throw new NoSuchFileException(path + from);
+        synchronized (disk) {
+            disk.requireAlive(generation);
+            if (disk.find(path + from) == null) {
+                throw new NoSuchFileException(path + from);
+            }
+            disk.windowsRules().rename(path + from, path + to);
+            disk.rename(path + from, path + to);
         }
-        disk.windowsRules().rename(path + from, path + to);
-        disk.rename(path + from, path + to);
     }
 
     @Override
     public void fsync() throws IOException {
-        disk.requireAlive(generation);
-        disk.forceNames();
+        synchronized (disk) {
+            disk.requireAlive(generation);
+            disk.forceNames();
+        }
     }
 
     @Override
@@ -83,15 +93,17 @@ final class FaultyDirectory implements LogDirectory {
 
     @Override
     public Closeable lock(String name) throws IOException {
-        disk.requireAlive(generation);
-        if (!disk.lock(path + name)) {
-            throw new DirectoryLockedException(path + name + " is locked by this process");
-        }
-        return () -> {
-            if (generation == disk.generation()) {
-                disk.unlock(path + name);
+        synchronized (disk) {
+            disk.requireAlive(generation);
+            if (!disk.lock(path + name)) {
+                throw new DirectoryLockedException(path + name + " is locked by this process");
             }
-        };
+            return () -> {
+                if (generation == disk.generation()) {
+                    disk.unlock(path + name);
+                }
+            };
+        }
     }
 
     @Override

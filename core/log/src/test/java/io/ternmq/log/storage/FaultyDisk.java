@@ -1,8 +1,6 @@
 package io.ternmq.log.storage;
 
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -15,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An in-memory disk with seeded faults: a power loss drops or tears data and directory entries that were not fsynced,
- * writes and fsyncs fail on request, and its capacity is limited. It enforces {@link WindowsRules}. Not thread-safe.
+ * writes and fsyncs fail on request, and its capacity is limited. It enforces {@link WindowsRules}.
+ * Thread-safe, because a log uses it from background threads: every operation holds the disk's monitor.
  */
 public final class FaultyDisk {
     private sealed interface NameChange {
@@ -46,35 +45,12 @@ public final class FaultyDisk {
     }
 
     /** Returns the root directory as a new process sees it; invalid after the next crash or kill. */
-    public LogDirectory root() {
+    public synchronized LogDirectory root() {
         return new FaultyDirectory(this, "", generation);
     }
 
-    /** Like {@link #root}, for a log whose writer, readers and background work have their own threads. */
-    public LogDirectory synchronizedRoot() {
-        return synchronize(LogDirectory.class, root());
-    }
-
-    private <T> T synchronize(Class<T> type, Object target) {
-        return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
-                    Object result;
-                    synchronized (this) {
-                        try {
-                            result = method.invoke(target, arguments);
-                        } catch (InvocationTargetException e) {
-                            throw e.getCause();
-                        }
-                    }
-                    Class<?> returned = method.getReturnType();
-                    return result != null && (returned == LogDirectory.class || returned == StorageFile.class)
-                            ? synchronize(returned, result)
-                            : result;
-                }));
-    }
-
     /** Kills the process. Its writes stay in the page cache. */
-    public void kill() {
+    public synchronized void kill() {
         generation++;
         locks.clear();
         windowsRules.endProcess();
@@ -84,7 +60,7 @@ public final class FaultyDisk {
     }
 
     /** Simulates a power loss. */
-    public void crash() {
+    public synchronized void crash() {
         kill();
         NavigableMap<String, FaultyFile> survived = new TreeMap<>(storedNames);
         int count = random.nextInt(unforcedChanges.size() + 1);
@@ -97,37 +73,37 @@ public final class FaultyDisk {
     }
 
     /** Sets the total size of the disk. */
-    public void capacity(long bytes) {
+    public synchronized void capacity(long bytes) {
         capacityBytes = bytes;
     }
 
     /** Stops reclaiming the space of deleted files, like a file system that does so lazily. */
-    public void keepDeletedSpace() {
+    public synchronized void keepDeletedSpace() {
         keepsDeletedRoom = true;
     }
 
     /** Returns the total size of all files. */
-    public long usedBytes() {
+    public synchronized long usedBytes() {
         return keptBytes + names.values().stream().mapToLong(FaultyFile::size).sum();
     }
 
     /** After {@code count} more writes, the next one is partial and fails. */
-    public void failWriteAfter(int count) {
+    public synchronized void failWriteAfter(int count) {
         writesUntilFailure = count;
     }
 
     /** After {@code count} more fsyncs, the next one fails and marks some unwritten pages clean. */
-    public void failForceAfter(int count) {
+    public synchronized void failForceAfter(int count) {
         forcesUntilFailure = count;
     }
 
     /** Returns whether a failure from {@link #failWriteAfter} or {@link #failForceAfter} is still pending. */
-    public boolean hasPendingFailure() {
+    public synchronized boolean hasPendingFailure() {
         return writesUntilFailure >= 0 || forcesUntilFailure >= 0;
     }
 
     /** Flips a bit, in the page cache and on disk. */
-    public void flipBit(String path, long at, int bit) {
+    public synchronized void flipBit(String path, long at, int bit) {
         file(path).flipBit(at, bit);
     }
 
@@ -135,39 +111,39 @@ public final class FaultyDisk {
      * Makes reads of this range fail, replacing any earlier range; an empty range ends the fault. Rewritten sectors
      * become readable again, as on a disk that remaps them.
      */
-    public void failReads(String path, long from, long to) {
+    public synchronized void failReads(String path, long from, long to) {
         file(path).unreadable(from, to, Integer.MAX_VALUE);
     }
 
     /** Makes the next {@code count} reads of this range fail, replacing any earlier range. */
-    public void failReads(String path, long from, long to, int count) {
+    public synchronized void failReads(String path, long from, long to, int count) {
         file(path).unreadable(from, to, count);
     }
 
     /** Makes the next {@code count} deletions fail. */
-    public void failDeletes(int count) {
+    public synchronized void failDeletes(int count) {
         failingDeletes = count;
     }
 
     /** Truncates a file without the process noticing. */
-    public void truncate(String path, long size) {
+    public synchronized void truncate(String path, long size) {
         FaultyFile file = file(path);
         file.truncate(size);
         file.force();
     }
 
     /** Deletes a file without the process noticing. */
-    public void lose(String path) {
+    public synchronized void lose(String path) {
         names.remove(path);
         storedNames.remove(path);
     }
 
     /** Returns the paths of all files, sorted. */
-    public List<String> paths() {
+    public synchronized List<String> paths() {
         return List.copyOf(names.keySet());
     }
 
-    public long size(String path) {
+    public synchronized long size(String path) {
         return file(path).size();
     }
 
@@ -181,7 +157,7 @@ public final class FaultyDisk {
 
     // ---- for FaultyDirectory and FaultyHandle
 
-    int generation() {
+    synchronized int generation() {
         return generation;
     }
 
@@ -247,11 +223,11 @@ public final class FaultyDisk {
         return locks.add(path);
     }
 
-    void unlock(String path) {
+    synchronized void unlock(String path) {
         locks.remove(path);
     }
 
-    long usableBytes() {
+    synchronized long usableBytes() {
         return Math.max(0, capacityBytes - usedBytes());
     }
 

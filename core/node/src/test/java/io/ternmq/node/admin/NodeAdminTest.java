@@ -553,7 +553,7 @@ class NodeAdminTest {
         CommittedReplies replies = new CommittedReplies();
         Shard shard = Shard.open(
                 ShardSettings.of(LogSettings.defaults().withSizes(1 << 20, 16_384, 4_096), ShardSettings.Flush.ASYNC),
-                new FaultyDisk(number).synchronizedRoot(),
+                new FaultyDisk(number).root(),
                 System::currentTimeMillis,
                 System::nanoTime,
                 new ShardListener() {

@@ -138,7 +138,7 @@ final class MessagingFixture implements AutoCloseable {
             // with the table of recent sends, as in a cluster
             ShardLog log = ShardLog.open(
                     settings,
-                    new FaultyDisk(number).synchronizedRoot(),
+                    new FaultyDisk(number).root(),
                     System::currentTimeMillis,
                     listener,
                     RecentSends.forHeap(1 << 20));

@@ -142,7 +142,7 @@ class RpcTest {
     void start() throws IOException {
         Shard shard = Shard.open(
                 ShardSettings.of(LogSettings.defaults().withSizes(1 << 20, 16_384, 4_096), ShardSettings.Flush.ASYNC),
-                new FaultyDisk(0).synchronizedRoot(),
+                new FaultyDisk(0).root(),
                 System::currentTimeMillis,
                 System::nanoTime,
                 new ShardListener() {});
