@@ -83,22 +83,22 @@ final class GrpcFixture implements AutoCloseable {
     }
 
     GrpcFixture(Path folder, CreationRules creation) {
-        this(directory(folder), GrpcSettings.of("127.0.0.1", 0), creation);
+        this(directory(folder), GrpcSettings.of("127.0.0.1", 0), creation, LogSettings.defaults());
     }
 
     GrpcFixture(LogDirectory directory, GrpcSettings settings) {
-        this(directory, settings, new CreationRules(true, true));
+        this(directory, settings, new CreationRules(true, true), LogSettings.defaults());
     }
 
-    private GrpcFixture(LogDirectory directory, GrpcSettings settings, CreationRules creation) {
+    GrpcFixture(LogDirectory directory, LogSettings log) {
+        this(directory, GrpcSettings.of("127.0.0.1", 0), new CreationRules(true, true), log);
+    }
+
+    private GrpcFixture(LogDirectory directory, GrpcSettings settings, CreationRules creation, LogSettings log) {
         CommittedReplies replies = new CommittedReplies();
         try {
             shard = Shard.open(
-                    ShardSettings.of(LogSettings.defaults(), ShardSettings.Flush.ASYNC),
-                    directory,
-                    clock,
-                    clock,
-                    new ShardListener() {
+                    ShardSettings.of(log, ShardSettings.Flush.ASYNC), directory, clock, clock, new ShardListener() {
                         @Override
                         public void batchCompleted() {
                             replies.flush();

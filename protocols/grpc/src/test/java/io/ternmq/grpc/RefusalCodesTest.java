@@ -18,6 +18,7 @@ import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessagingServiceGrpc.MessagingServiceBlockingStub;
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import io.ternmq.broker.core.CreationRules;
+import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,9 @@ class RefusalCodesTest {
     @Test
     void aShardThatHasStoppedIsAnErrorOfTheServer() {
         FaultyDisk disk = new FaultyDisk(1);
-        try (GrpcFixture fixture = new GrpcFixture(disk.root(), GrpcSettings.of("127.0.0.1", 0))) {
+        // Preallocation on the maintenance thread could consume the failure that is meant for the send.
+        LogSettings log = LogSettings.defaults().withoutBackgroundThread(1);
+        try (GrpcFixture fixture = new GrpcFixture(disk.root(), log)) {
             var client = fixture.client();
             assertThat(client.sendMessage(send(message("x"))).getStatus().getCode())
                     .isEqualTo(Code.OK);
