@@ -71,7 +71,7 @@ rehearsed() { # role, work folder, arguments…
 free_port() {
     local port i
     for ((i = 0; i < 20; i++)); do
-        port=$((20000 + RANDOM % 12000))
+        port=$((30100 + RANDOM % 2600)) # above the ports that tests reserve, below the ephemeral range
         port_answers "$port" || break
     done
     echo "$port"
