@@ -13,7 +13,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>Readers on any thread scan the buffer optimistically, and afterwards check that its generation is unchanged. On
  * reuse, the generation is incremented before the first entry is overwritten.
  */
-final class KeyBuffer implements AutoCloseable {
+final class KeyBuffer implements UnsortedKeys, AutoCloseable {
     /** An entry's number must fit into 16 bits, because the sorter packs it into the low bits of the entry's hash. */
     static final int ENTRY_COUNT_MAX = 1 << 16;
 
@@ -47,7 +47,8 @@ final class KeyBuffer implements AutoCloseable {
         positionBefore = lastPosition;
     }
 
-    boolean hasCapacityFor(int added) {
+    @Override
+    public boolean hasCapacityFor(int added) {
         return count.getPlain() + added <= capacity;
     }
 
@@ -63,11 +64,13 @@ final class KeyBuffer implements AutoCloseable {
         count.setRelease(begin + hashCount);
     }
 
-    void seal() {
+    @Override
+    public void seal() {
         sealed = true;
     }
 
-    boolean isSealed() {
+    @Override
+    public boolean isSealed() {
         return sealed;
     }
 
@@ -91,7 +94,8 @@ final class KeyBuffer implements AutoCloseable {
         return positionBefore;
     }
 
-    int generation() {
+    @Override
+    public int generation() {
         return generation;
     }
 
@@ -99,12 +103,14 @@ final class KeyBuffer implements AutoCloseable {
      * Returns whether the buffer still has the given generation. If so, the buffer has not been reused, and the data
      * just read from it is valid.
      */
-    boolean validate(int expectedGeneration) {
+    @Override
+    public boolean validate(int expectedGeneration) {
         VarHandle.acquireFence();
         return generation == expectedGeneration;
     }
 
-    void find(KeyQuery query) {
+    @Override
+    public void find(KeyQuery query) {
         for (int i = count() - 1; i >= 0 && !query.isFull(); i--) {
             if (hash(i) == query.keyHash()) {
                 query.offer(query.keyHash(), position(i), timeMs(i));

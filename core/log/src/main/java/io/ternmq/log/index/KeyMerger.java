@@ -45,7 +45,7 @@ final class KeyMerger {
     }
 
     /** A merge in progress. It is written in steps, because a large one takes seconds. */
-    final class Merge implements AutoCloseable {
+    final class Merge implements KeyMerge {
         private final List<KeyRun> runs;
         private final long startPosition;
         private final Source[] sources;
@@ -61,7 +61,8 @@ final class KeyMerger {
             writer = new KeyRunWriter(directory, UNFINISHED_NAME);
         }
 
-        List<KeyRun> runs() {
+        @Override
+        public List<KeyRun> runs() {
             return runs;
         }
 
@@ -71,8 +72,8 @@ final class KeyMerger {
          * @return the merged run after the last step, otherwise null
          * @throws CorruptIndexException if a run is corrupt
          */
-        @Nullable
-        KeyRun step() throws IOException {
+        @Override
+        public @Nullable KeyRun step() throws IOException {
             if (copyStep()) {
                 return null;
             }
@@ -127,7 +128,6 @@ final class KeyMerger {
 
     private static final class Source {
         private final KeyRun run;
-        private final KeyRunSpan span;
         private final KeyRunCursor cursor;
         private long left;
         /** The hash prefix of the next entry; {@code PREFIX_END} after the last one. */
@@ -135,9 +135,8 @@ final class KeyMerger {
 
         Source(KeyRun run) throws IOException {
             this.run = run;
-            span = run.span();
             cursor = run.cursor(PAGE_ENTRY_COUNT);
-            left = span.count();
+            left = run.span().count();
             if (left > 0) {
                 cursor.moveTo(0);
                 prefix = KeyRunLayout.prefix(cursor.hash());
@@ -155,12 +154,7 @@ final class KeyMerger {
                 return;
             }
             prefix = KeyRunLayout.PREFIX_END;
-            if (cursor.crcOfPages() != span.entriesCrc()) {
-                run.markCorrupt();
-                throw new CorruptIndexException(span.fileName() + ": CRC-32C "
-                        + Integer.toHexString(cursor.crcOfPages()) + " (expected: "
-                        + Integer.toHexString(span.entriesCrc()) + ")");
-            }
+            run.checkCrc(cursor.crcOfPages());
         }
     }
 }

@@ -30,7 +30,9 @@ final class KeyRun {
             ByteBuffer header = ByteBuffer.allocate(KeyRunLayout.HEADER_BYTES);
             file.read(header, 0);
             KeyRunSpan span = KeyRunSpan.fromHeader(header.flip());
-            long expectedBytes = KeyRunLayout.HEADER_BYTES + span.count() * KeyRunLayout.ENTRY_BYTES;
+            long expectedBytes = span.hasBatches()
+                    ? BatchRunLayout.of(span).fileBytes()
+                    : KeyRunLayout.HEADER_BYTES + span.count() * KeyRunLayout.ENTRY_BYTES;
             if (file.size() != expectedBytes || !span.fileName().equals(name)) {
                 throw new CorruptIndexException(name + ": " + file.size() + " bytes of " + span.fileName()
                         + " (expected: " + expectedBytes + ")");
@@ -46,9 +48,17 @@ final class KeyRun {
         return span;
     }
 
-    /** Excludes a corrupt run from merging. Lookups still use it, because callers verify the results. */
-    void markCorrupt() {
-        corrupt = true;
+    /** Fails for a corrupt run and excludes it from merging. Lookups still use it: callers verify the results. */
+    void checkCrc(int crc) throws CorruptIndexException {
+        if (crc != span.entriesCrc()) {
+            corrupt = true;
+            throw new CorruptIndexException(span.fileName() + ": CRC-32C " + Integer.toHexString(crc) + " (expected: "
+                    + Integer.toHexString(span.entriesCrc()) + ")");
+        }
+    }
+
+    BatchRunReader batchReader(int pageBytes) {
+        return new BatchRunReader(file, BatchRunLayout.of(span), pageBytes);
     }
 
     boolean isMergeable(int level, long endPosition) {
@@ -96,6 +106,10 @@ final class KeyRun {
 
     void find(KeyQuery query) throws IOException {
         if (query.toTimeMs() < span.minTimeMs() || query.fromTimeMs() > span.maxTimeMs()) {
+            return;
+        }
+        if (span.hasBatches()) {
+            batchReader(BatchRunReader.LOOKUP_PAGE_BYTES).find(query);
             return;
         }
         KeyRunCursor cursor = cursor(KeyRunCursor.LOOKUP_PAGE_ENTRY_COUNT);

@@ -10,11 +10,11 @@ import java.util.List;
 final class KeyRunFiles {
     private KeyRunFiles() {}
 
-    /** Returns the runs, oldest first and without overlaps. */
-    static List<KeyRun> open(LogDirectory directory) throws IOException {
+    /** Returns the runs of batches or those of single records, oldest first and without overlaps. */
+    static List<KeyRun> open(LogDirectory directory, boolean ofBatches) throws IOException {
         List<KeyRun> found = new ArrayList<>();
         for (String name : directory.list()) {
-            if (KeyRunSpan.isFileName(name)) {
+            if (KeyRunSpan.isFileName(name) && name.startsWith(KeyRunSpan.BATCH_NAME_PREFIX) == ofBatches) {
                 openOrDelete(directory, name, found);
             }
         }

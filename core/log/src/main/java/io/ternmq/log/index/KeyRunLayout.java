@@ -20,6 +20,8 @@ import java.util.zip.CRC32C;
 final class KeyRunLayout {
     static final int MAGIC = 0x544b4549;
     static final short FORMAT = 1;
+    /** See {@link BatchRunLayout}. */
+    static final short BATCH_FORMAT = 2;
 
     static final int MAGIC_AT = 0;
     static final int FORMAT_AT = 4;

@@ -23,6 +23,7 @@ final class KeyRunWriter implements AutoCloseable {
     private long writtenBytes = KeyRunLayout.HEADER_BYTES;
     private long fsyncedBytes;
     private long count;
+    private int batchCount;
     private long minTimeMs = Long.MAX_VALUE;
     private long maxTimeMs = Long.MIN_VALUE;
 
@@ -33,15 +34,41 @@ final class KeyRunWriter implements AutoCloseable {
     }
 
     void append(long hash, long position, long timeMs) throws IOException {
-        if (!buffer.hasRemaining()) {
+        reserve(KeyRunLayout.ENTRY_BYTES).putLong(hash).putLong(position).putLong(timeMs);
+        count++;
+        includeTime(timeMs);
+    }
+
+    /** Appends a row to the batch table of {@link BatchRunLayout}. */
+    void appendBatch(long position, long timeMs) throws IOException {
+        reserve(BatchRunLayout.ROW_BYTES).putLong(position).putLong(timeMs);
+        batchCount++;
+        includeTime(timeMs);
+    }
+
+    /** Appends an entry that consists of the low bytes of the value. */
+    void appendPacked(long value, int bytes) throws IOException {
+        int end = reserve(Long.BYTES).position() + bytes;
+        buffer.putLong(value << (Long.SIZE - bytes * Byte.SIZE)).position(end);
+        count++;
+    }
+
+    void appendInt(int value) throws IOException {
+        reserve(Integer.BYTES).putInt(value);
+    }
+
+    private ByteBuffer reserve(int bytes) throws IOException {
+        if (buffer.remaining() < bytes) {
             flush();
             if (writtenBytes - fsyncedBytes >= FSYNC_BYTES) {
                 file.fsync();
                 fsyncedBytes = writtenBytes;
             }
         }
-        buffer.putLong(hash).putLong(position).putLong(timeMs);
-        count++;
+        return buffer;
+    }
+
+    private void includeTime(long timeMs) {
         minTimeMs = Math.min(minTimeMs, timeMs);
         maxTimeMs = Math.max(maxTimeMs, timeMs);
     }
@@ -63,7 +90,15 @@ final class KeyRunWriter implements AutoCloseable {
     KeyRun finish(int level, long firstPosition, long lastPosition, long positionBefore) throws IOException {
         flush();
         KeyRunSpan span = new KeyRunSpan(
-                level, count, firstPosition, lastPosition, positionBefore, minTimeMs, maxTimeMs, (int) crc.getValue());
+                level,
+                count,
+                firstPosition,
+                lastPosition,
+                positionBefore,
+                minTimeMs,
+                maxTimeMs,
+                (int) crc.getValue(),
+                batchCount);
         file.write(span.toHeader(), 0);
         file.fsync();
         directory.rename(unfinishedName, span.fileName());

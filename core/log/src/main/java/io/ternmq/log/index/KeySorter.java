@@ -48,7 +48,7 @@ final class KeySorter {
         distribute(buffer, count, bucketBits, next);
         int start = 0;
         for (int end : next) {
-            sortBucket(start, end);
+            sortBucket(order, start, end);
             start = end;
         }
     }
@@ -75,7 +75,7 @@ final class KeySorter {
         }
     }
 
-    private void sortBucket(int start, int end) {
+    static void sortBucket(long[] order, int start, int end) {
         if (end - start > INSERTION_SORT_MAX) {
             Arrays.sort(order, start, end);
             return;

@@ -4,35 +4,37 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** An immutable snapshot of the key index: its sorted files (runs) and its unsorted buffers, both oldest first. */
-record KeyView(List<KeyRun> runs, List<BufferGeneration> buffers) {
-    static final KeyView EMPTY = new KeyView(List.of(), List.of());
+record KeyView<B extends UnsortedKeys>(List<KeyRun> runs, List<BufferGeneration<B>> buffers) {
+    static <B extends UnsortedKeys> KeyView<B> of(List<KeyRun> runs) {
+        return new KeyView<>(runs, List.of());
+    }
 
     /** A buffer and its generation number, which changes when the buffer is reused. */
-    record BufferGeneration(KeyBuffer buffer, int generation) {}
+    record BufferGeneration<B>(B buffer, int generation) {}
 
-    KeyView withBuffer(KeyBuffer added) {
-        List<BufferGeneration> grown = new ArrayList<>(buffers);
-        grown.add(new BufferGeneration(added, added.generation()));
-        return new KeyView(runs, List.copyOf(grown));
+    KeyView<B> withBuffer(B added) {
+        List<BufferGeneration<B>> grown = new ArrayList<>(buffers);
+        grown.add(new BufferGeneration<>(added, added.generation()));
+        return new KeyView<>(runs, List.copyOf(grown));
     }
 
     /** Returns a view in which the run replaces the oldest buffer. */
-    KeyView withSorted(KeyRun run) {
+    KeyView<B> withSorted(KeyRun run) {
         List<KeyRun> grown = new ArrayList<>(runs);
         grown.add(run);
-        return new KeyView(List.copyOf(grown), buffers.subList(1, buffers.size()));
+        return new KeyView<>(List.copyOf(grown), buffers.subList(1, buffers.size()));
     }
 
     /** Returns a view in which the merged run replaces its inputs. */
-    KeyView withMerged(List<KeyRun> parts, KeyRun merged) {
+    KeyView<B> withMerged(List<KeyRun> parts, KeyRun merged) {
         List<KeyRun> left = new ArrayList<>(runs);
         left.add(left.indexOf(parts.get(0)), merged);
         left.removeAll(parts);
-        return new KeyView(List.copyOf(left), buffers);
+        return new KeyView<>(List.copyOf(left), buffers);
     }
 
-    KeyView without(List<KeyRun> removed) {
-        return new KeyView(runs.stream().filter(run -> !removed.contains(run)).toList(), buffers);
+    KeyView<B> without(List<KeyRun> removed) {
+        return new KeyView<>(runs.stream().filter(run -> !removed.contains(run)).toList(), buffers);
     }
 
     /**

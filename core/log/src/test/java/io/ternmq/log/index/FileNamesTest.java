@@ -24,7 +24,7 @@ class FileNamesTest {
     @Test
     void areTheSameInEveryLanguage() {
         assertThat(BlockSize.SMALL.fileName(3)).isEqualTo("blocks-16-0003");
-        assertThat(new KeyRunSpan(0, 1, 5, 17, -1, 0, 0, 0).fileName())
+        assertThat(new KeyRunSpan(0, 1, 5, 17, -1, 0, 0, 0, 0).fileName())
                 .isEqualTo("keys-00000000000000000005-00000000000000000017");
     }
 }
