@@ -317,6 +317,10 @@ class HomeShardsTest {
                 expected.add(nameIn(shard, "state") + "=new");
             }
             fail(failover);
+            if (failover == Failover.SESSIONS || failover == Failover.BOTH) {
+                from.awaitConnectionLoss();
+                keepsTailing.awaitConnectionLoss();
+            }
             try (var to = TestClient.connect(server.uri(), "to")) {
                 to.client.subscribe("state/#", 1);
                 for (int shard = 0; shard < SHARDS; shard++) {

@@ -222,7 +222,7 @@ class MqttServerTest {
             try (var second = TestClient.connect(server.uri(), "lost")) { // takes its place
                 until(to.received, 1);
                 assertThat(second.client.isConnected()).isTrue();
-                await().atMost(PATIENCE).until(() -> !lost.client.isConnected());
+                lost.awaitConnectionLoss();
                 assertThat(lost.disconnectReason).isEqualTo(0x8E);
             }
             assertThat(to.received).containsExactly("gone/x=bye");
@@ -242,6 +242,7 @@ class MqttServerTest {
                 until(to.received, 1);
                 assertThat(second.client.isConnected()).isTrue();
             }
+            lost.awaitConnectionLoss();
             lost.client.close(true);
         }
     }
@@ -254,6 +255,7 @@ class MqttServerTest {
         try (var stays = TestClient.connect(server.uri(), "stays", options)) {
             stays.publish("gone/y", "makes the topic", 1);
             server.restart();
+            stays.awaitConnectionLoss();
             assertThat(server.stored("gone")).isEqualTo(1);
         }
     }

@@ -32,6 +32,7 @@ final class TestClient implements MqttCallback, AutoCloseable {
     final List<MqttMessage> messages = new CopyOnWriteArrayList<>();
     final MqttClient client;
     volatile int disconnectReason = -1;
+    private volatile boolean isLost;
 
     /**
      * Paho 1.2.5 hands over a message with QoS 2 each time that it comes, without saying that it may be repeated, and drops what still waits to be handed
@@ -107,6 +108,12 @@ final class TestClient implements MqttCallback, AutoCloseable {
     @Override
     public void disconnected(MqttDisconnectResponse response) {
         disconnectReason = response.getReturnCode();
+        isLost = true;
+    }
+
+    /** Paho stops reporting a connection before it reports the reason, and may fail a close until then. */
+    void awaitConnectionLoss() {
+        await().atMost(Duration.ofMinutes(1)).until(() -> isLost && !client.isConnected());
     }
 
     @Override
