@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,10 +47,12 @@ class RaftTransportTest {
                 group.add();
                 group.serve(i);
             }
-            await().atMost(PATIENCE).until(() -> anyAllowsBatches(group));
-            int leader = IntStream.range(0, 3)
-                    .filter(i -> group.node(i).areAllUpgraded())
-                    .findFirst()
+            int leader = await().atMost(PATIENCE)
+                    .until(
+                            () -> IntStream.range(0, 3)
+                                    .filter(i -> group.node(i).areAllUpgraded())
+                                    .findFirst(),
+                            OptionalInt::isPresent)
                     .orElseThrow();
 
             group.node(leader).close();

@@ -52,7 +52,8 @@ class BackupDrillTest {
         Instant until;
         try (var cluster = new DocumentedCluster(directory.resolve("old"), SHARDS)) {
             for (String command : DocumentedCluster.documented(START).subList(0, 3)) {
-                cluster.start(command + " --set backup.destination=" + backups);
+                // An unplanned election could leave the deletion's outcome unknown, and it cannot be repeated.
+                cluster.start(command + " --set cluster.election-timeout=5s --set backup.destination=" + backups);
             }
             for (int node = 1; node <= 3; node++) {
                 cluster.node(node).awaitReady();
