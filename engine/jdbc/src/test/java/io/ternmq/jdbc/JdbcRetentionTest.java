@@ -48,6 +48,12 @@ class JdbcRetentionTest {
                     .start();
             long log = 0;
             while (log < LOGS) {
+                // Retention does not wait for a starved consumer. This round's table is rolled over but not emptied.
+                await().atMost(Duration.ofMinutes(1))
+                        .pollInSameThread()
+                        .pollDelay(Duration.ZERO)
+                        .pollInterval(Duration.ofMillis(5))
+                        .until(() -> handled.size() >= sent.size());
                 for (int i = 0; i < 5; i++) {
                     sent.add(Integer.toString(sent.size()));
                     mq.send(Message.to("news").body(sent.get(sent.size() - 1)));

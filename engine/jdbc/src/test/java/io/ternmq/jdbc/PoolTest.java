@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -188,8 +189,11 @@ class PoolTest {
 
     @Test
     void aPoolOfOneIsRejectedAtStartup() {
-        try (HikariDataSource pool =
-                pool(DatabaseServer.shared(DatabaseKind.POSTGRESQL).url(), 1)) {
+        try (HikariDataSource pool = new HikariDataSource()) {
+            // Given a URL, Hikari would make the short timeout the login timeout of every driver in this JVM.
+            pool.setDataSource(new DriverManagerDataSource(
+                    DatabaseServer.shared(DatabaseKind.POSTGRESQL).url()));
+            pool.setMaximumPoolSize(1);
             pool.setConnectionTimeout(1_000);
             assertThatThrownBy(() -> open(pool, "pool_"))
                     .isInstanceOf(UnavailableException.class)
