@@ -35,11 +35,4 @@ final class Directories {
             return paths.sorted(order).toList();
         }
     }
-
-    /** Waits until the page cache is clean. Otherwise a server's fsyncs could queue behind the writes of the one before it. */
-    static void sync() throws IOException, InterruptedException {
-        if (new ProcessBuilder("sync").start().waitFor() != 0) {
-            throw new IOException("sync failed");
-        }
-    }
 }

@@ -1,102 +1,161 @@
 package io.ternmq.bench.compare;
 
 import io.ternmq.bench.measure.JsonLine;
-import io.ternmq.bench.measure.Median;
 import io.ternmq.bench.measure.Options;
+import io.ternmq.bench.throughput.EventsCase;
+import io.ternmq.bench.throughput.EventsPlan;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /**
- * Compares Apache Kafka and TernMQ under the {@code events-load}, and prints a table of medians.
- * <pre>
- *   --tern DIR   --kafka DIR   --work DIR   --runs 3   --compression zstd|lz4|none
- *   --flush async|sync    of TernMQ; Kafka does not fsync
- *   --single              one record in each batch
- *   --messages 2000000    100000 with --single
- * </pre>
+ * Compares Apache Kafka and TernMQ under the {@code events-load}, and prints a table for each case. Takes
+ * {@code --tern DIR --kafka DIR --work DIR} and the options in {@code bench/README.md}.
  */
 public final class EventsBench {
-    private static final List<Row> ROWS = List.of(
-            new Row("bytes written to disk per event", "disk_bytes", 1),
-            new Row("bytes sent to a consumer per event", "consumer_bytes", 1),
-            new Row("sends a second", "send_s", 0),
-            new Row("server CPU per send, µs", "send_server_us", 2),
-            new Row("reads a second", "read_s", 0),
-            new Row("server CPU per read, µs", "read_server_us", 2),
-            new Row("resident memory, MiB", "rss_mib", 0),
-            new Row("resident memory without mapped files, MiB", "anon_mib", 0));
-
     private final PrintStream out;
     private final Path work;
-    private final TernMq tern;
+    private final Path tern;
     private final Kafka kafka;
+    private final List<String> servers;
+    private final List<EventsCase> cases;
+    private final EventsPlan plan;
+    private final int nodes;
     private final Flush flush;
-    private final int runs;
-    private final String load;
-
-    private record Row(String figure, String key, int decimals) {
-        double median(List<JsonLine> lines) {
-            return Median.of(lines.stream()
-                    .mapToDouble(line -> line.number(key).orElseThrow())
-                    .toArray());
-        }
-
-        String format(double value) {
-            return String.format(Locale.ROOT, "%,." + decimals + "f", value);
-        }
-    }
+    private final int linkUs;
+    private final int fsyncUs;
+    private final Map<String, String> environment = new HashMap<>();
 
     public EventsBench(Options options, PrintStream out) {
         this.out = out;
         work = options.directory("work");
-        tern = new TernMq(options.directory("tern"), work);
+        tern = options.directory("tern");
         kafka = new Kafka(options.directory("kafka"), work);
-        flush = Flush.valueOf(options.oneOf("flush", "async", "sync").toUpperCase(Locale.ROOT));
-        runs = options.positiveCount("runs", 3);
-        boolean isSingle = options.flag("single");
-        load = "--messages " + options.positiveCount("messages", isSingle ? 100_000 : 2_000_000) + " --compression "
-                + options.oneOf("compression", "zstd", "lz4", "none") + " --single " + isSingle;
+        servers = options.someOf("servers", "kafka,ternmq", List.of("kafka", "ternmq"));
+        cases = EventsCase.read(options);
+        plan = EventsPlan.read(options);
+        nodes = Integer.parseInt(options.oneOf("nodes", "1", "3"));
+        String mode = nodes == 1 ? options.oneOf("flush", "async", "sync") : options.oneOf("flush", "sync");
+        flush = Flush.valueOf(mode.toUpperCase(Locale.ROOT));
+        linkUs = options.count("link-us", 0);
+        fsyncUs = options.count("fsync-us", 0);
+        String javaOptions = options.text("java-opts", "");
+        if (!javaOptions.isEmpty()) {
+            environment.put("TERN_JAVA_OPTS", javaOptions);
+        }
         options.rejectUnknown();
+        if (hasDelays() && (nodes == 1 || servers.contains("kafka"))) {
+            throw new IllegalArgumentException("--nodes " + nodes + " --servers " + String.join(",", servers)
+                    + " (expected with --link-us or --fsync-us: --nodes 3 --servers ternmq)");
+        }
+    }
+
+    private boolean hasDelays() {
+        return linkUs > 0 || fsyncUs > 0;
     }
 
     public int run() throws IOException, InterruptedException {
         Children.endWithThisProcess();
-        List<JsonLine> theirs = new ArrayList<>();
-        List<JsonLine> ours = new ArrayList<>();
-        for (int run = 0; run < runs; run++) {
-            theirs.add(measure(kafka, Flush.ASYNC));
-            ours.add(measure(tern, flush));
-        }
-        out.println(load + " --flush " + flush.name().toLowerCase(Locale.ROOT) + " --runs " + runs);
-        out.println("| figure | TernMQ | Kafka | ratio |");
-        for (Row row : ROWS) {
-            double own = row.median(ours);
-            double peer = row.median(theirs);
-            out.printf(
-                    Locale.ROOT,
-                    "| %s | %s | %s | %.2f × |%n",
-                    row.figure(),
-                    row.format(own),
-                    row.format(peer),
-                    own / peer);
+        if (hasDelays()) {
+            List<JsonLine> lines = measureWithDelays();
+            for (EventsCase load : cases) {
+                print(load.label() + " | with delays | without", rounds(lines, load, true), rounds(lines, load, false));
+            }
+        } else {
+            List<JsonLine> ours = servers.contains("ternmq") ? measureTern() : List.of();
+            List<JsonLine> theirs = servers.contains("kafka") ? measureKafka() : List.of();
+            for (EventsCase load : cases) {
+                List<JsonLine> baseline =
+                        load.onKafka().map(peer -> rounds(theirs, peer, false)).orElse(List.of());
+                print(load.label() + " | TernMQ | Kafka", rounds(ours, load, false), baseline);
+            }
         }
         out.flush();
         return 0;
     }
 
-    private JsonLine measure(Contender contender, Flush mode) throws IOException, InterruptedException {
-        Tool client = new Tool(work).with(kafka.libraryDirectory(), "zstd-").with(kafka.libraryDirectory(), "lz4-");
-        Directories.sync();
-        try (Server server = contender.start(mode)) {
-            String arguments = load + " --pids " + Bench.pids(server.processes());
-            JsonLine line = client.run("events-load", List.of(arguments.split(" ", -1)));
-            out.println(contender.name() + " " + line);
-            out.flush();
-            return line;
+    private static List<JsonLine> rounds(List<JsonLine> lines, EventsCase load, boolean isDelayed) {
+        return lines.stream()
+                .filter(line -> line.text("case").equals(load.label()))
+                .filter(line -> Boolean.parseBoolean(line.text("delayed")) == isDelayed)
+                .toList();
+    }
+
+    private void print(String heading, List<JsonLine> measured, List<JsonLine> baseline) {
+        out.printf("%n| %s | ratio |%n|---|---:|---:|---:|%n", heading);
+        EventsTable.rows(measured, baseline).forEach(out::println);
+    }
+
+    private List<JsonLine> measureKafka() throws IOException, InterruptedException {
+        List<EventsCase> loads = cases.stream()
+                .flatMap(load -> load.onKafka().stream())
+                .distinct()
+                .toList();
+        if (loads.isEmpty()) {
+            return List.of();
         }
+        try (Server server = kafka.start(nodes)) {
+            List<JsonLine> lines = measure(kafka.name(), server, kafka.dataDirectory(), loads, List.of());
+            server.kill(); // saves the controlled shutdown; TernMQ stops normally, so that JFR writes its recording
+            return lines;
+        }
+    }
+
+    private List<JsonLine> measureTern() throws IOException, InterruptedException {
+        if (nodes == 1) {
+            var single = new TernMq(tern, work, environment);
+            try (Server server = single.start(flush)) {
+                return measure(single.name(), server, single.dataDirectory(), cases, List.of());
+            }
+        }
+        var cluster = new TernMqCluster(tern, work, 1, environment);
+        try (Server server = cluster.start(flush)) {
+            return measure(cluster.name(), server, cluster.dataDirectory(), cases, addresses(cluster));
+        }
+    }
+
+    private List<JsonLine> measureWithDelays() throws IOException, InterruptedException {
+        try (var delays = new DelayInjector(work, TernMqCluster.peerPorts(), linkUs, fsyncUs)) {
+            environment.putAll(delays.environment());
+            var cluster = new TernMqCluster(tern, work, 1, environment);
+            List<String> arguments = new ArrayList<>(addresses(cluster));
+            arguments.addAll(List.of("--delay-switch", delays.switchFile().toString()));
+            try (Server server = cluster.start(flush)) {
+                delays.requireInUse();
+                return measure(cluster.name(), server, cluster.dataDirectory(), cases, arguments);
+            }
+        }
+    }
+
+    private static List<String> addresses(TernMqCluster cluster) {
+        return List.of(
+                "--address",
+                cluster.kafkaAddress(),
+                "--tern-address",
+                "tern://" + cluster.address().replace(';', ','));
+    }
+
+    private List<JsonLine> measure(String name, Server server, Path data, List<EventsCase> loads, List<String> more)
+            throws IOException {
+        List<String> arguments = new ArrayList<>(plan.arguments());
+        arguments.addAll(List.of("--cases", String.join(",", EventsCase.labels(loads))));
+        arguments.addAll(List.of("--pids", Bench.pids(server.processes()), "--data", data.toString()));
+        arguments.addAll(more);
+        List<JsonLine> lines = new ArrayList<>();
+        try (Tool.Running client =
+                new Tool(work).with(tern.resolve("lib"), "netty-").start("events-load", arguments)) {
+            while (lines.size() < loads.size() * plan.runs() * (hasDelays() ? 2 : 1)) {
+                JsonLine line = client.nextLine();
+                lines.add(line);
+                out.println(name + " " + line);
+                out.flush();
+            }
+        }
+        return lines;
     }
 }

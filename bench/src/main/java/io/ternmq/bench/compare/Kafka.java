@@ -37,7 +37,7 @@ record Kafka(Path libraryDirectory, Path workDirectory) implements Contender {
     /** Starts brokers that replicate every partition on all of them. The first one is also the controller. */
     Server start(int brokers) throws IOException, InterruptedException {
         Path configuration = Directories.recreate(workDirectory.resolve("kafka-conf"));
-        Path data = Directories.recreate(workDirectory.resolve("kafka-data"));
+        Path data = Directories.recreate(dataDirectory());
         String clusterId = newId();
         ServerProcesses server = new ServerProcesses(workDirectory.resolve("logs"));
         for (int node = 1; node <= brokers; node++) {
@@ -49,6 +49,10 @@ record Kafka(Path libraryDirectory, Path workDirectory) implements Contender {
             server.start("kafka-" + node, command("1g", "kafka.Kafka", List.of(properties.toString())), Map.of(), port);
         }
         return server;
+    }
+
+    Path dataDirectory() {
+        return workDirectory.resolve("kafka-data");
     }
 
     private void format(String clusterId, Path properties) throws IOException, InterruptedException {

@@ -1,6 +1,7 @@
 package io.ternmq.bench.compare;
 
 import io.ternmq.bench.measure.JsonLine;
+import io.ternmq.bench.measure.MachineDisks;
 import io.ternmq.bench.measure.Median;
 import io.ternmq.bench.measure.Options;
 import java.io.IOException;
@@ -98,7 +99,7 @@ public final class KafkaBench {
         if (!only.matcher(setup).find()) {
             return;
         }
-        Directories.sync();
+        MachineDisks.sync();
         try (Server server = starter.start()) {
             List<String> arguments = new ArrayList<>(List.of("--client", setup.startsWith("kafka") ? "kafka" : "tern"));
             arguments.addAll(List.of("--messages", Integer.toString(count), "--pids", Bench.pids(server.processes())));

@@ -1,5 +1,6 @@
 package io.ternmq.bench.compare;
 
+import io.ternmq.bench.measure.MachineDisks;
 import io.ternmq.bench.measure.Median;
 import io.ternmq.bench.measure.Options;
 import java.io.IOException;
@@ -89,7 +90,7 @@ public final class KafkaToolsBench {
         if (!only.matcher(setup).matches()) {
             return;
         }
-        Directories.sync();
+        MachineDisks.sync();
         try (Server server = contender.start(flush)) {
             sendFirstRecord();
             record(setup, "start to the first acknowledged record, ms", (double)

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -13,9 +14,27 @@ import java.util.stream.IntStream;
  * @param distributionDirectory holds {@code bin/tern}
  * @param workDirectory for data and logs
  * @param shards the number of shards
+ * @param environment additional variables of the server processes
  */
-record TernMqCluster(Path distributionDirectory, Path workDirectory, int shards) implements ClusterContender {
+record TernMqCluster(Path distributionDirectory, Path workDirectory, int shards, Map<String, String> environment)
+        implements ClusterContender {
     private static final List<Integer> NODES = List.of(Ports.BROKER, Ports.BROKER + 1_000, Ports.BROKER + 2_000);
+    private static final int PEER_PORT_OFFSET = 1;
+    private static final int KAFKA_PORT_OFFSET = -5;
+
+    TernMqCluster(Path distributionDirectory, Path workDirectory, int shards) {
+        this(distributionDirectory, workDirectory, shards, Map.of());
+    }
+
+    static List<Integer> peerPorts() {
+        return NODES.stream().map(port -> port + PEER_PORT_OFFSET).toList();
+    }
+
+    String kafkaAddress() {
+        return NODES.stream()
+                .map(port -> "127.0.0.1:" + (port + KAFKA_PORT_OFFSET))
+                .collect(Collectors.joining(","));
+    }
 
     @Override
     public String name() {
@@ -64,14 +83,14 @@ record TernMqCluster(Path distributionDirectory, Path workDirectory, int shards)
             command.addAll(List.of("--data", dataDirectory().resolve("n" + port).toString()));
             command.addAll(List.of("--port", Integer.toString(port)));
             command.addAll(options);
-            servers.start("ternmq-" + port, command, Map.of(), port);
+            servers.start("ternmq-" + port, command, environment, port);
         }
         for (int port : ports) { // a node listens before the cluster has a leader
             servers.awaitOutput("ternmq-" + port, " is ready");
         }
     }
 
-    private Path dataDirectory() {
+    Path dataDirectory() {
         return workDirectory.resolve("ternmq-cluster-data");
     }
 

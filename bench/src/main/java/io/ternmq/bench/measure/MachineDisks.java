@@ -11,6 +11,13 @@ public final class MachineDisks {
 
     private MachineDisks() {}
 
+    /** Waits until the page cache is clean. Otherwise a server's fsyncs could queue behind the writes of the one before it. */
+    public static void sync() throws IOException, InterruptedException {
+        if (new ProcessBuilder("sync").start().waitFor() != 0) {
+            throw new IOException("sync failed");
+        }
+    }
+
     /** Returns the bytes written to all disks so far. Data that is only in the page cache does not count. */
     public static long writtenBytes() {
         try {

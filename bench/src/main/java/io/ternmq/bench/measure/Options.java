@@ -76,6 +76,40 @@ public final class Options {
     }
 
     /**
+     * Returns the distinct values of a comma-separated list.
+     *
+     * @throws IllegalArgumentException if one is none of the choices
+     */
+    public List<String> someOf(String key, String defaultValue, List<String> choices) {
+        Set<String> chosen = new LinkedHashSet<>(List.of(text(key, defaultValue).split(",", -1)));
+        for (String value : chosen) {
+            if (!choices.contains(value)) {
+                throw new IllegalArgumentException(
+                        "--" + key + ": '" + value + "' (expected: any of " + String.join(", ", choices) + ")");
+            }
+        }
+        return List.copyOf(chosen);
+    }
+
+    /**
+     * Returns comma-separated {@code NAME=VALUE} pairs, by default none.
+     *
+     * @throws IllegalArgumentException if one is malformed
+     */
+    public Map<String, String> settings(String key) {
+        String pairs = text(key, "");
+        Map<String, String> settings = new LinkedHashMap<>();
+        for (String pair : pairs.isEmpty() ? new String[0] : pairs.split(",", -1)) {
+            int equals = pair.indexOf('=');
+            if (equals < 1) {
+                throw new IllegalArgumentException("--" + key + ": '" + pair + "' (expected: NAME=VALUE)");
+            }
+            settings.put(pair.substring(0, equals), pair.substring(equals + 1));
+        }
+        return settings;
+    }
+
+    /**
      * Reads an option whose value is in seconds and returns it in milliseconds.
      *
      * @throws IllegalArgumentException if the value is not a number

@@ -64,7 +64,7 @@ public record ProcessGroup(List<Long> pids) {
         return sum("status", "Threads");
     }
 
-    /** Returns the bytes written to files so far, in whole pages, including those still in the page cache. */
+    /** Returns the bytes of page cache dirtied so far, in whole folios, which can be far more than reach the disk. */
     public long writtenBytes() {
         return sum("io", "write_bytes");
     }

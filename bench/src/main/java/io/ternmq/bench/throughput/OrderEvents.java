@@ -2,6 +2,7 @@ package io.ternmq.bench.throughput;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ternmq.Message;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -10,6 +11,7 @@ import java.util.Locale;
 import java.util.Random;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.header.Header;
 
 /** A shop's JSON events of about 330 bytes, each with a key and two headers. They are the same in every run. */
 final class OrderEvents {
@@ -21,13 +23,13 @@ final class OrderEvents {
 
     private final List<ProducerRecord<byte[], byte[]>> events = new ArrayList<>();
 
-    OrderEvents(String topic, int count) {
+    OrderEvents(int count) {
         var random = new Random(1);
         HexFormat hex = HexFormat.of();
         for (int i = 0; i < Math.min(count, DISTINCT_MAX); i++) {
             String order = "order-" + random.nextInt(10_000_000);
             var event = new ProducerRecord<>(
-                    topic, order.getBytes(UTF_8), json(order, i, random).getBytes(UTF_8));
+                    "orders", order.getBytes(UTF_8), json(order, i, random).getBytes(UTF_8));
             String trace = "00-" + hex.toHexDigits(random.nextLong()) + hex.toHexDigits(random.nextLong()) + "-"
                     + hex.toHexDigits(random.nextLong()) + "-01";
             event.headers().add("__TypeId__", "shop.orders.OrderChanged".getBytes(UTF_8));
@@ -56,12 +58,29 @@ final class OrderEvents {
                 random.nextInt(100_000));
     }
 
-    ProducerRecord<byte[], byte[]> get(int number) {
-        return events.get(number % events.size());
+    /** Returns the distinct events, for Kafka's client. */
+    List<ProducerRecord<byte[], byte[]>> records(String topic) {
+        return events.stream()
+                .map(event -> new ProducerRecord<>(topic, null, event.key(), event.value(), event.headers()))
+                .toList();
+    }
+
+    /** Returns the distinct events, for TernMQ's client. */
+    List<Message> messages(String topic) {
+        List<Message> messages = new ArrayList<>();
+        for (ProducerRecord<byte[], byte[]> event : events) {
+            Message message =
+                    Message.to(topic).key(new String(event.key(), UTF_8)).body(event.value());
+            for (Header header : event.headers()) {
+                message = message.property(header.key(), new String(header.value(), UTF_8));
+            }
+            messages.add(message);
+        }
+        return messages;
     }
 
     boolean matches(int number, ConsumerRecord<byte[], byte[]> read) {
-        ProducerRecord<byte[], byte[]> sent = get(number);
+        ProducerRecord<byte[], byte[]> sent = events.get(number % events.size());
         return Arrays.equals(sent.key(), read.key())
                 && Arrays.equals(sent.value(), read.value())
                 && Arrays.equals(sent.headers().toArray(), read.headers().toArray());
