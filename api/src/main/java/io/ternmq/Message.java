@@ -1,8 +1,10 @@
 package io.ternmq;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -10,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message to send. Immutable: each setter returns a copy, so a message can serve as a template.
@@ -25,12 +28,27 @@ public final class Message {
 
     private static final byte[] NO_BODY = {};
 
+    /** Stands for a null body, by its identity. */
+    private static final Object NULL_BODY = new Object();
+
     private final String topic;
     private final Object body;
     private final List<String> keys;
     private final Map<String, String> properties;
     private final Routing routing;
     private final Optional<String> id;
+    private final Binary binary;
+
+    /**
+     * The fields of which the keys and properties are views.
+     *
+     * @param key null if only text keys were set
+     * @param headers null if only properties were set
+     */
+    @SuppressWarnings("ArrayRecordComponent") // instances are never compared
+    private record Binary(byte @Nullable [] key, @Nullable List<MessageHeader> headers) {
+        static final Binary NONE = new Binary(null, null);
+    }
 
     /** The fields that determine when and to which consumers the message is delivered. */
     private record Routing(
@@ -51,13 +69,15 @@ public final class Message {
             List<String> keys,
             Map<String, String> properties,
             Routing routing,
-            Optional<String> id) {
+            Optional<String> id,
+            Binary binary) {
         this.topic = topic;
         this.body = body;
         this.keys = keys;
         this.properties = properties;
         this.routing = routing;
         this.id = id;
+        this.binary = binary;
     }
 
     /**
@@ -67,7 +87,8 @@ public final class Message {
      * @return a message with an empty body
      */
     public static Message to(String topic) {
-        return new Message(present("topic", topic), NO_BODY, List.of(), Map.of(), Routing.NONE, Optional.empty());
+        return new Message(
+                present("topic", topic), NO_BODY, List.of(), Map.of(), Routing.NONE, Optional.empty(), Binary.NONE);
     }
 
     /**
@@ -77,7 +98,7 @@ public final class Message {
      * @return a modified copy
      */
     public Message toTopic(String newTopic) {
-        return new Message(present("topic", newTopic), body, keys, properties, routing, id);
+        return new Message(present("topic", newTopic), body, keys, properties, routing, id, binary);
     }
 
     /**
@@ -92,7 +113,7 @@ public final class Message {
             throw new IllegalArgumentException(
                     "id: '" + newId + "' (expected: 1 to " + ID_CHARS_MAX + " characters without spaces)");
         }
-        return new Message(topic, body, keys, properties, routing, Optional.of(newId));
+        return new Message(topic, body, keys, properties, routing, Optional.of(newId), binary);
     }
 
     private static boolean isVisible(int character) {
@@ -107,7 +128,16 @@ public final class Message {
      * @return a modified copy
      */
     public Message body(Object newBody) {
-        return new Message(topic, Objects.requireNonNull(newBody, "body"), keys, properties, routing, id);
+        return new Message(topic, Objects.requireNonNull(newBody, "body"), keys, properties, routing, id, binary);
+    }
+
+    /**
+     * Makes the body null, which is a null value for Kafka's consumers. In a compacted topic it deletes the key.
+     *
+     * @return a modified copy
+     */
+    public Message nullBody() {
+        return body(NULL_BODY);
     }
 
     /**
@@ -131,13 +161,39 @@ public final class Message {
     public Message keys(Collection<String> moreKeys) {
         List<String> more = new ArrayList<>(keys);
         for (String key : moreKeys) {
-            if (key.isBlank() || key.chars().anyMatch(c -> c != ' ' && Character.isWhitespace(c))) {
+            if (!isTextKey(key)) {
                 throw new IllegalArgumentException(
                         "key: '" + key + "' (expected: not blank, with no white space but spaces)");
             }
+            if (binary.key != null && keys.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "key: '" + key + "' (expected: none, as the message has a binary key)");
+            }
             more.add(key);
         }
-        return new Message(topic, body, Collections.unmodifiableList(more), properties, routing, id);
+        return new Message(topic, body, Collections.unmodifiableList(more), properties, routing, id, binary);
+    }
+
+    /**
+     * Sets a key of any bytes, as Kafka's producers do, in place of all other keys. It selects the partition like a
+     * {@linkplain #key text key}, and is the same as one if it is that key's UTF-8.
+     *
+     * @param key the bytes, which are copied; may be empty
+     * @return a modified copy
+     */
+    public Message binaryKey(byte[] key) {
+        List<String> view = MessageHeader.decode(key).filter(text -> isStorable(text) && isTextKey(text)).stream()
+                .toList();
+        return new Message(topic, body, view, properties, routing, id, new Binary(key.clone(), binary.headers));
+    }
+
+    private static boolean isTextKey(String key) {
+        return !key.isBlank() && key.chars().noneMatch(c -> c != ' ' && Character.isWhitespace(c));
+    }
+
+    /** U+0002 ends a stored property. */
+    private static boolean isStorable(String text) {
+        return !text.isEmpty() && text.indexOf('\u0002') < 0;
     }
 
     /**
@@ -157,7 +213,8 @@ public final class Message {
     }
 
     /**
-     * Sets a user property, which consumers can read and filter by.
+     * Sets a user property, which consumers can read and filter by. It is a {@linkplain #header header} whose value is
+     * text, and replaces all headers of that name.
      *
      * @param name a non-empty name; reserved names are rejected when the message is sent
      * @param value a non-empty value without the control characters U+0001 and U+0002
@@ -178,7 +235,44 @@ public final class Message {
         Map<String, String> more = new LinkedHashMap<>(properties);
         moreProperties.forEach(
                 (name, value) -> more.put(present("property", name), present("property " + name, value)));
-        return new Message(topic, body, keys, Collections.unmodifiableMap(more), routing, id);
+        if (binary.headers != null) {
+            List<MessageHeader> all = new ArrayList<>(binary.headers);
+            all.removeIf(header -> moreProperties.containsKey(header.name()));
+            moreProperties.forEach((name, value) -> all.add(MessageHeader.ofText(name, value)));
+            return headers(all);
+        }
+        return new Message(topic, body, keys, Collections.unmodifiableMap(more), routing, id, binary);
+    }
+
+    /**
+     * Appends a header. Headers keep their order, and names may repeat.
+     *
+     * @param name any name
+     * @param value the bytes, which are copied; null differs from empty
+     * @return a modified copy
+     */
+    public Message header(String name, byte @Nullable [] value) {
+        List<MessageHeader> all = new ArrayList<>(headers());
+        all.add(MessageHeader.of(name, value));
+        return headers(all);
+    }
+
+    /**
+     * Replaces all headers, and with them all properties.
+     *
+     * @param newHeaders the headers in order, such as those of a received message
+     * @return a modified copy
+     */
+    public Message headers(List<MessageHeader> newHeaders) {
+        List<MessageHeader> all = List.copyOf(newHeaders);
+        Map<String, String> view = new LinkedHashMap<>();
+        for (MessageHeader header : all) {
+            header.text()
+                    .filter(text -> isStorable(text) && isStorable(header.name()))
+                    .ifPresentOrElse(text -> view.put(header.name(), text), () -> view.remove(header.name()));
+        }
+        return new Message(
+                topic, body, keys, Collections.unmodifiableMap(view), routing, id, new Binary(binary.key, all));
     }
 
     /**
@@ -290,7 +384,68 @@ public final class Message {
      * @return the value given to {@link #body(Object)}, or an empty byte array
      */
     public Object body() {
-        return body;
+        return isBodyNull() ? NO_BODY : body;
+    }
+
+    /**
+     * Returns whether the body, which is then empty, stands for null.
+     *
+     * @return true after {@link #nullBody}
+     */
+    public boolean isBodyNull() {
+        return NULL_BODY.equals(body);
+    }
+
+    /**
+     * Returns the key as bytes.
+     *
+     * @return a copy of the binary key, or else the first key in UTF-8, or empty
+     */
+    public Optional<byte[]> binaryKey() {
+        if (binary.key != null) {
+            return Optional.of(binary.key.clone());
+        }
+        return keys.isEmpty() ? Optional.empty() : Optional.of(keys.get(0).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Returns the headers, which include the properties.
+     *
+     * @return an unmodifiable list, in order
+     */
+    public List<MessageHeader> headers() {
+        return binary.headers != null
+                ? binary.headers
+                : properties.entrySet().stream()
+                        .map(each -> MessageHeader.ofText(each.getKey(), each.getValue()))
+                        .toList();
+    }
+
+    /**
+     * Returns whether a binary key, a header or a null body was set.
+     *
+     * @return false if {@link #keys()}, {@link #properties()} and {@link #body()} are sure to show everything
+     */
+    public boolean hasBinaryFields() {
+        return binary.key != null || binary.headers != null || isBodyNull();
+    }
+
+    /**
+     * Returns the text whose hash selects the partition by default.
+     *
+     * @return the ordering group, or else the first key, or else {@code b} and the binary key in unpadded Base64; the
+     *     empty string if there is none of these
+     */
+    public String routingKey() {
+        if (routing.orderingGroup.isPresent()) {
+            return routing.orderingGroup.get();
+        }
+        if (!keys.isEmpty()) {
+            return keys.get(0);
+        }
+        return binary.key == null
+                ? ""
+                : "b" + Base64.getEncoder().withoutPadding().encodeToString(binary.key);
     }
 
     /**
@@ -312,7 +467,7 @@ public final class Message {
     }
 
     /**
-     * Returns the user properties.
+     * Returns the user properties: the last header of each name, if its value is non-empty text.
      *
      * @return an unmodifiable map
      */
@@ -380,7 +535,7 @@ public final class Message {
     }
 
     private Message with(Routing newRouting) {
-        return new Message(topic, body, keys, properties, newRouting, id);
+        return new Message(topic, body, keys, properties, newRouting, id, binary);
     }
 
     private static String present(String what, String value) {

@@ -61,12 +61,12 @@ public final class QueueSelectors {
         return new QueueSelector() {
             @Override
             public Partition select(Message message, List<Partition> partitions) {
-                return partitions.get(Math.floorMod(spread(hashOf(message)), partitions.size()));
+                return partitions.get(Math.floorMod(spread(message.routingKey().hashCode()), partitions.size()));
             }
 
             @Override
             public boolean isBound(Message message) {
-                return message.orderingGroup().isPresent() || !message.keys().isEmpty();
+                return !message.routingKey().isEmpty();
             }
         };
     }
@@ -79,13 +79,6 @@ public final class QueueSelectors {
      */
     public static QueueSelector leastLatency() {
         return new LeastLatencySelector(InstantSource.system());
-    }
-
-    private static int hashOf(Message message) {
-        List<String> keys = message.keys();
-        return message.orderingGroup()
-                .map(String::hashCode)
-                .orElseGet(() -> keys.isEmpty() ? 0 : keys.get(0).hashCode());
     }
 
     /** Mixes the bits, because similar strings have similar hash codes. */

@@ -1,6 +1,7 @@
 package io.ternmq;
 
 import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,15 @@ public interface ReceivedMessage {
      * @return the bytes, which the caller may modify
      */
     byte[] body();
+
+    /**
+     * Returns whether the body, which is then empty, stands for null.
+     *
+     * @return true if it was sent with {@link Message#nullBody}, or as a null value by a Kafka producer
+     */
+    default boolean isBodyNull() {
+        return false;
+    }
 
     /**
      * Returns the body decoded as UTF-8.
@@ -77,6 +87,26 @@ public interface ReceivedMessage {
     Optional<String> key();
 
     /**
+     * Returns the key as bytes.
+     *
+     * @return a copy of the binary key, or else the first key in UTF-8, or empty
+     */
+    default Optional<byte[]> binaryKey() {
+        return key().map(key -> key.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Returns the headers, which include the properties.
+     *
+     * @return an unmodifiable list, in the order of sending; names may repeat
+     */
+    default List<MessageHeader> headers() {
+        return properties().entrySet().stream()
+                .map(each -> MessageHeader.ofText(each.getKey(), each.getValue()))
+                .toList();
+    }
+
+    /**
      * Returns the tag.
      *
      * @return the tag, or empty
@@ -84,7 +114,7 @@ public interface ReceivedMessage {
     Optional<String> tag();
 
     /**
-     * Returns the user properties.
+     * Returns the user properties: the last header of each name that is not reserved, if its value is non-empty text.
      *
      * @return the properties by name
      */

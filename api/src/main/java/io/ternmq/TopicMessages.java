@@ -49,6 +49,17 @@ public interface TopicMessages {
     List<ReceivedMessage> withKey(String key, int countMax);
 
     /**
+     * Looks up messages by a key of any bytes.
+     *
+     * @param key the binary key, or one of the text keys in UTF-8
+     * @param countMax as for {@link #withKey}
+     * @return the messages, newest first
+     */
+    default List<ReceivedMessage> withBinaryKey(byte[] key, int countMax) {
+        throw new UnsupportedException("this implementation cannot look up messages by a binary key");
+    }
+
+    /**
      * Returns the state of a message in each group.
      *
      * @param id the id from the send receipt

@@ -48,4 +48,25 @@ class MessageTest {
         assertThatThrownBy(() -> template.priority(-1)).hasMessage("priority: -1 (expected: 0 or more)");
         assertThatThrownBy(() -> template.keys(List.of("a", ""))).isInstanceOf(IllegalArgumentException.class);
     }
+
+    @Test
+    void propertiesAreAViewOfTheHeaders() {
+        Message message = Message.to("t")
+                .property("a", "1")
+                .property("b", "2")
+                .header("a", new byte[] {'3'})
+                .header("b", null);
+        assertThat(message.headers()).hasToString("[a=1, b=2, a=3, b]");
+        assertThat(message.properties()).hasToString("{a=3}");
+        assertThat(message.property("a", "4").headers()).hasToString("[b=2, b, a=4]");
+    }
+
+    @Test
+    void aBinaryKeyIsTheOnlyKey() {
+        Message message = Message.to("t").key("text").binaryKey(new byte[] {-1});
+        assertThat(message.keys()).isEmpty();
+        assertThat(message.routingKey()).isEqualTo("b/w");
+        assertThat(message.binaryKey(new byte[] {'k'}).keys()).containsExactly("k");
+        assertThatThrownBy(() -> message.key("more")).hasMessageContaining("the message has a binary key");
+    }
 }

@@ -58,9 +58,11 @@ public record SearchRules<M>(Storage<M> storage) {
             return new Criterion(id, true, false);
         }
 
-        public boolean matches(String id, @Nullable String keys) {
+        public boolean matches(String id, @Nullable String keys, @Nullable String binaryKey) {
             return (isId && id.equals(text))
-                    || (isKey && MessageKeys.split(keys).contains(text));
+                    || (isKey
+                            && (text.equals(binaryKey)
+                                    || MessageKeys.split(keys).contains(text)));
         }
     }
 

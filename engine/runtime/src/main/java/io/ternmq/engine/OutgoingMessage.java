@@ -55,8 +55,7 @@ public record OutgoingMessage(
 
     /** Returns what the default selector hashes: the ordering group, or else the first key. Empty if there is neither. */
     public static String routingKey(Message message) {
-        List<String> keys = message.keys();
-        return message.orderingGroup().orElse(keys.isEmpty() ? "" : keys.get(0));
+        return message.routingKey();
     }
 
     /** Returns this message as one whose partition was chosen among so many, if it has a routing key. */

@@ -8,6 +8,7 @@ import io.ternmq.admin.common.SearchRules;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.Topic;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -80,7 +81,8 @@ final class IndexedMessages implements SearchRules.Storage<MessageView> {
                 new MessageKeyQuery(name, false, key, 0, Long.MAX_VALUE, countMax * Messages.CANDIDATES_PER_MESSAGE),
                 (buffer, index, length, offset) -> {
                     MessageView message = MessageViews.of(record.wrap(buffer, index, length), bodyBytesMax, shard);
-                    if (!criterion.matches(message.id(), message.key())) {
+                    if (!criterion.matches(
+                            message.id(), message.key(), message.properties().get(PropertyNames.BINARY_KEY))) {
                         return true;
                     }
                     found.add(message);

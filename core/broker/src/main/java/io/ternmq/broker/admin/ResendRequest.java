@@ -1,6 +1,7 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.broker.send.AtomicProduceRequest;
+import io.ternmq.protocol.message.FieldEdits;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
@@ -58,7 +59,7 @@ record ResendRequest(
 
     /** Returns a copy with changed properties and a new body. A null {@code newBody} keeps the old body. */
     ResendRequest with(byte @Nullable [] newBody, @Nullable Map<String, String> changes) {
-        Map<String, String> all = ResentProperties.edited(properties, changes);
+        Map<String, String> all = FieldEdits.edited(properties, changes, newBody);
         all.values().removeIf(String::isEmpty); // the log cannot store empty property values
 
         return newBody == null

@@ -9,6 +9,7 @@ import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
+import io.ternmq.runtime.message.BinaryProperties;
 import io.ternmq.runtime.message.EpochMillis;
 import java.util.Map;
 
@@ -50,6 +51,7 @@ public final class PropertiesText {
         String id = outgoing.id();
         return message.keys().isEmpty()
                 && message.properties().isEmpty()
+                && !message.hasBinaryFields()
                 && message.tag().isEmpty()
                 && message.orderingGroup().isEmpty()
                 && message.lane().isEmpty()
@@ -80,8 +82,12 @@ public final class PropertiesText {
         }
         message.delay().ifPresent(delay -> put(PropertyNames.TIMER_DELAY_MS, Long.toString(delay.toMillis())));
         message.deliverAt().ifPresent(time -> put(PropertyNames.TIMER_DELIVER_MS, Long.toString(EpochMillis.ms(time))));
-        for (Map.Entry<String, String> property : message.properties().entrySet()) {
-            putUserProperty(property.getKey(), property.getValue());
+        if (message.hasBinaryFields()) {
+            BinaryProperties.of(message).forEach(this::put);
+        } else {
+            for (Map.Entry<String, String> property : message.properties().entrySet()) {
+                putUserProperty(property.getKey(), property.getValue());
+            }
         }
         outgoing.reserved().forEach(this::put);
         return this;

@@ -68,7 +68,8 @@ public final class SendClient {
     }
 
     private static boolean hasKey(OutgoingMessage message) {
-        return !message.message().keys().isEmpty();
+        return !message.message().keys().isEmpty()
+                || message.message().binaryKey().isPresent();
     }
 
     private static boolean mayShareRequest(OutgoingMessage message) {

@@ -1,10 +1,10 @@
 package io.ternmq.jdbc.admin;
 
 import io.ternmq.Partition;
-import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.protocol.message.KeyLookup;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Instant;
 import java.util.Comparator;
@@ -37,7 +37,7 @@ record LogEntry(LogRange range, MessageRow row, int bodyBytes, boolean hasText) 
     }
 
     boolean hasKey(String key) {
-        return MessageKeys.split(property(PropertyNames.KEYS)).contains(key);
+        return KeyLookup.matches(row.all(), key);
     }
 
     /**

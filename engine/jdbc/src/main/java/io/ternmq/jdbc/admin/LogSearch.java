@@ -106,7 +106,9 @@ record LogSearch(LogRows rows, List<TopicState> topics) implements SearchRules.S
                                 found.stream(),
                                 some.stream()
                                         .filter(entry -> criterion.matches(
-                                                entry.row().id(), entry.property(PropertyNames.KEYS))))
+                                                entry.row().id(),
+                                                entry.property(PropertyNames.KEYS),
+                                                entry.property(PropertyNames.BINARY_KEY))))
                         .sorted(LogEntry.OLDEST_FIRST.reversed())
                         .limit(countMax)
                         .toList();

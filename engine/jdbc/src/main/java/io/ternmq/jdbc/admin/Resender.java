@@ -19,6 +19,7 @@ import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
+import io.ternmq.protocol.message.FieldEdits;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ResentProperties;
 import io.ternmq.protocol.message.ReservedProperties;
@@ -41,6 +42,9 @@ final class Resender {
     /** The reserved properties that a sender sets. */
     private static final Set<String> HEADERS = Set.of(
             PropertyNames.KEYS,
+            PropertyNames.BINARY_KEY,
+            PropertyNames.BINARY_HEADERS,
+            PropertyNames.NULL_BODY,
             PropertyNames.TAGS,
             PropertyNames.SHARDING_KEY,
             PropertyNames.LANE,
@@ -148,7 +152,7 @@ final class Resender {
             }
         });
         Map<String, String> properties =
-                ResentProperties.edited(ResentProperties.kept(stored.row().all()), edit.properties());
+                FieldEdits.edited(ResentProperties.kept(stored.row().all()), edit.properties(), edit.body());
         properties.remove(PropertyNames.UNIQUE_KEY); // the copy's message id is set when its row is created
         return properties;
     }

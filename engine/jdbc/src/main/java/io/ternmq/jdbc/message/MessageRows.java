@@ -8,6 +8,7 @@ import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
+import io.ternmq.runtime.message.BinaryProperties;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -42,13 +43,17 @@ public final class MessageRows {
         if (message.priority() > 0) {
             properties.put(PropertyNames.PRIORITY, Integer.toString(message.priority()));
         }
-        message.properties().forEach((name, value) -> {
-            if (ReservedProperties.contains(name)) {
-                throw new InvalidRequestException(
-                        "property: '" + name + "' (expected: a name that the queue does not use)");
-            }
-            properties.put(name, value);
-        });
+        if (message.hasBinaryFields()) {
+            properties.putAll(BinaryProperties.of(message));
+        } else {
+            message.properties().forEach((name, value) -> {
+                if (ReservedProperties.contains(name)) {
+                    throw new InvalidRequestException(
+                            "property: '" + name + "' (expected: a name that the queue does not use)");
+                }
+                properties.put(name, value);
+            });
+        }
         properties.putAll(outgoing.reserved());
         properties.putAll(systemProperties);
         return create(outgoing.id(), outgoing.sentMs(nowMs), properties, outgoing.body());

@@ -57,7 +57,9 @@ public record JdbcTopic(int id, String name, int writable, List<JdbcPartition> p
     /** Like {@link io.ternmq.engine.OutgoingMessage#routingKey}, for a stored message. */
     public static String routingKey(Map<String, String> properties) {
         List<String> keys = MessageKeys.split(properties.get(PropertyNames.KEYS));
-        return properties.getOrDefault(PropertyNames.SHARDING_KEY, keys.isEmpty() ? "" : keys.get(0));
+        return properties.getOrDefault(
+                PropertyNames.SHARDING_KEY,
+                keys.isEmpty() ? properties.getOrDefault(PropertyNames.BINARY_KEY, "") : keys.get(0));
     }
 
     /** Returns whether this is a priority topic, in which each partition holds the messages of one priority. */

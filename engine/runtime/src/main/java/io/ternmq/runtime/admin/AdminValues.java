@@ -9,6 +9,7 @@ import io.ternmq.ReceivedMessage;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.ReservedProperties;
 import io.ternmq.runtime.message.Converters;
@@ -59,7 +60,7 @@ final class AdminValues {
                         view.attempts() + 1,
                         view.sent(),
                         view.stored(),
-                        view),
+                        new StoredFields.Plain(view.properties(), 0)),
                 converters);
     }
 

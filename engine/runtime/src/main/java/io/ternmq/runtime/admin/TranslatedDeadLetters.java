@@ -4,6 +4,7 @@ import io.ternmq.DeadLetter;
 import io.ternmq.DeadLetterQueue;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
+import io.ternmq.MessageHeader;
 import io.ternmq.MessageSelection;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.admin.DeadLetterAdmin;
@@ -31,8 +32,9 @@ import java.util.stream.Stream;
 /** A group's dead letters through the admin interface. */
 record TranslatedDeadLetters(AdminCalls calls, Converters converters, String group) implements DeadLetterQueue {
 
-    /** The properties that record the failure; they are removed from a resent message. */
-    private static final Set<String> FAILURE_PROPERTIES = Set.of(PropertyNames.FAILURE, PropertyNames.FAILURE_MS);
+    /** The properties that record earlier failures; a resent message does not inherit them. */
+    private static final Set<String> FAILURE_PROPERTIES =
+            Set.of(PropertyNames.FAILURE, PropertyNames.FAILURE_MS, PropertyNames.REDRIVEN_FROM);
 
     @Override
     public long unresolved() {
@@ -111,6 +113,15 @@ record TranslatedDeadLetters(AdminCalls calls, Converters converters, String gro
         message = dead.tag().map(message::tag).orElse(message);
         message = dead.orderingGroup().map(message::orderingGroup).orElse(message);
         message = dead.lane().map(message::lane).orElse(message);
+        message =
+                dead.keys().isEmpty() ? dead.binaryKey().map(message::binaryKey).orElse(message) : message;
+        message = dead.isBodyNull() ? message.nullBody() : message;
+        List<MessageHeader> headers = dead.headers();
+        if (headers.size() > dead.properties().size()) {
+            return message.headers(headers.stream()
+                    .filter(header -> !FAILURE_PROPERTIES.contains(header.name()))
+                    .toList());
+        }
         for (Map.Entry<String, String> property : dead.properties().entrySet()) {
             if (!property.getValue().isEmpty() && !FAILURE_PROPERTIES.contains(property.getKey())) {
                 message = message.property(property.getKey(), property.getValue());

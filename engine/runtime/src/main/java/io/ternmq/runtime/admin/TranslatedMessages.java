@@ -11,6 +11,7 @@ import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.common.NumberedPartition;
+import io.ternmq.protocol.message.KeyLookup;
 import io.ternmq.runtime.message.Converters;
 import java.util.Comparator;
 import java.util.List;
@@ -66,6 +67,11 @@ record TranslatedMessages(AdminCalls calls, Converters converters, String topic)
         return calls.read(admin -> admin.messages().byKey(topic, key, countMax, Integer.MAX_VALUE).stream()
                 .map(view -> message(admin, view))
                 .toList());
+    }
+
+    @Override
+    public List<ReceivedMessage> withBinaryKey(byte[] key, int countMax) {
+        return withKey(KeyLookup.textOf(key), countMax);
     }
 
     @Override

@@ -1,20 +1,27 @@
 package io.ternmq.runtime.message;
 
+import io.ternmq.Message;
+import io.ternmq.MessageHeader;
 import io.ternmq.Partition;
 import io.ternmq.ReceivedMessage;
+import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.message.PropertyNames;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The application's view of a stored message. */
 public final class EngineReceivedMessage implements ReceivedMessage {
 
     private final StoredMessage stored;
     private final Converters converters;
+    private volatile @Nullable Map<String, String> textHeaders;
 
     public EngineReceivedMessage(StoredMessage stored, Converters converters) {
         this.stored = stored;
@@ -72,12 +79,42 @@ public final class EngineReceivedMessage implements ReceivedMessage {
 
     @Override
     public Map<String, String> properties() {
-        return stored.properties();
+        if (!reserved().containsKey(PropertyNames.BINARY_HEADERS)) {
+            return stored.properties();
+        }
+        Map<String, String> view = textHeaders;
+        if (view == null) { // large headers are stored only in encoded form
+            Map<String, String> all =
+                    BinaryProperties.textView(Message.to(topic()).headers(headers()));
+            all.putAll(stored.properties());
+            view = Collections.unmodifiableMap(all);
+            textHeaders = view;
+        }
+        return view;
+    }
+
+    @Override
+    public List<MessageHeader> headers() {
+        return BinaryProperties.headers(reserved(), stored.properties());
+    }
+
+    @Override
+    public Optional<byte[]> binaryKey() {
+        return BinaryProperties.key(reserved()).or(ReceivedMessage.super::binaryKey);
+    }
+
+    @Override
+    public boolean isBodyNull() {
+        return stored.body().length == 0 && reserved().containsKey(PropertyNames.NULL_BODY);
+    }
+
+    private Map<String, String> reserved() {
+        return stored.origin() instanceof StoredFields fields ? fields.reserved() : Map.of();
     }
 
     @Override
     public Optional<String> property(String name) {
-        return Optional.ofNullable(stored.properties().get(name));
+        return Optional.ofNullable(properties().get(name));
     }
 
     @Override

@@ -44,7 +44,10 @@ public final class OutgoingProperties {
 
     private static void forEachProperty(Message message, BiConsumer<String, String> sink, Predicate<String> isStored) {
         if (!message.keys().isEmpty()) {
-            sink.accept(PropertyNames.KEYS, checked("key", MessageKeys.join(message.keys()), isStored));
+            String keys = MessageKeys.join(message.keys());
+            // a binary key such as the integer 1 is stored as text, as it is for Kafka's producers
+            boolean isBinary = message.hasBinaryFields() && keys.indexOf('\u0002') < 0;
+            sink.accept(PropertyNames.KEYS, isBinary ? keys : checked("key", keys, isStored));
         }
         put(sink, PropertyNames.TAGS, "tag", message.tag(), isStored);
         put(sink, PropertyNames.SHARDING_KEY, "orderingGroup", message.orderingGroup(), isStored);
@@ -52,7 +55,9 @@ public final class OutgoingProperties {
         if (message.priority() > 0) {
             sink.accept(PropertyNames.PRIORITY, Integer.toString(message.priority()));
         }
-        if (!message.properties().isEmpty()) {
+        if (message.hasBinaryFields()) {
+            BinaryProperties.of(message).forEach(sink);
+        } else if (!message.properties().isEmpty()) {
             message.properties().forEach((name, value) -> {
                 check(name, value, isStored);
                 sink.accept(name, value);
@@ -91,7 +96,7 @@ public final class OutgoingProperties {
         return text.replace("\u0001", "\\u0001").replace("\u0002", "\\u0002");
     }
 
-    private static boolean hasSeparator(String text) {
+    static boolean hasSeparator(String text) {
         return text.indexOf('\u0001') >= 0 || text.indexOf('\u0002') >= 0;
     }
 }
