@@ -62,11 +62,13 @@
       <groupId>io.airlift</groupId>
       <artifactId>aircompressor</artifactId>
       <version>${aircompressor.version}</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>at.yawk.lz4</groupId>
       <artifactId>lz4-java</artifactId>
       <version>${lz4.version}</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>

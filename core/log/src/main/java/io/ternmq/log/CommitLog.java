@@ -10,6 +10,7 @@ import io.ternmq.log.append.SealedEntries;
 import io.ternmq.log.checkpoint.CheckpointProducer;
 import io.ternmq.log.checkpoint.CheckpointSummary;
 import io.ternmq.log.checkpoint.Checkpoints;
+import io.ternmq.log.entry.BatchRow;
 import io.ternmq.log.entry.ChainLink;
 import io.ternmq.log.entry.EntryLayout;
 import io.ternmq.log.entry.RecordKind;
@@ -40,6 +41,8 @@ import io.ternmq.log.segment.Segment;
 import io.ternmq.log.segment.SegmentFiles;
 import io.ternmq.log.segment.UnreadablePages;
 import io.ternmq.log.storage.LogDirectory;
+import io.ternmq.protocol.batch.BatchSummary;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import java.io.Closeable;
 import java.io.IOException;
@@ -358,8 +361,28 @@ public final class CommitLog implements AutoCloseable {
         long offset = nextOffset(queueNo);
         long position = entries.appendMessage(src, index, length, offset);
         entries.addMessageRow(RecordKind.MESSAGE, queueNo, offset, tagHash, keyHashes, keyHashCount);
-        offsets.appended(queueNo, offset);
+        offsets.appended(queueNo, offset, 1);
         return position;
+    }
+
+    /** Like {@link #appendMessage}, for a {@link io.ternmq.protocol.batch.StoredBatch}. */
+    public long appendBatch(DirectBuffer src, int index, int length, int queueNo, BatchSummary summary) {
+        checkLimits(limits.messageProblem(length, 0), CommandLimits.batchBytes(length, summary, 0));
+        long offset = nextOffset(queueNo);
+        long position = entries.appendMessage(src, index, length, offset);
+        entries.addBatchRow(RecordKind.MESSAGE, queueNo, summary, List.of());
+        offsets.appended(queueNo, offset, summary.count());
+        return position;
+    }
+
+    /** Like {@link #appendMoved}, for a batch that is {@linkplain QueueIndex#isBatchWhole whole}. */
+    public void appendMovedBatch(MessageRecord batch, int queueNo, BatchSummary summary, List<BatchRow.Alias> aliases) {
+        checkLimits(
+                limits.messageProblem(batch.length(), 0),
+                CommandLimits.batchBytes(batch.length(), summary, aliases.size()));
+        checkpointsTurn = true;
+        entries.appendMoved(batch.buffer(), batch.recordIndex(), batch.length());
+        entries.addBatchRow(RecordKind.MOVED, queueNo, summary, aliases);
     }
 
     /**

@@ -116,7 +116,7 @@ final class EntryLocator {
     private static Found row(long position, EntryView entry) {
         entry.beginRows();
         while (entry.nextRow() && entry.recordPosition() <= position) {
-            if (entry.recordPosition() == position && RecordKind.isMessage(entry.kind())) {
+            if (position < entry.recordPosition() + entry.row().messageCount() && RecordKind.isMessage(entry.kind())) {
                 MessageRecord message = entry.isRecordValid() ? entry.message() : null;
                 boolean valid = message != null && message.length() >= MessageRecordLayout.RECORD_BYTES_MIN;
                 return valid ? Found.MESSAGE : Found.DAMAGED_MESSAGE;

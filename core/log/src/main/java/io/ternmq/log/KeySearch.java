@@ -1,10 +1,10 @@
 package io.ternmq.log;
 
 import io.ternmq.log.index.KeyIndex;
+import io.ternmq.protocol.batch.BatchSummary;
 import io.ternmq.protocol.message.IdRange;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.message.PropertyNames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Comparator;
@@ -33,9 +33,11 @@ public final class KeySearch {
      */
     public long[] find(String topic, String key, long fromMs, long toMs, int countMax) {
         LongArrayList positions = lookUp(KeyHash.of(topic, key), fromMs, toMs, countMax);
+        positions.addAll(inBatches(KeyHash.of(topic, key), key, fromMs, toMs, countMax));
         long rangeHash = IdRange.hash(topic, key);
         if (rangeHash != 0) {
             positions.addAll(inRanges(lookUp(rangeHash, fromMs, toMs, RANGE_ENTRIES_MAX), key, countMax));
+            positions.addAll(inBatches(rangeHash, key, fromMs, toMs, countMax));
         }
         return positions.stream()
                 .distinct()
@@ -44,14 +46,24 @@ public final class KeySearch {
                 .toArray();
     }
 
-    private LongArrayList inRanges(LongArrayList starts, String id, int countMax) {
+    private LongArrayList inBatches(long hash, String key, long fromMs, long toMs, int countMax) {
+        LongArrayList batches = new LongArrayList();
+        try {
+            keys.findBatches(BatchSummary.shortHash(hash), fromMs, toMs, Math.max(countMax, IdRange.IDS_MAX), batches);
+        } catch (IOException e) {
+            throw new UncheckedIOException("key index: a query failed", e);
+        }
+        return inRanges(batches, key, countMax);
+    }
+
+    private LongArrayList inRanges(LongArrayList starts, String key, int countMax) {
         LongArrayList positions = new LongArrayList();
         MessageRecord record = new MessageRecord();
         for (int i = 0; i < starts.size() && positions.size() < countMax; i++) {
-            reader.readIdRange(
+            reader.readSharingKey(
                     starts.getLong(i),
                     (buffer, index, length, offset) -> {
-                        if (id.equals(record.wrap(buffer, index, length).property(PropertyNames.UNIQUE_KEY))) {
+                        if (record.wrap(buffer, index, length).hasKey(key)) {
                             positions.addLong(record.position());
                         }
                         return true;

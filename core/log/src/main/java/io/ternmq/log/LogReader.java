@@ -6,6 +6,7 @@ import io.ternmq.log.append.Indexes;
 import io.ternmq.log.entry.DeltaExpander;
 import io.ternmq.log.entry.EntryView;
 import io.ternmq.log.entry.RecordKind;
+import io.ternmq.log.entry.TableRows;
 import io.ternmq.log.fault.CorruptionTracker;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.IndexedSize;
@@ -47,6 +48,7 @@ public final class LogReader {
     private final PublishedBounds bounds;
     private final LogSettings settings;
     private final EntryLocator entryLocator;
+    private final BatchCache batches = new BatchCache();
 
     LogReader(
             SegmentFiles files,
@@ -77,10 +79,18 @@ public final class LogReader {
         if (fromOffset > indexes.queues().maxOffset(queueNo)) {
             return new ReadResult(fromOffset, 0, 0, 0, ReadResult.End.BEHIND_MAX);
         }
-        QueueRead read = new QueueRead(new SpanReader(files, bounds, corruptionTracker, scratch), limits, filter, sink);
+        QueueRead.WholeBatches whole = filter == TagFilter.ALL && sink.takesBatches()
+                ? (entries, i) -> entries.offset(i) - entries.indexInRecord(i) >= bounds.firstOffset(queueNo)
+                        && indexes.queues().isBatchWhole(queueNo, entries, i, scratch.batchEntries())
+                : null;
+        QueueRead read = new QueueRead(spans(scratch), limits, filter, sink, whole);
         ReadResult.End end = read(read, queueNo, fromOffset, limits, scratch.entries());
         scratch.shrink();
         return read.result(end);
+    }
+
+    private SpanReader spans(ReadScratch scratch) {
+        return new SpanReader(files, bounds, corruptionTracker, batches, scratch);
     }
 
     private ReadResult.End read(QueueRead read, int queueNo, long fromOffset, ReadLimits limits, IndexEntries entries) {
@@ -150,7 +160,7 @@ public final class LogReader {
                 int size = entries.size(i);
                 if (size > 0 && filter.matches(entries.tagHash(i))) {
                     boolean fits = count == 0 || bytes + (long) size <= limits.bytesMax();
-                    if (!fits || entries.position(i) + entries.storedBytes(i) > endPosition) {
+                    if (!fits || entries.recordPosition(i) + entries.storedBytes(i) > endPosition) {
                         return new ReadResult(offset, count, bytes, 0, ReadResult.End.LIMIT);
                     }
                     locations.addLong(entries.position(i));
@@ -175,13 +185,14 @@ public final class LogReader {
      *     skipped
      */
     public boolean readLocated(long[] locations, RecordSink sink, ReadScratch scratch) {
-        SpanReader span = new SpanReader(files, bounds, corruptionTracker, scratch).withoutWaiting();
+        SpanReader span = spans(scratch).withoutWaiting();
         try {
             for (int i = 0; i < locations.length; i += LONGS_PER_LOCATION) {
                 long position = locations[i];
                 int size = (int) (locations[i + 1] >>> Integer.SIZE);
+                long recordPosition = position - IndexedSize.indexInRecord(size, (int) locations[i + 1]);
                 if (position < bounds.startPosition()
-                        || position + IndexedSize.storedBytes(size) > bounds.committedPosition()
+                        || recordPosition + IndexedSize.storedBytes(size) > bounds.committedPosition()
                         || span.acquire(position) == 0) {
                     return false;
                 }
@@ -191,7 +202,7 @@ public final class LogReader {
                 }
                 DirectBuffer record = span.view();
                 long offset = record.getLong(index + MessageRecordLayout.QUEUE_OFFSET, BIG_ENDIAN);
-                if (!sink.accept(record, index, IndexedSize.fullBytes(size), offset)) {
+                if (!sink.accept(record, index, span.length(size), offset)) {
                     return false;
                 }
             }
@@ -221,7 +232,7 @@ public final class LogReader {
     public ReadStatus readEntry(IndexEntries entries, int i, RecordSink sink, ReadScratch scratch) {
         long position = entries.position(i);
         int size = entries.indexedSize(i);
-        SpanReader span = new SpanReader(files, bounds, corruptionTracker, scratch);
+        SpanReader span = spans(scratch);
         if (position < bounds.startPosition() || span.acquire(position) == 0) {
             return ReadStatus.NONE;
         }
@@ -241,8 +252,24 @@ public final class LogReader {
                 return ReadStatus.DAMAGED;
             }
             boolean accepted =
-                    index != SpanReader.GONE && sink.accept(span.view(), index, entries.size(i), entries.offset(i));
+                    index != SpanReader.GONE && sink.accept(span.view(), index, span.length(size), entries.offset(i));
             return accepted ? ReadStatus.READ : ReadStatus.NONE;
+        } finally {
+            scratch.shrink();
+        }
+    }
+
+    /**
+     * Reads the stored batch of an index entry.
+     *
+     * @return null if the batch cannot be read, for which {@link #readEntry} has the reason; otherwise the result of
+     *     {@code use}
+     */
+    public <T> @Nullable T readBatch(IndexEntries entries, int i, ReadScratch scratch, Function<MessageRecord, T> use) {
+        SpanReader span = spans(scratch);
+        try {
+            int index = span.readBatch(entries.recordPosition(i), entries.indexedSize(i));
+            return index < 0 ? null : use.apply(span.storedBatch(index, entries.indexedSize(i)));
         } finally {
             scratch.shrink();
         }
@@ -265,7 +292,7 @@ public final class LogReader {
      */
     public ReadStatus tryReadAt(long position, RecordSink sink, ReadScratch scratch) {
         RecordSink unlessRemoved = (buffer, index, length, offset) ->
-                !isRemoved(scratch.entry()) && sink.accept(buffer, index, length, offset);
+                !isRemoved(scratch.entry(), offset) && sink.accept(buffer, index, length, offset);
         return tryReadEvenIfRemoved(position, unlessRemoved, scratch);
     }
 
@@ -348,17 +375,17 @@ public final class LogReader {
     }
 
     /**
-     * Reads the message at a position, and the messages after it in its entry up to the next one with indexed keys.
-     * Those share one entry of the key index: see {@link io.ternmq.protocol.message.IdRange}. A deleted or corrupt
-     * message does not hide the others.
+     * Reads the messages that share one entry of the key index: those of a batch, or those from the position up to the
+     * next one with indexed keys (see {@link io.ternmq.protocol.message.IdRange}). A deleted or corrupt message does
+     * not hide the others.
      *
      * @param position a position from the key index
      */
-    void readIdRange(long position, RecordSink sink, ReadScratch scratch) {
+    void readSharingKey(long position, RecordSink sink, ReadScratch scratch) {
         ReadStatus unused = readWithRetry(position, scratch, segment -> {
             long limit = Math.min(segment.end(), bounds.committedPosition());
             switch (entryLocator.find(segment, position, limit, scratch)) {
-                case MESSAGE, DAMAGED_MESSAGE -> deliverIdRange(scratch.entry(), sink);
+                case MESSAGE, DAMAGED_MESSAGE -> deliverSharingKey(scratch, sink);
                 case NO_ENTRY -> reportNoEntry(position);
                 case NO_MESSAGE -> {}
             }
@@ -366,17 +393,33 @@ public final class LogReader {
         });
     }
 
-    private void deliverIdRange(EntryView entry, RecordSink sink) {
+    private void deliverSharingKey(ReadScratch scratch, RecordSink sink) {
+        EntryView entry = scratch.entry();
+        TableRows row = entry.row();
+        if (row.batch() != null) {
+            deliverRow(scratch, sink);
+            return;
+        }
         do {
-            if (entry.kind() != RecordKind.MESSAGE || isDeleted(entry) || isRemoved(entry)) {
+            if (entry.kind() == RecordKind.MESSAGE) {
+                deliverRow(scratch, sink);
+            }
+        } while (entry.nextRow() && row.keyCount() == 0 && row.batch() == null);
+    }
+
+    private void deliverRow(ReadScratch scratch, RecordSink sink) {
+        EntryView entry = scratch.entry();
+        boolean isValid = entry.isRecordValid() && entry.message() != null;
+        for (int i = 0; i < entry.row().messageCount(); i++) {
+            if (isDeleted(entry, i) || isRemoved(entry, entry.row().queueOffset(0) + i)) {
                 continue;
             }
-            if (!entry.isRecordValid() || entry.message() == null) {
+            if (!isValid) {
                 long unused = reportDamaged(entry);
-            } else if (!deliver(entry, sink)) {
                 return;
             }
-        } while (entry.nextRow() && entry.row().keyCount() == 0);
+            boolean unused = deliver(scratch, i, sink);
+        }
     }
 
     /** Returns the position of the reported range. */
@@ -436,15 +479,19 @@ public final class LogReader {
             Segment segment, long position, RecordSink sink, ReadScratch scratch, MutableLong damagedPosition)
             throws IOException {
         Probe found = probe(segment, position, scratch);
-        if (found == Probe.NOTHING) {
+        long limit = Math.min(segment.end(), bounds.committedPosition());
+        EntryLocator.Found located =
+                position < limit ? entryLocator.find(segment, position, limit, scratch) : EntryLocator.Found.NO_ENTRY;
+        EntryView entry = scratch.entry();
+        // No probe recognizes a position within a batch.
+        if (found == Probe.NOTHING
+                && (located == EntryLocator.Found.NO_ENTRY || entry.row().batch() == null)) {
             return ReadStatus.NONE;
         }
-        long limit = Math.min(segment.end(), bounds.committedPosition());
-        switch (entryLocator.find(segment, position, limit, scratch)) {
+        switch (located) {
             case MESSAGE -> {
-                return !isDeleted(scratch.entry()) && deliver(scratch.entry(), sink)
-                        ? ReadStatus.READ
-                        : ReadStatus.NONE;
+                int number = (int) (position - entry.recordPosition());
+                return !isDeleted(entry, number) && deliver(scratch, number, sink) ? ReadStatus.READ : ReadStatus.NONE;
             }
             case DAMAGED_MESSAGE -> damagedPosition.set(reportDamaged(scratch.entry()));
             case NO_ENTRY -> {
@@ -460,19 +507,26 @@ public final class LogReader {
         return ReadStatus.DAMAGED;
     }
 
-    private boolean isRemoved(EntryView entry) {
+    private boolean isRemoved(EntryView entry, long offset) {
         return entry.row().destinationCount() > 0
-                && indexes.queues()
-                        .isRemoved(entry.row().queueNo(0), entry.row().queueOffset(0));
+                && indexes.queues().isRemoved(entry.row().queueNo(0), offset);
     }
 
-    private boolean isDeleted(EntryView entry) {
+    private boolean isDeleted(EntryView entry, int number) {
         return entry.row().destinationCount() > 0
-                && entry.row().queueOffset(0) < bounds.firstOffset(entry.row().queueNo(0));
+                && entry.row().queueOffset(0) + number
+                        < bounds.firstOffset(entry.row().queueNo(0));
     }
 
-    private static boolean deliver(EntryView entry, RecordSink sink) {
-        MessageRecord record = entry.message();
+    private boolean deliver(ReadScratch scratch, int number, RecordSink sink) {
+        MessageRecord record = scratch.entry().message();
+        if (record != null && scratch.entry().row().batch() != null) {
+            int taken = sink.takesBatches() ? sink.acceptBatch(record, record.queueOffset() + number, 1) : 0;
+            if (taken != 0) {
+                return taken > 0;
+            }
+            record = scratch.expander().expand(batches.decompress(record), number);
+        }
         return record != null
                 && record.validate() == null
                 && sink.accept(record.buffer(), record.recordIndex(), record.length(), record.queueOffset());
@@ -546,9 +600,9 @@ public final class LogReader {
         try {
             boolean isRead = IndexedSize.isDelta(entries.indexedSize(0))
                     ? probe(segment, entries.position(0), scratch) == Probe.DELTA
-                    : segment.file().read(scratch.cleared(TIME_BYTES), entries.position(0) - segment.begin())
+                    : segment.file().read(scratch.cleared(TIME_BYTES), entries.recordPosition(0) - segment.begin())
                             == TIME_BYTES;
-            return isRead ? storeTimeMs(scratch.view(), entries.position(0)) : -1;
+            return isRead ? storeTimeMs(scratch.view(), entries.recordPosition(0)) : -1;
         } catch (IOException e) {
             return -1;
         } finally {

@@ -3,6 +3,7 @@ package io.ternmq.log;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.IndexedSize;
 import io.ternmq.protocol.message.RecordSink;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One read of a queue. Filters the index entries, fetches records that lie close together with a single file read (a
@@ -12,7 +13,16 @@ final class QueueRead {
     /** Up to about this size, reading across a gap of other queues' messages is cheaper than another system call. */
     private static final int GAP_BYTES_MAX = 32 * 1024;
 
+    /** Bounds the work of a read whose few messages come from many large batches. */
+    private static final long DECOMPRESSED_BYTES_MAX = 8 << 20;
+
+    /** Tells whether every message of an entry's batch may still be read. */
+    interface WholeBatches {
+        boolean include(IndexEntries entries, int i);
+    }
+
     private final SpanReader spans;
+    private final @Nullable WholeBatches wholeBatches;
     private final ReadLimits limits;
     private final TagFilter filter;
     private final RecordSink sink;
@@ -21,10 +31,18 @@ final class QueueRead {
     private int bytes;
     private int corruptCount;
     private long bytesMax;
+    private long batchPosition = -1;
     /** Set when reading the whole span failed, so records are read individually. */
     private boolean oneByOne;
 
-    QueueRead(SpanReader spans, ReadLimits limits, TagFilter filter, RecordSink sink) {
+    /** @param wholeBatches null if the sink gets only single messages */
+    QueueRead(
+            SpanReader spans,
+            ReadLimits limits,
+            TagFilter filter,
+            RecordSink sink,
+            @Nullable WholeBatches wholeBatches) {
+        this.wholeBatches = wholeBatches;
         this.spans = spans;
         this.limits = limits;
         this.filter = filter;
@@ -68,18 +86,19 @@ final class QueueRead {
                 nextOffset = entries.firstOffset() + i;
                 continue;
             }
-            if (isFull(bytes, count, entries.size(i))) {
+            boolean isBatched = entries.isBatched(i);
+            if (isFull(bytes, count, isBatched ? 1 : entries.size(i))) {
                 return false;
             }
-            int spanEnd = spanEnd(entries, i);
-            if (!deliverSpan(entries, i, spanEnd)) {
+            int spanEnd = isBatched ? i + 1 : spanEnd(entries, i);
+            if (!(isBatched ? deliverBatched(entries, i) : deliverSpan(entries, i, spanEnd))) {
                 return false;
             }
             bytesMax = (long) limits.bytesMax() + Math.min(sink.savedBytes(), limits.savedBytesMax());
             if (nextOffset < entries.firstOffset() + spanEnd) {
                 return true;
             }
-            i = spanEnd;
+            i = (int) (nextOffset - entries.firstOffset());
         }
         return !isFull(bytes, count, 1);
     }
@@ -106,7 +125,8 @@ final class QueueRead {
             }
             long position = entries.position(i);
             long recordEnd = position + entries.storedBytes(i);
-            boolean joins = position >= end
+            boolean joins = !entries.isBatched(i)
+                    && position >= end
                     && position - end <= GAP_BYTES_MAX
                     && recordEnd <= segmentEnd
                     && recordEnd - spanBegin <= ReadScratch.SPAN_BYTES_MAX
@@ -121,6 +141,58 @@ final class QueueRead {
         }
         oneByOne = !spans.read(spanBegin, (int) (end - spanBegin));
         return spanEnd;
+    }
+
+    /** Delivers a message of a batch. With a batch's first message in this read, offers the whole batch instead. */
+    private boolean deliverBatched(IndexEntries entries, int i) {
+        if (entries.recordPosition(i) != batchPosition) {
+            batchPosition = entries.recordPosition(i);
+            boolean isOffered = wholeBatches != null && wholeBatches.include(entries, i);
+            if (isOffered
+                    ? isFull(bytes, count, entries.storedBytes(i))
+                    : count > 0 && spans.decompressedBytes() >= DECOMPRESSED_BYTES_MAX) {
+                return false;
+            }
+            if (!spans.holds(batchPosition, entries.storedBytes(i))
+                    && (isOffered || !spans.isDecompressed(batchPosition))) {
+                readBatches(entries, i);
+            }
+            int taken = isOffered ? offerBatch(entries, i) : 0;
+            if (taken != 0) {
+                return taken != RecordSink.FULL;
+            }
+        }
+        return deliverSpan(entries, i, i + 1);
+    }
+
+    /** Reads the span of the batches from entry {@code begin} on. After an I/O error, they are read one by one. */
+    private void readBatches(IndexEntries entries, int begin) {
+        long endMax = Math.min(
+                spans.acquire(batchPosition), batchPosition + Math.min(bytesMax - bytes, ReadScratch.SPAN_BYTES_MAX));
+        long end = batchPosition + entries.storedBytes(begin);
+        int i = begin + entries.countInRecord(begin) - entries.indexInRecord(begin);
+        for (; i < entries.count() && entries.isBatched(i); i += entries.countInRecord(i)) {
+            long position = entries.recordPosition(i);
+            if (position < end || position - end > GAP_BYTES_MAX || position + entries.storedBytes(i) > endMax) {
+                break;
+            }
+            end = position + entries.storedBytes(i);
+        }
+        boolean unused = spans.read(batchPosition, (int) (end - batchPosition));
+    }
+
+    private int offerBatch(IndexEntries entries, int i) {
+        int index = spans.readBatch(batchPosition, entries.indexedSize(i));
+        int taken = index < 0
+                ? 0
+                : sink.acceptBatch(
+                        spans.storedBatch(index, entries.indexedSize(i)), entries.offset(i), limits.countMax() - count);
+        if (taken > 0) {
+            count += taken;
+            bytes += entries.storedBytes(i);
+            nextOffset = entries.offset(i) + taken;
+        }
+        return taken;
     }
 
     private boolean deliverSpan(IndexEntries entries, int begin, int end) {
@@ -142,11 +214,12 @@ final class QueueRead {
                     if (i + 1 < end && !isDelta(entries, i) && isDelta(entries, i + 1)) {
                         sink.beginBatch();
                     }
-                    if (!spans.deliver(sink, index, entries.size(i), offset)) {
+                    int length = spans.length(entries.indexedSize(i));
+                    if (isFull(bytes, count, length) || !spans.deliver(sink, index, length, offset)) {
                         return false;
                     }
                     count++;
-                    bytes += entries.size(i);
+                    bytes += length;
                 }
             }
             nextOffset = offset + 1;
@@ -160,6 +233,9 @@ final class QueueRead {
 
     private int indexOf(IndexEntries entries, int i) {
         long position = entries.position(i);
+        if (entries.isBatched(i)) {
+            return spans.readBatched(position, entries.indexedSize(i), entries.crc(i));
+        }
         if (!oneByOne) {
             return spans.indexOf(position, entries.indexedSize(i), entries.crc(i));
         }

@@ -4,9 +4,11 @@ import io.ternmq.log.entry.DeltaExpander;
 import io.ternmq.log.entry.EntryView;
 import io.ternmq.log.entry.RangeChecksum;
 import io.ternmq.log.index.IndexEntries;
+import io.ternmq.protocol.batch.BatchExpander;
 import java.nio.ByteBuffer;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Per-thread working memory for reads: an off-heap buffer and space for index entries. Never share it between threads.
@@ -26,6 +28,8 @@ public final class ReadScratch implements AutoCloseable {
     private final EntryView entry = new EntryView();
     private final DeltaExpander deltas = new DeltaExpander();
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
+    private @Nullable BatchExpander expander;
+    private @Nullable IndexEntries batchEntries;
     private ByteBuffer buffer = ByteBuffer.allocateDirect(INITIAL_BYTES);
 
     public ReadScratch() {
@@ -42,6 +46,21 @@ public final class ReadScratch implements AutoCloseable {
 
     DeltaExpander deltas() {
         return deltas;
+    }
+
+    BatchExpander expander() {
+        if (expander == null) {
+            expander = new BatchExpander();
+        }
+        return expander;
+    }
+
+    /** Returns space for checking the entries of a batch while {@link #entries} is in use. */
+    IndexEntries batchEntries() {
+        if (batchEntries == null) {
+            batchEntries = new IndexEntries(ENTRIES_MAX);
+        }
+        return batchEntries;
     }
 
     ByteBuffer bytes() {
@@ -67,6 +86,9 @@ public final class ReadScratch implements AutoCloseable {
     }
 
     void shrink() {
+        if (expander != null) {
+            expander.release();
+        }
         if (buffer.capacity() > SPAN_BYTES_MAX) {
             BufferUtil.free(buffer);
             buffer = ByteBuffer.allocateDirect(SPAN_BYTES_MAX);

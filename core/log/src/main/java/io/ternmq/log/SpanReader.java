@@ -8,15 +8,19 @@ import io.ternmq.log.index.IndexedSize;
 import io.ternmq.log.segment.PublishedBounds;
 import io.ternmq.log.segment.Segment;
 import io.ternmq.log.segment.SegmentFiles;
+import io.ternmq.protocol.batch.DecompressedBatch;
+import io.ternmq.protocol.batch.StoredBatch;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.RecordSink;
 import java.io.IOException;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a contiguous span of a segment into the scratch buffer, verifies its records and expands its deltas. A record's
- * size is an {@link IndexedSize}. Not thread-safe.
+ * Reads a contiguous span of a segment into the scratch buffer, verifies its records and expands its deltas and
+ * batches. A record's size is an {@link IndexedSize}. Not thread-safe.
  */
 final class SpanReader {
     /** The record failed verification; already reported. */
@@ -29,6 +33,7 @@ final class SpanReader {
     private final SegmentFiles files;
     private final PublishedBounds bounds;
     private final CorruptionTracker corruptionTracker;
+    private final BatchCache cache;
     private final ReadScratch scratch;
     private @Nullable Segment acquired;
     private long spanBegin;
@@ -43,8 +48,21 @@ final class SpanReader {
 
     private boolean isDelta;
     private boolean awaitsRepairs = true;
+    private @Nullable DecompressedBatch batch;
 
-    SpanReader(SegmentFiles files, PublishedBounds bounds, CorruptionTracker corruptionTracker, ReadScratch scratch) {
+    /** The message that was last read, if it is from a batch. */
+    private @Nullable MessageRecord expanded;
+
+    private long corruptBatchPosition = -1;
+    private long decompressedBytes;
+
+    SpanReader(
+            SegmentFiles files,
+            PublishedBounds bounds,
+            CorruptionTracker corruptionTracker,
+            BatchCache cache,
+            ReadScratch scratch) {
+        this.cache = cache;
         this.files = files;
         this.bounds = bounds;
         this.corruptionTracker = corruptionTracker;
@@ -101,7 +119,72 @@ final class SpanReader {
      * @return the same as {@link #indexOf}
      */
     int readOne(long position, int size, int crc) {
+        if (IndexedSize.isBatched(size)) {
+            if (acquired != null) {
+                acquired.release();
+                acquired = null;
+            }
+            return readBatched(position, size, crc);
+        }
         return read(position, IndexedSize.storedBytes(size)) ? indexOf(position, size, crc) : UNREADABLE;
+    }
+
+    /** Returns whether the span contains this range. */
+    boolean holds(long position, int bytes) {
+        return position >= spanBegin && position + bytes <= spanBegin + spanBytes;
+    }
+
+    /** Returns whether the messages of a batch can be read without its bytes. */
+    boolean isDecompressed(long batchPosition) {
+        if (batch == null || batch.position() != batchPosition) {
+            batch = cache.get(batchPosition);
+        }
+        return batch != null;
+    }
+
+    long decompressedBytes() {
+        return decompressedBytes;
+    }
+
+    /** Like {@link #readOne}, for a message of a batch. No segment must have been acquired. */
+    int readBatched(long position, int size, int crc) {
+        int number = IndexedSize.indexInRecord(size, crc);
+        if (!isDecompressed(position - number)) {
+            int index = readBatch(position - number, size);
+            if (index < 0) {
+                return index;
+            }
+            batch = cache.decompress(storedBatch(index, size));
+            decompressedBytes += batch.heapBytes();
+        }
+        isDelta = false;
+        expanded = scratch.expander().expand(Objects.requireNonNull(batch), number);
+        return 0;
+    }
+
+    /** Like {@link #readBatched}, for the {@link #storedBatch} itself. */
+    int readBatch(long position, int size) {
+        if (position == corruptBatchPosition) {
+            return CORRUPT;
+        }
+        if (!holds(position, IndexedSize.storedBytes(size))) {
+            long unused = acquire(position);
+            if (!read(position, IndexedSize.storedBytes(size))) {
+                return UNREADABLE;
+            }
+        }
+        int index = indexOf(position, size, 0);
+        corruptBatchPosition = index == CORRUPT ? position : -1;
+        return index;
+    }
+
+    MessageRecord storedBatch(int index, int size) {
+        return new MessageRecord().wrap(scratch.view(), index, IndexedSize.storedBytes(size));
+    }
+
+    /** Returns the length of the record in {@link #view}. */
+    int length(int size) {
+        return expanded == null ? IndexedSize.fullBytes(size) : expanded.length();
     }
 
     /**
@@ -110,7 +193,8 @@ final class SpanReader {
      * @return the same as {@link #readOne}
      */
     int reportUnreadable(long position, int size, int crc) {
-        long begin = isBaseUnreadable ? scratch.deltas().basePosition() : position;
+        long begin =
+                isBaseUnreadable ? scratch.deltas().basePosition() : position - IndexedSize.indexInRecord(size, crc);
         int bytes = isBaseUnreadable ? scratch.deltas().baseBytesMax() : IndexedSize.storedBytes(size);
         if (!reportAndAwait(begin, bytes, "cannot be read: " + (problem == null ? "" : problem.getMessage()))) {
             return UNREADABLE;
@@ -127,6 +211,9 @@ final class SpanReader {
 
     /** Returns a buffer with the full record of the last {@link #indexOf}. Each call expands a delta again. */
     DirectBuffer view() {
+        if (expanded != null) {
+            return expanded.buffer();
+        }
         if (!isDelta) {
             return scratch.view();
         }
@@ -149,21 +236,34 @@ final class SpanReader {
     int indexOf(long position, int size, int crc) {
         int index = (int) (position - spanBegin);
         int result = isValid(index, position, size, crc) ? index : indexAfterRepair(index, position, size, crc);
+        expanded = null;
         isDelta = IndexedSize.isDelta(size);
         return isDelta && result >= 0 ? verifyBase(position, size) : result;
     }
 
     private boolean isValid(int index, long position, int size, int crc) {
         int bytes = IndexedSize.storedBytes(size);
-        if (index + bytes > spanBytes || scratch.checksumOf(index, bytes) != crc) {
+        if (index + bytes > spanBytes || !matchesChecksum(index, size, crc)) {
             return false;
         }
         DirectBuffer span = scratch.view();
         return IndexedSize.isDelta(size)
                 ? scratch.deltas().select(span, index, index + bytes, position)
-                : size >= MessageRecordLayout.RECORD_BYTES_MIN
-                        && span.getInt(index + MessageRecordLayout.TOTAL_SIZE, BIG_ENDIAN) == size
+                : bytes >= MessageRecordLayout.RECORD_BYTES_MIN
+                        && span.getInt(index + MessageRecordLayout.TOTAL_SIZE, BIG_ENDIAN) == bytes
                         && span.getLong(index + MessageRecordLayout.PHYSICAL_OFFSET, BIG_ENDIAN) == position;
+    }
+
+    private boolean matchesChecksum(int index, int size, int crc) {
+        int bytes = IndexedSize.storedBytes(size);
+        if (!IndexedSize.isBatched(size)) {
+            return scratch.checksumOf(index, bytes) == crc;
+        }
+        MessageRecord stored = storedBatch(index, size);
+        return bytes >= MessageRecordLayout.RECORD_BYTES_MIN
+                && stored.isBatch()
+                && stored.bodyCrc()
+                        == scratch.checksumOf(index + StoredBatch.CHECKED_FROM, bytes - StoredBatch.CHECKED_FROM);
     }
 
     private int indexAfterRepair(int index, long position, int size, int crc) {

@@ -5,9 +5,11 @@ import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.append.CommandTooLargeException;
 import io.ternmq.log.fault.LogFailedException;
 import io.ternmq.log.index.Removal;
+import io.ternmq.protocol.batch.BatchSummary;
 import io.ternmq.protocol.legacy.LegacyNames;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.upgrade.FeatureLevel;
@@ -17,6 +19,7 @@ import io.ternmq.shard.command.AwaitMessages;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.delay.DelayedDelivery;
 import io.ternmq.shard.delivery.Waiters;
@@ -378,6 +381,11 @@ final class Batch implements Decision, StagedChanges.Target {
 
     @Override
     public void append(EncodedMessage message, int queueNo) {
+        BatchSummary batch = message.batch();
+        if (batch != null) {
+            appendBatch(message, batch, queueNo);
+            return;
+        }
         long offset = log.nextOffset(queueNo);
         long[] keys = state.isCompactedOnTrim(queueNo) ? message.keyHashesIn(queueNo) : message.keyHashes();
         long rangeHash = keys.length == 1 ? message.idRangeHash() : 0;
@@ -388,6 +396,16 @@ final class Batch implements Decision, StagedChanges.Target {
         message.appended(offset, position);
         bytes += message.length();
         staged.add(queueNo, message.tagHash(), offset);
+    }
+
+    private void appendBatch(EncodedMessage record, BatchSummary batch, int queueNo) {
+        long offset = log.nextOffset(queueNo);
+        record.appended(offset, log.appendBatch(record.buffer(), record.index(), record.length(), queueNo, batch));
+        bytes += record.length();
+        idRangeHash = 0;
+        for (int i = 0; i < batch.count(); i++) {
+            staged.add(queueNo, batch.tagHash(i), offset + i);
+        }
     }
 
     @Override
@@ -410,6 +428,12 @@ final class Batch implements Decision, StagedChanges.Target {
                 message.buffer(), message.index(), message.length(), queueNo, message.tagHash(), message.keyHashes());
         message.appended(message.queueOffset(), position);
         bytes += message.length();
+    }
+
+    @Override
+    public void moveBatch(MessageRecord batch, BatchSummary summary, int queueNo) {
+        log.appendMovedBatch(batch, queueNo, summary, FormerPosition.aliases(batch));
+        bytes += batch.length();
     }
 
     @Override

@@ -192,7 +192,8 @@ public final class Backlog {
         LogSettings.RetentionPolicy server = shard.shard().retention();
         long ageMs = shard.shard().retentionAgeMs(storedMs);
         if (topic.retention().isDeclared()) {
-            return topic.retention().usedPercent(ageMs, (double) entry.size(0) * (end - offset), server.ageMs());
+            return topic.retention()
+                    .usedPercent(ageMs, (double) entry.retainedBytes(0) * (end - offset), server.ageMs());
         }
         long laterBytes = shard.reader().endPosition() - entry.position(0);
         return new TopicRetention(server.ageMs(), false, server.bytesMax())

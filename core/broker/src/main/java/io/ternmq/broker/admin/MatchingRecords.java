@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.agrona.DirectBuffer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Passes on only the records that really have the queried key or tag. The indexes store only hashes, so a lookup may
@@ -57,24 +56,6 @@ final class MatchingRecords implements RecordSink {
         if (query.byTag()) {
             return query.key().equals(record.property(PropertyNames.TAGS));
         }
-        return query.key().equals(record.property(PropertyNames.UNIQUE_KEY))
-                || query.key().equals(record.property(PropertyNames.BINARY_KEY))
-                || isOneOf(record.property(PropertyNames.KEYS));
-    }
-
-    private boolean isOneOf(@Nullable String keys) {
-        if (keys == null) {
-            return false;
-        }
-        for (int from = 0; from <= keys.length(); ) {
-            int separator = keys.indexOf(PropertyNames.KEY_SEPARATOR, from);
-            int to = separator < 0 ? keys.length() : separator;
-            if (keys.regionMatches(from, query.key(), 0, query.key().length())
-                    && to - from == query.key().length()) {
-                return true;
-            }
-            from = to + 1;
-        }
-        return false;
+        return record.hasKey(query.key());
     }
 }

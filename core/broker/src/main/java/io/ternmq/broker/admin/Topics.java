@@ -456,7 +456,7 @@ public final class Topics implements TopicAdmin {
             int samples = (int) Math.min(SAMPLES, count);
             for (int i = 0; i < samples; i++) {
                 boolean exists = queues.copy(queueNo, begin + count * i / samples, 1, entries) == 1;
-                sampled += exists ? entries.size(0) : 0;
+                sampled += exists ? entries.retainedBytes(0) : 0;
             }
             bytes += samples == 0 ? 0 : (double) sampled / samples * count;
         }

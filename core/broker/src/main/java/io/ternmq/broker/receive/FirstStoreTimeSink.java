@@ -28,6 +28,19 @@ final class FirstStoreTimeSink implements RecordSink {
     }
 
     @Override
+    public boolean takesBatches() {
+        return records.takesBatches();
+    }
+
+    @Override
+    public int acceptBatch(MessageRecord batch, long offset, int countLeft) {
+        if (storedMs == 0) {
+            storedMs = batch.storeTimestamp();
+        }
+        return records.acceptBatch(batch, offset, countLeft);
+    }
+
+    @Override
     public void beginBatch() {
         records.beginBatch();
     }

@@ -1,6 +1,7 @@
 package io.ternmq.broker.send;
 
 import io.ternmq.broker.send.SendCommand.Request;
+import io.ternmq.protocol.batch.ProducedBatch;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
@@ -155,9 +156,19 @@ final class Placement {
                 request.topic(),
                 request.queueId(),
                 produced.sequence(),
-                messages.length);
+                produced.count());
         batch.setLink(produced.link());
         return new SendCommand(request, listener, batch, request.queueNo(), null, messages);
+    }
+
+    /** Returns the command that stores a batch as it has arrived. */
+    SendCommand whole(Request request, RecordWriter writer, ProducedBatch batch) {
+        writer.loadWhole(batch, request.topic(), request.sentMs());
+        EncodedMessage record = write(request, writer, request.topic().name(), request.queueId());
+        EncodedMessage[] records = {
+            EncodedMessage.ofBatch(record.buffer(), record.index(), record.length(), batch.summary())
+        };
+        return producerBatch(request, records, new MessageId[0], null, batch);
     }
 
     private static void findKeys(Request request, EncodedMessage... messages) {

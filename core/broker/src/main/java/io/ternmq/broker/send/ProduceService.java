@@ -9,6 +9,8 @@ import io.ternmq.broker.send.SendCommand.Request;
 import io.ternmq.log.append.CommandLimits;
 import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.attribute.Priority;
+import io.ternmq.protocol.batch.BatchSummary;
+import io.ternmq.protocol.batch.ProducedBatch;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
@@ -133,6 +135,8 @@ public final class ProduceService {
                 TopicConfig config =
                         newTopic(produceRequest.topic(), produceRequest.template(), produceRequest.templateQueues());
                 createTopicAndSend(config, client, produceRequest, answer);
+            } else if (produceRequest instanceof ProducedBatch batch && staysWhole(batch, topic)) {
+                sendWhole(client, batch, topic, answer);
             } else if (produceRequest.count() == 1 && !produceRequest.isAppend()) {
                 sendOne(client, produceRequest, topic, answer);
             } else {
@@ -311,6 +315,36 @@ public final class ProduceService {
         }
     }
 
+    /** Returns false if the messages need separate decisions, which includes finding the one that the topic rejects. */
+    private boolean staysWhole(ProducedBatch batch, Topic topic) {
+        BatchSummary summary = batch.summary();
+        FeatureLevel level = shard.featureLevel();
+        long nowMs = shard.timeMs();
+        return level.isAtLeast(FeatureLevel.V0_2)
+                && batch.isStorableWhole(shard.limits().recordBytesMax())
+                && batch.queueId() >= 0
+                && batch.queueId() < topic.partitionCount()
+                && topic.deduplicationMs() == 0
+                && !topic.isPrioritized()
+                && !Names.isInternalTopic(topic.name())
+                && (!topic.isCompacted() || (topic.isCleaned(level) && summary.isKeyed()))
+                && topic.sendRules().timestampProblem(summary.minTimestampMs(), nowMs) == null
+                && topic.sendRules().timestampProblem(summary.maxTimestampMs(), nowMs) == null;
+    }
+
+    private void sendWhole(Client client, ProducedBatch batch, Topic topic, ProduceCallback answer) {
+        long nowMs = shard.timeMs();
+        var request = new Request(
+                client,
+                answer,
+                topic,
+                batch.queueId(),
+                MessageType.NORMAL,
+                nowMs,
+                routes.check(topic, batch.routeSize()));
+        submit(batch, placement.whole(request, writers.get(), batch), nowMs);
+    }
+
     private void sendBatch(Client client, ProduceRequest produceRequest, Topic topic, ProduceCallback answer) {
         int count = produceRequest.count();
         long nowMs = shard.timeMs();
@@ -433,7 +467,7 @@ public final class ProduceService {
         } else if (!client.submit(command)) {
             throw RejectedException.busy();
         }
-        client.onSent(command.count(), command.heldBytes(), nowMs);
+        client.onSent(command.messageCount(), command.heldBytes(), nowMs);
     }
 
     private static void check(ProduceRequest produceRequest, Topic topic, SentProperties properties) {

@@ -1,6 +1,7 @@
 package io.ternmq.broker.send;
 
 import io.ternmq.protocol.attribute.SendRules;
+import io.ternmq.protocol.batch.ProducedBatch;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageFields;
@@ -79,6 +80,14 @@ final class RecordWriter {
         fields.clear();
         produceRequest.next(fields);
         apply(rules, produceRequest.isAppend(), nowMs);
+    }
+
+    /** Like {@link #next}, for the one record that holds a whole batch. */
+    void loadWhole(ProducedBatch batch, Topic sentTo, long nowMs) {
+        begin(batch, sentTo.name());
+        batch.whole(fields.clear());
+        apply(sentTo.sendRules(), true, nowMs);
+        scan();
     }
 
     /**

@@ -106,6 +106,11 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
         return once == null ? null : once.otherBrokerOf(i);
     }
 
+    /** Unlike {@link #count}, counts each message of a batch that is stored whole. */
+    int messageCount() {
+        return count() == 1 ? message(0).count() : count();
+    }
+
     Request request() {
         return request;
     }
@@ -137,7 +142,7 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
         if (unknownDetail != null) {
             request.callback().onUnknown(unknownDetail);
         } else if (rejection == null) {
-            listener.stored(request.topic().name(), request.kind(), count(), heldBytes(), request.sentMs());
+            listener.stored(request.topic().name(), request.kind(), messageCount(), heldBytes(), request.sentMs());
             request.callback().onSuccess(this);
         } else {
             request.callback().onRejected(rejection);

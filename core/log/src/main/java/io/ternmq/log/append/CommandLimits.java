@@ -1,7 +1,9 @@
 package io.ternmq.log.append;
 
+import io.ternmq.log.entry.BatchRow;
 import io.ternmq.log.entry.ControlRecordLayout;
 import io.ternmq.log.entry.EntryLayout;
+import io.ternmq.protocol.batch.BatchSummary;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,11 @@ public record CommandLimits(int recordBytesMax, int commandBytesMax) {
                 + EntryLayout.ROW_BYTES
                 + EntryLayout.DESTINATION_BYTES
                 + (long) keyHashCount * EntryLayout.KEY_BYTES;
+    }
+
+    /** Like {@link #messageBytes}, for a stored batch. */
+    public static long batchBytes(int recordBytes, BatchSummary summary, int aliasCount) {
+        return messageBytes(recordBytes, 0) + BatchRow.bytes(summary, aliasCount);
     }
 
     /** Returns the number of bytes that a control record with the given payload size occupies in the log. */

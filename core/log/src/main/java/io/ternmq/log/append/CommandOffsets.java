@@ -29,8 +29,8 @@ public final class CommandOffsets {
         return queueNo == lastQueueNo ? lastOffset + 1 : queues.nextOffset(queueNo) + count(queueNo);
     }
 
-    public void appended(int queueNo, long offset) {
-        lastOffset = offset;
+    public void appended(int queueNo, long offset, int addedCount) {
+        lastOffset = offset + addedCount - 1;
         if (queueNo != lastQueueNo) {
             int count = count(queueNo);
             if (lastQueueNo != NO_QUEUE) {
@@ -39,7 +39,7 @@ public final class CommandOffsets {
             lastQueueNo = queueNo;
             lastCount = count;
         }
-        lastCount++;
+        lastCount += addedCount;
     }
 
     private int count(int queueNo) {

@@ -2,6 +2,7 @@ package io.ternmq.log.append;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
+import io.ternmq.log.entry.BatchRow;
 import io.ternmq.log.entry.ChainLink;
 import io.ternmq.log.entry.ControlRecordLayout;
 import io.ternmq.log.entry.EntryLayout;
@@ -11,8 +12,13 @@ import io.ternmq.log.entry.RangeChecksum;
 import io.ternmq.log.entry.RecordBatchBuilder;
 import io.ternmq.log.entry.TableRows;
 import io.ternmq.log.index.IndexedSize;
+import io.ternmq.protocol.batch.BatchSummary;
+import io.ternmq.protocol.batch.StoredBatch;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.MessageRecordPlaceholders;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -42,7 +48,8 @@ public final class EntryBuilder implements AutoCloseable {
     private int recordBegin;
     private int recordCount;
     private int tableLength;
-    private boolean hasDeltas;
+    private int featureLevel = EntryLayout.FEATURE_LEVEL_PLAIN;
+    private final MessageRecord record = new MessageRecord();
     private final RecordBatchBuilder recordBatch;
     private final TableRows rows = new TableRows();
 
@@ -190,6 +197,28 @@ public final class EntryBuilder implements AutoCloseable {
                 (int) CommandLimits.messageBytes(fullBytes, keyCount) - (length - at) - (tableLength - tableBegin);
     }
 
+    /** Like {@link #addMessageRow}, for a {@link StoredBatch}. */
+    public void addBatchRow(int kind, int queueNo, BatchSummary summary, List<BatchRow.Alias> aliases) {
+        int recordLength = length - recordBegin;
+        StoredBatch.stamp(record.wrap(batch.buffer(), recordBegin, recordLength), batch.bytes());
+        int crc = checksum.of(
+                batch.bytes(), recordBegin + StoredBatch.CHECKED_FROM, recordLength - StoredBatch.CHECKED_FROM);
+        batch.buffer().putInt(recordBegin + MessageRecordLayout.BODY_CRC, crc, BIG_ENDIAN);
+        int rowEnd = tableLength + (int) CommandLimits.batchBytes(0, summary, aliases.size());
+        table.ensure(rowEnd, tableLength);
+        addRow(recordLength, kind << 24 | 1 << 16 | 1);
+        addDestination(queueNo, record.queueOffset(), summary.tagHash(0));
+        int indexedSize = IndexedSize.ofBatch(StoredBatch.meanMessageBytes(record), recordLength);
+        BatchRow.write(
+                summary,
+                indexedSize,
+                aliases,
+                table.bytes().duplicate().limit(rowEnd).position(tableLength));
+        tableLength = rowEnd;
+        featureLevel = EntryLayout.FEATURE_LEVEL_VALUE;
+        recordBatch.end();
+    }
+
     /** Appends a control record and returns its log position. */
     public long appendControl(int kind, DirectBuffer src, int index, int payloadLength) {
         int recordLength = ControlRecordLayout.PAYLOAD + payloadLength;
@@ -242,7 +271,7 @@ public final class EntryBuilder implements AutoCloseable {
         beginRow(
                 TableRows.deltaWord(indexedSize, hasTail),
                 hasTail ? EntryLayout.DELTA_ROW_WITH_TAIL_BYTES : EntryLayout.DELTA_ROW_BYTES);
-        hasDeltas = true;
+        featureLevel = Math.max(featureLevel, EntryLayout.FEATURE_LEVEL_DELTAS);
     }
 
     /** Writes what all rows begin with: a word with the record's length, and the record's checksum. */
@@ -267,8 +296,7 @@ public final class EntryBuilder implements AutoCloseable {
         int at = entryBegin;
         buffer.putInt(at + EntryLayout.MAGIC, EntryLayout.MAGIC_VALUE, BIG_ENDIAN);
         buffer.putShort(at + EntryLayout.FORMAT, (short) EntryLayout.FORMAT_VALUE, BIG_ENDIAN);
-        int level = hasDeltas ? EntryLayout.FEATURE_LEVEL_VALUE : EntryLayout.FEATURE_LEVEL_PLAIN;
-        buffer.putShort(at + EntryLayout.FEATURE_LEVEL, (short) level, BIG_ENDIAN);
+        buffer.putShort(at + EntryLayout.FEATURE_LEVEL, (short) featureLevel, BIG_ENDIAN);
         buffer.putInt(at + EntryLayout.TOTAL_BYTES, length - at, BIG_ENDIAN);
         buffer.putInt(at + EntryLayout.TABLE_OFFSET, tableBegin - at, BIG_ENDIAN);
         buffer.putInt(at + EntryLayout.RECORD_COUNT, recordCount, BIG_ENDIAN);
@@ -282,7 +310,7 @@ public final class EntryBuilder implements AutoCloseable {
         buffer.putInt(at + EntryLayout.CHECKSUM, previousChecksum, BIG_ENDIAN);
         entryIndex++;
         entryOpen = false;
-        hasDeltas = false;
+        featureLevel = EntryLayout.FEATURE_LEVEL_PLAIN;
         recordCount = 0;
         tableLength = 0;
     }

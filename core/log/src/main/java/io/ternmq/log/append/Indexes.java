@@ -1,8 +1,10 @@
 package io.ternmq.log.append;
 
+import io.ternmq.log.entry.BatchRow;
 import io.ternmq.log.entry.EntryLayout;
 import io.ternmq.log.entry.RecordKind;
 import io.ternmq.log.entry.TableRows;
+import io.ternmq.log.index.EntryRun;
 import io.ternmq.log.index.KeyIndex;
 import io.ternmq.log.index.LogBounds;
 import io.ternmq.log.index.QueueIndex;
@@ -51,6 +53,11 @@ public final class Indexes implements AutoCloseable {
      * @param isReplicated whether another node assigned the offset, which may then follow a gap
      */
     public void add(TableRows row, long timeMs, boolean isReplicated) {
+        BatchRow batch = row.batch();
+        if (batch != null) {
+            addBatch(row, batch, timeMs, row.kind() == RecordKind.MOVED ? queues::move : queues::appendRun);
+            return;
+        }
         mayHoldDeltas |= row.isDelta();
         long position = row.position();
         for (int i = 0; i < row.destinationCount(); i++) {
@@ -66,6 +73,29 @@ public final class Indexes implements AutoCloseable {
         }
         row.copyKeyHashes(keyHashes);
         keys.append(keyHashes, row.keyCount(), position, timeMs);
+    }
+
+    /** A method of the queue index. */
+    public interface RunUpdate {
+        void apply(int queueNo, long offset, EntryRun run);
+    }
+
+    public void addBatch(TableRows row, BatchRow batch, long timeMs, RunUpdate update) {
+        for (int i = 0; i < batch.count(); ) {
+            EntryRun run = batch.runFrom(i, row.position());
+            update.apply(row.queueNo(0), row.queueOffset(0) + i, run);
+            i += run.count();
+        }
+        int[] hashes = batch.keyHashes();
+        keys.appendBatch(hashes, hashes.length, row.position(), timeMs);
+        for (int i = 0; i < batch.aliasCount(); ) {
+            int index = batch.alias(i).index();
+            int count = 0;
+            while (i < batch.aliasCount() && batch.alias(i).index() == index) {
+                keyHashes[count++] = batch.alias(i++).keyHash();
+            }
+            keys.append(keyHashes, count, row.position() + index, timeMs);
+        }
     }
 
     /** Discards both indexes and creates empty ones. */

@@ -17,8 +17,9 @@ package io.ternmq.log.entry;
  *   +---------------- … ------------+-------------- … -----------+
  *   | records, back to back         | table: one row per record  |
  *   +---------------- … ------------+-------------- … -----------+
- *   row: length 4 · CRC-32C 4 · kind 1 · destinations 1 · keys 1 · 0
+ *   row: length 4 · CRC-32C 4 · kind 1 · destinations 1 · keys 1 · is a batch 1
  *        then for each destination: queue 4 · offset 8 · tag hash 4, and for each key: its hash 8
+ *        then, for a batch, which has one destination and no keys: a {@link BatchRow}
  *
  *   row of a delta: 1 (1 bit) · has a tail (1 bit) · full length (15 bits) · length (15 bits) · CRC-32C 4
  *        then the tail: tag hash 4 · keys 1, and for each key: its hash 8
@@ -37,8 +38,10 @@ public final class EntryLayout {
     public static final int FORMAT_VALUE = 2;
 
     public static final int FEATURE_LEVEL_PLAIN = 1;
-    /** The level of an entry with deltas, which is the highest one. */
-    public static final int FEATURE_LEVEL_VALUE = 2;
+    public static final int FEATURE_LEVEL_DELTAS = 2;
+
+    /** The level of an entry with stored batches, which is the highest one. */
+    public static final int FEATURE_LEVEL_VALUE = 3;
 
     public static final int MAGIC = 0;
     public static final int FORMAT = 4;
@@ -60,6 +63,7 @@ public final class EntryLayout {
     public static final int ROW_KIND = 8;
     static final int ROW_DESTINATIONS = 9;
     static final int ROW_KEYS = 10;
+    static final int ROW_IS_BATCH = 11;
     public static final int ROW_BYTES = 12;
 
     static final int DELTA_HAS_TAIL = 1 << 30;

@@ -187,7 +187,7 @@ public final class EntryView {
     }
 
     /**
-     * Returns the current message as a full record, which is valid until the next call.
+     * Returns the current message as a full record, or the current stored batch, which is valid until the next call.
      *
      * @return null for a delta that is malformed, or whose base is corrupt
      */

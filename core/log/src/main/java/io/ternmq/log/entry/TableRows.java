@@ -5,6 +5,7 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
 import io.ternmq.log.index.IndexedSize;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cursor over the rows of an entry's table. The row of a delta appears like any other, with what it inherits from the
@@ -22,6 +23,7 @@ public final class TableRows {
     private int kind;
     private int destinationCount;
     private int keyCount;
+    private @Nullable BatchRow batch;
 
     /** The last row that is not a delta's. */
     private int baseRow;
@@ -36,7 +38,7 @@ public final class TableRows {
         boolean hasBase = false;
         for (int left = recordCount; left > 0; left--) {
             int first = at + Integer.BYTES <= end ? buffer.getInt(at, BIG_ENDIAN) : 0;
-            if (at + fixedBytes(first) > end || (first < 0 ? !hasBase : IndexedSize.isDelta(first))) {
+            if (at + fixedBytes(first) > end || (first < 0 ? !hasBase : first > EntryLayout.TOTAL_BYTES_MAX)) {
                 return false;
             }
             if (first >= 0) {
@@ -44,9 +46,20 @@ public final class TableRows {
                         && byteAt(buffer, at + EntryLayout.ROW_DESTINATIONS) == 1;
             }
             bytes += IndexedSize.storedBytes(size(first));
+            boolean isBatch = isBatch(buffer, at, first);
             at += fixedBytes(first)
                     + ownDestinationCount(buffer, at, first) * EntryLayout.DESTINATION_BYTES
                     + keyCount(buffer, at, first) * EntryLayout.KEY_BYTES;
+            if (isBatch) {
+                long batchBytes = hasBase && at + BatchRow.FIXED_BYTES <= end
+                        ? new BatchRow(buffer, at).length()
+                        : Long.MAX_VALUE;
+                if (batchBytes > end - at) {
+                    return false;
+                }
+                at += (int) batchBytes;
+                hasBase = false;
+            }
         }
         return at == end && bytes == recordBytes;
     }
@@ -57,6 +70,10 @@ public final class TableRows {
             return EntryLayout.ROW_BYTES;
         }
         return hasTail(first) ? EntryLayout.DELTA_ROW_WITH_TAIL_BYTES : EntryLayout.DELTA_ROW_BYTES;
+    }
+
+    private static boolean isBatch(DirectBuffer buffer, int row, int first) {
+        return first >= 0 && byteAt(buffer, row + EntryLayout.ROW_IS_BATCH) != 0;
     }
 
     private static boolean hasTail(int first) {
@@ -120,7 +137,19 @@ public final class TableRows {
                 + fixedBytes(first)
                 + ownDestinationCount * EntryLayout.DESTINATION_BYTES
                 + keyCount * EntryLayout.KEY_BYTES;
+        batch = isBatch(buffer, row, first) ? new BatchRow(buffer, nextRow) : null;
+        nextRow += batch == null ? 0 : (int) batch.length();
         return true;
+    }
+
+    /** Returns null unless the record is a stored batch. */
+    public @Nullable BatchRow batch() {
+        return batch;
+    }
+
+    /** Returns how many positions the record's messages take. */
+    public int messageCount() {
+        return batch == null ? 1 : batch.count();
     }
 
     /** Returns whether the next row is a delta's. */

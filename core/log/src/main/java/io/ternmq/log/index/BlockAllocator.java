@@ -72,7 +72,8 @@ final class BlockAllocator {
     /** Creates files until each block size has enough free blocks for one command. */
     void reserveBlocks() throws IOException {
         for (BlockSize size : BlockSize.values()) {
-            if (freeNumbers[size.code()].size() < COMMAND_BLOCKS) {
+            boolean isUsed = size != BlockSize.RUNS || blocks.of(size).blockCount() > 0;
+            if (isUsed && freeNumbers[size.code()].size() < COMMAND_BLOCKS) {
                 grow(size);
             }
         }

@@ -35,4 +35,18 @@ final class BlockOrdinals {
     static BlockSize sizeOf(long ordinal) {
         return BlockSize.at((int) Math.min(ordinal, 2));
     }
+
+    static int slotOf(long offset) {
+        return (int) (offset - firstOffset(ordinalOf(offset)));
+    }
+
+    /** Returns how many of the offsets from this one on lie in its block. */
+    static int countInBlock(long offset, int countMax) {
+        return (int) Math.min(countMax, firstOffset(ordinalOf(offset) + 1) - offset);
+    }
+
+    /** Returns whether a block of this size can have the ordinal. */
+    static boolean fits(BlockSize size, long ordinal) {
+        return (size == BlockSize.RUNS ? BlockSize.LARGE : size) == sizeOf(ordinal);
+    }
 }

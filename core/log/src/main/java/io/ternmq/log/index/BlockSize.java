@@ -2,13 +2,15 @@ package io.ternmq.log.index;
 
 import io.ternmq.log.storage.FileNames;
 
-/** The three block sizes. A queue starts with a small block, so that a million small queues stay cheap. */
+/** The block sizes. A queue starts with a small block, so that a million small queues stay cheap. */
 enum BlockSize {
     SMALL(0, 16, 14),
     MEDIUM(1, 256, 10),
-    LARGE(2, 4096, 6);
+    LARGE(2, 4096, 6),
+    /** Takes the place of a large block while its offsets belong to few batches. */
+    RUNS(3, RunBlocks.RUNS_MAX, 7, RunBlocks.BLOCK_BYTES);
 
-    static final int COUNT = 3;
+    static final int COUNT = 4;
 
     private static final int NUMBER_DIGITS = 4;
 
@@ -19,10 +21,14 @@ enum BlockSize {
     private final int fileBytes;
 
     BlockSize(int code, int entryCount, int fileShift) {
+        this(code, entryCount, fileShift, BlockLayout.blockBytes(entryCount));
+    }
+
+    BlockSize(int code, int entryCount, int fileShift, int blockBytes) {
         this.code = code;
         this.entryCount = entryCount;
         this.fileShift = fileShift;
-        this.blockBytes = BlockLayout.blockBytes(entryCount);
+        this.blockBytes = blockBytes;
         this.fileBytes = BlockLayout.fileBytes(blockBytes << fileShift);
     }
 
@@ -48,7 +54,7 @@ enum BlockSize {
         return blockBytes;
     }
 
-    /** Returns the file size, about 5 MiB for each block size. */
+    /** Returns the file size, which is at most about 6 MiB. */
     int fileBytes() {
         return fileBytes;
     }
@@ -61,7 +67,8 @@ enum BlockSize {
         return switch (code) {
             case 0 -> SMALL;
             case 1 -> MEDIUM;
-            default -> LARGE;
+            case 2 -> LARGE;
+            default -> RUNS;
         };
     }
 }

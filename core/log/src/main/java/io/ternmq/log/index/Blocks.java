@@ -20,6 +20,7 @@ final class Blocks implements AutoCloseable {
     private static final String NAME_PREFIX = "blocks-";
 
     private final SizedBlocks[] sizes;
+    private final RunBlocks runs;
     private final LogDirectory directory;
     private long generation;
 
@@ -30,6 +31,7 @@ final class Blocks implements AutoCloseable {
         for (BlockSize size : BlockSize.values()) {
             sizes[size.code()] = new SizedBlocks(directory, size, generation);
         }
+        this.runs = new RunBlocks(of(BlockSize.RUNS));
     }
 
     /** Opens the existing files of the newest generation. */
@@ -154,7 +156,23 @@ final class Blocks implements AutoCloseable {
         blocks.markDirty(number);
     }
 
-    /** Writes entry {@code slot} of a block. Writer thread only. */
+    /** Returns whether this is one of the {@link RunBlocks}. The others are dense: they have an entry for each offset. */
+    static boolean hasRuns(int handle) {
+        return handle != NONE && sizeOf(handle) == BlockSize.RUNS;
+    }
+
+    RunBlocks runs() {
+        return runs;
+    }
+
+    /** Writes entries of a dense block. Writer thread only. */
+    void putEntries(int handle, int slot, EntryRun run) {
+        for (int i = 0; i < run.count(); i++) {
+            putEntry(handle, slot + i, run.position() + i, run.size(), run.crc() + i, run.tagHash());
+        }
+    }
+
+    /** Writes entry {@code slot} of a dense block. Writer thread only. */
     void putEntry(int handle, int slot, long position, int size, int crc, int tagHash) {
         SizedBlocks blocks = sizes[handle & SIZE_MASK];
         int number = numberOf(handle);
@@ -168,8 +186,11 @@ final class Blocks implements AutoCloseable {
         blocks.markDirty(number);
     }
 
-    /** Returns whether the entries in the slot range have correct check values. */
-    boolean areValid(int handle, int fromSlot, int toSlot) {
+    /** Prepares a block whose slot range a checkpoint refers to, and returns whether those entries are valid. */
+    boolean restore(int handle, int fromSlot, int toSlot) {
+        if (hasRuns(handle)) {
+            return runs.restore(numberOf(handle), fromSlot, toSlot);
+        }
         SizedBlocks blocks = sizes[handle & SIZE_MASK];
         int number = numberOf(handle);
         UnsafeBuffer buffer = blocks.bufferOf(number);
@@ -188,6 +209,9 @@ final class Blocks implements AutoCloseable {
     }
 
     long position(int handle, int slot) {
+        if (hasRuns(handle)) {
+            return runs.position(numberOf(handle), slot);
+        }
         SizedBlocks blocks = sizes[handle & SIZE_MASK];
         int number = numberOf(handle);
         return blocks.bufferOf(number)
@@ -201,6 +225,9 @@ final class Blocks implements AutoCloseable {
      * @return the number copied
      */
     int copy(int handle, int slot, int countMax, IndexEntries.Range range, IndexEntries dst) {
+        if (hasRuns(handle)) {
+            return runs.copy(numberOf(handle), slot, countMax, range, dst);
+        }
         SizedBlocks blocks = sizes[handle & SIZE_MASK];
         int number = numberOf(handle);
         return dst.copyFrom(blocks.bufferOf(number), entryIndex(blocks.indexOf(number), slot), countMax, range);
@@ -215,11 +242,18 @@ final class Blocks implements AutoCloseable {
 
     /** Turns an entry into the hole of a removed message. Writer thread only. */
     void putRemoved(int handle, int slot) {
+        if (hasRuns(handle)) {
+            runs.putRemoved(numberOf(handle), slot);
+            return;
+        }
         putEntry(handle, slot, position(handle, slot), 0, BlockLayout.REMOVED, 0);
     }
 
     /** Returns the number of consecutive removed messages from the slot on. */
     int removedCount(int handle, int slot, int countMax) {
+        if (hasRuns(handle)) {
+            return runs.removedCount(numberOf(handle), slot, countMax);
+        }
         SizedBlocks blocks = sizes[handle & SIZE_MASK];
         int number = numberOf(handle);
         UnsafeBuffer buffer = blocks.bufferOf(number);

@@ -52,12 +52,12 @@ public final class IndexEntries {
         return positions[checkIndex(i)];
     }
 
-    /** Returns the size in bytes of the record that readers get, or 0 for a hole. */
+    /** Returns the size in bytes of the record that readers get, or 0 for a hole. In a batch it is an estimate. */
     public int size(int i) {
         return IndexedSize.fullBytes(indexedSize(i));
     }
 
-    /** Returns the bytes that the record takes in the log, which are fewer for a delta of a batch. */
+    /** Returns the bytes that the record takes in the log, which are fewer for a delta, or those of a whole batch. */
     public int storedBytes(int i) {
         return IndexedSize.storedBytes(indexedSize(i));
     }
@@ -65,6 +65,29 @@ public final class IndexEntries {
     /** Returns the entry's {@link IndexedSize}. */
     public int indexedSize(int i) {
         return sizes[checkIndex(i)];
+    }
+
+    /** Returns whether the message is part of a stored batch. */
+    public boolean isBatched(int i) {
+        return IndexedSize.isBatched(indexedSize(i));
+    }
+
+    public int indexInRecord(int i) {
+        return IndexedSize.indexInRecord(indexedSize(i), crcs[i]);
+    }
+
+    public int countInRecord(int i) {
+        return IndexedSize.countInRecord(indexedSize(i), crcs[i]);
+    }
+
+    /** Returns the position of the message's batch, or else that of the message. */
+    public long recordPosition(int i) {
+        return position(i) - indexInRecord(i);
+    }
+
+    /** Returns what the message adds to the size of its topic: its share of a batch, or else its {@link #size}. */
+    public int retainedBytes(int i) {
+        return isBatched(i) ? (storedBytes(i) + indexInRecord(i)) / countInRecord(i) : size(i);
     }
 
     public int crc(int i) {
@@ -120,6 +143,13 @@ public final class IndexEntries {
         }
         count = begin + wantedCount;
         return wantedCount;
+    }
+
+    void add(long position, int size, int crc, int tagHash) {
+        positions[count] = position;
+        sizes[count] = size;
+        crcs[count] = crc;
+        tagHashes[count++] = tagHash;
     }
 
     private int checkIndex(int i) {

@@ -37,7 +37,12 @@ final class MovedEntries {
         }
     }
 
-    record Move(int queueNo, long offset, long position, int size, int crc, int tagHash) implements Update {}
+    record Move(int queueNo, long offset, EntryRun run) implements Update {
+        @Override
+        public long position() {
+            return run.position();
+        }
+    }
 
     MovedEntries(Blocks blocks, BlockAllocator allocator) {
         this.blocks = blocks;
@@ -99,24 +104,59 @@ final class MovedEntries {
         }
     }
 
-    /** Overwrites the entry, allocating its block if necessary. */
+    /** Overwrites the entries, allocating their blocks if necessary. */
     void put(RowChunk chunk, Move move) {
-        int row = move.queueNo() & RowChunk.ROW_MASK;
-        long ordinal = BlockOrdinals.ordinalOf(move.offset());
-        int block = blockFor(chunk, move.queueNo(), move.offset());
+        for (int done = 0; done < move.run().count(); ) {
+            int count =
+                    BlockOrdinals.countInBlock(move.offset() + done, move.run().count() - done);
+            put(chunk, move.queueNo(), move.offset() + done, move.run().slice(done, count));
+            done += count;
+        }
+    }
+
+    private void put(RowChunk chunk, int queueNo, long offset, EntryRun run) {
+        int row = queueNo & RowChunk.ROW_MASK;
+        ensureBlock(chunk, queueNo, offset);
+        ensureBlock(chunk, queueNo, offset + run.count() - 1);
+        int block = replaceable(chunk, queueNo, offset, run.count());
         chunk.beginChange(row); // so that no reader uses a half-written entry
-        blocks.putEntry(
-                block,
-                (int) (move.offset() - BlockOrdinals.firstOffset(ordinal)),
-                move.position(),
-                move.size(),
-                move.crc(),
-                move.tagHash());
-        chunk.ascendingFrom(row, Math.max(chunk.ascendingFrom(row), move.offset() + 1));
+        if (Blocks.hasRuns(block)) {
+            blocks.runs().replace(Blocks.numberOf(block), BlockOrdinals.slotOf(offset), run);
+        } else {
+            blocks.putEntries(block, BlockOrdinals.slotOf(offset), run);
+        }
+        chunk.ascendingFrom(row, Math.max(chunk.ascendingFrom(row), offset + run.count()));
         chunk.endChange(row);
     }
 
-    private int blockFor(RowChunk chunk, int queueNo, long offset) {
+    /** Returns the offset's block, in a form in which so many entries can be overwritten. */
+    int replaceable(RowChunk chunk, int queueNo, long offset, int count) {
+        long ordinal = BlockOrdinals.ordinalOf(offset);
+        int block = chunk.block(queueNo & RowChunk.ROW_MASK, ordinal);
+        boolean isRun = Blocks.hasRuns(block)
+                && blocks.runs().hasRun(Blocks.numberOf(block), BlockOrdinals.slotOf(offset), count);
+        return isRun ? block : dense(chunk, queueNo, ordinal);
+    }
+
+    /** Returns a block, which it first replaces with a dense copy if it has runs. Checkpoints can still use the original. */
+    int dense(RowChunk chunk, int queueNo, long ordinal) {
+        int row = queueNo & RowChunk.ROW_MASK;
+        int block = chunk.block(row, ordinal);
+        if (!Blocks.hasRuns(block)) {
+            return block;
+        }
+        int copy = emptyBlock(queueNo, ordinal);
+        var entries = new IndexEntries(BlockSize.LARGE.entryCount());
+        int count = blocks.copy(block, 0, entries.capacity(), new IndexEntries.Range(0, Long.MAX_VALUE), entries);
+        for (int i = 0; i < count; i++) {
+            blocks.putEntry(copy, i, entries.position(i), entries.indexedSize(i), entries.crc(i), entries.tagHash(i));
+        }
+        chunk.replaceBlock(row, ordinal, copy);
+        allocator.free(block);
+        return copy;
+    }
+
+    private void ensureBlock(RowChunk chunk, int queueNo, long offset) {
         int row = queueNo & RowChunk.ROW_MASK;
         if (chunk.blockCount(row) == 0) {
             begin(chunk, queueNo, offset);
@@ -127,12 +167,9 @@ final class MovedEntries {
             fill(chunk, queueNo, offset + 1);
         }
         long ordinal = BlockOrdinals.ordinalOf(offset);
-        int block = chunk.block(row, ordinal);
-        if (block == Blocks.NONE) {
-            block = emptyBlock(queueNo, ordinal);
-            chunk.replaceBlock(row, ordinal, block);
+        if (chunk.block(row, ordinal) == Blocks.NONE) {
+            chunk.replaceBlock(row, ordinal, emptyBlock(queueNo, ordinal));
         }
-        return block;
     }
 
     private void begin(RowChunk chunk, int queueNo, long offset) {
@@ -149,7 +186,7 @@ final class MovedEntries {
         long oldFirst = chunk.firstOrdinal(row);
         long ordinal = BlockOrdinals.ordinalOf(offset);
         long begin = Math.max(offset, BlockOrdinals.firstOffset(oldFirst));
-        putHoles(chunk.block(row, oldFirst), oldFirst, begin, minHint);
+        putHoles(dense(chunk, queueNo, oldFirst), oldFirst, begin, minHint);
         if (ordinal < oldFirst) {
             chunk.extendDown(row, offset, ordinal, emptyBlock(queueNo, ordinal));
         } else {
@@ -172,7 +209,7 @@ final class MovedEntries {
             if (isNew) {
                 chunk.addBlock(row, newEnd >= blockEnd ? Blocks.NONE : emptyBlock(queueNo, ordinal));
             } else {
-                putHoles(chunk.block(row, ordinal), ordinal, offset, Math.min(newEnd, blockEnd));
+                putHoles(dense(chunk, queueNo, ordinal), ordinal, offset, Math.min(newEnd, blockEnd));
             }
             offset = blockEnd;
         }

@@ -6,6 +6,7 @@ import io.ternmq.log.storage.SliceOutput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Maps a queue offset to the log position of its record. Queues are cheap: each has a 40-byte record in memory, called
@@ -100,19 +101,56 @@ public final class QueueIndex implements AutoCloseable {
         long ordinal = BlockOrdinals.ordinalOf(offset);
         int block = chunk.block(row, ordinal);
         if (block == Blocks.NONE) {
-            block = addBlock(chunk, queueNo, offset, ordinal);
+            block = addBlock(chunk, queueNo, offset, BlockOrdinals.sizeOf(ordinal));
+        } else if (Blocks.hasRuns(block)) {
+            appendInBlock(chunk, queueNo, new EntryRun(1, position, size, crc, tagHash), false);
+            return;
         }
         blocks.putEntry(block, (int) (offset - BlockOrdinals.firstOffset(ordinal)), position, size, crc, tagHash);
         chunk.publishEnd(row, offset + 1);
     }
 
-    private int addBlock(RowChunk chunk, int queueNo, long offset, long ordinal) {
+    /** Appends messages of a batch, live or replayed, under the rules of {@link #appendReplayed}. */
+    public void appendRun(int queueNo, long offset, EntryRun run) {
+        RowChunk chunk = chunkToAppend(queueNo, offset, run.position(), run.size());
+        if (chunk == null) {
+            return;
+        }
+        for (int done = 0; done < run.count(); ) {
+            int count = BlockOrdinals.countInBlock(offset + done, run.count() - done);
+            appendInBlock(chunk, queueNo, run.slice(done, count), run.count() > 1);
+            done += count;
+        }
+        newestPosition = run.position() + run.count() - 1;
+    }
+
+    private void appendInBlock(RowChunk chunk, int queueNo, EntryRun run, boolean prefersRuns) {
+        int row = queueNo & RowChunk.ROW_MASK;
+        long offset = chunk.end(row);
+        long ordinal = BlockOrdinals.ordinalOf(offset);
+        int block = chunk.block(row, ordinal);
+        if (block == Blocks.NONE) {
+            boolean hasRuns = prefersRuns && BlockOrdinals.fits(BlockSize.RUNS, ordinal);
+            block = addBlock(chunk, queueNo, offset, hasRuns ? BlockSize.RUNS : BlockOrdinals.sizeOf(ordinal));
+        }
+        int slot = BlockOrdinals.slotOf(offset);
+        if (!Blocks.hasRuns(block) || !blocks.runs().tryAppend(Blocks.numberOf(block), slot, run)) {
+            blocks.putEntries(moved.dense(chunk, queueNo, ordinal), slot, run);
+        }
+        chunk.publishEnd(row, offset + run.count());
+    }
+
+    private int addBlock(RowChunk chunk, int queueNo, long offset, BlockSize size) {
         if (offset > BlockOrdinals.OFFSET_MAX) {
             throw new IndexMismatchException("queue " + queueNo + ": offset " + offset + " (expected: at most "
                     + BlockOrdinals.OFFSET_MAX + ")");
         }
         int row = queueNo & RowChunk.ROW_MASK;
-        int block = allocate(BlockOrdinals.sizeOf(ordinal), BlockLayout.owner(queueNo, ordinal));
+        long ordinal = BlockOrdinals.ordinalOf(offset);
+        int block = allocate(size, BlockLayout.owner(queueNo, ordinal));
+        if (size == BlockSize.RUNS) {
+            blocks.runs().clear(Blocks.numberOf(block));
+        }
         if (chunk.blockCount(row) == 0) {
             chunk.beginAt(row, offset, ordinal, block);
         } else {
@@ -144,17 +182,25 @@ public final class QueueIndex implements AutoCloseable {
      * @throws IndexMismatchException if the entry contradicts the index
      */
     public void appendReplayed(int queueNo, long offset, long position, int size, int crc, int tagHash) {
+        RowChunk chunk = chunkToAppend(queueNo, offset, position, size);
+        if (chunk != null) {
+            append(chunk, queueNo, position, size, crc, tagHash);
+            newestPosition = position;
+        }
+    }
+
+    /** Makes the offset the queue's next one. Returns null if the index already has its entry. */
+    private @Nullable RowChunk chunkToAppend(int queueNo, long offset, long position, int size) {
         if (rows.isRestored(queueNo, position)) {
-            return;
+            return null;
         }
         RowChunk chunk = rows.chunkToWrite(queueNo);
         if (isIndexed(chunk, queueNo, offset, position)) {
-            return;
+            return null;
         }
         requireInOrder(queueNo, position, size);
         fillUpTo(chunk, queueNo, offset, position);
-        append(chunk, queueNo, position, size, crc, tagHash);
-        newestPosition = position;
+        return chunk;
     }
 
     private boolean isIndexed(RowChunk chunk, int queueNo, long offset, long position) {
@@ -208,13 +254,53 @@ public final class QueueIndex implements AutoCloseable {
      * @param tagHash hash of the message's tag; 0 if it has none
      */
     public void move(int queueNo, long offset, long position, int size, int crc, int tagHash) {
-        requireInOrder(queueNo, position, size);
-        if (offset >= nextOffset(queueNo)) {
+        move(queueNo, offset, new EntryRun(1, position, size, crc, tagHash));
+    }
+
+    /** Records that consecutive messages were copied. */
+    public void move(int queueNo, long offset, EntryRun run) {
+        requireInOrder(queueNo, run.position(), run.size());
+        if (offset + run.count() > nextOffset(queueNo)) {
             throw new IndexMismatchException("queue " + queueNo + ": offset " + offset + " moved (expected: less than "
                     + nextOffset(queueNo) + ")");
         }
-        moved.enqueue(new MovedEntries.Move(queueNo, offset, position, size, crc, tagHash));
-        newestPosition = position;
+        int unused = moved.replaceable(
+                rows.chunkToWrite(queueNo), queueNo, offset, BlockOrdinals.countInBlock(offset, run.count()));
+        moved.enqueue(new MovedEntries.Move(queueNo, offset, run));
+        newestPosition = run.position() + run.count() - 1;
+    }
+
+    /** Allocates what the index needs to move a message out of its batch. Returns false if the disk is full. */
+    public boolean prepareMove(int queueNo, long offset) {
+        try {
+            int unused = moved.replaceable(rows.chunkToWrite(queueNo), queueNo, offset, 1);
+            return true;
+        } catch (UncheckedIOException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Returns whether no message of an entry's batch has been removed or moved out of it. Thread-safe.
+     *
+     * @param scratch overwritten
+     */
+    public boolean isBatchWhole(int queueNo, IndexEntries entries, int i, IndexEntries scratch) {
+        long baseOffset = entries.offset(i) - entries.indexInRecord(i);
+        long position = entries.recordPosition(i);
+        int count = entries.countInRecord(i);
+        for (int done = 0; count > 1 && done < count; ) {
+            int copied = views.copyWithTrimmed(queueNo, baseOffset + done, count - done, scratch);
+            for (int k = 0; k < copied; k++) {
+                if (scratch.indexedSize(k) == 0 || scratch.position(k) != position + done++) {
+                    return false;
+                }
+            }
+            if (copied == 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**
@@ -259,10 +345,14 @@ public final class QueueIndex implements AutoCloseable {
      * the move.
      */
     public void moveReplayed(int queueNo, long offset, long position, int size, int crc, int tagHash) {
-        if (!rows.isRestored(queueNo, position)) {
-            requireInOrder(queueNo, position, size);
-            moved.put(rows.chunkToWrite(queueNo), new MovedEntries.Move(queueNo, offset, position, size, crc, tagHash));
-            newestPosition = position;
+        moveReplayed(queueNo, offset, new EntryRun(1, position, size, crc, tagHash));
+    }
+
+    public void moveReplayed(int queueNo, long offset, EntryRun run) {
+        if (!rows.isRestored(queueNo, run.position())) {
+            requireInOrder(queueNo, run.position(), run.size());
+            moved.put(rows.chunkToWrite(queueNo), new MovedEntries.Move(queueNo, offset, run));
+            newestPosition = run.position() + run.count() - 1;
         }
     }
 

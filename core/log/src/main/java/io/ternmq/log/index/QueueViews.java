@@ -65,6 +65,12 @@ final class QueueViews {
     }
 
     int copy(int queueNo, long fromOffset, int countMax, IndexEntries dst) {
+        long trimmedOffset = rows.chunkOf(queueNo) == null ? fromOffset : bounds.firstOffset(queueNo);
+        return copyWithTrimmed(queueNo, Math.max(fromOffset, trimmedOffset), countMax, dst);
+    }
+
+    /** Also copies the entries that a purge or the topic's retention hides. */
+    int copyWithTrimmed(int queueNo, long fromOffset, int countMax, IndexEntries dst) {
         dst.begin(fromOffset);
         RowChunk chunk = rows.chunkOf(queueNo);
         if (chunk == null) {
@@ -72,10 +78,9 @@ final class QueueViews {
         }
         int row = queueNo & RowChunk.ROW_MASK;
         int limit = Math.min(countMax, dst.capacity());
-        long from = Math.max(fromOffset, bounds.firstOffset(queueNo));
         while (true) {
             int version = chunk.stableVersion(row);
-            copy(chunk, row, from, limit, dst);
+            copy(chunk, row, fromOffset, limit, dst);
             if (chunk.validate(row, version)) {
                 return dst.count();
             }

@@ -142,7 +142,7 @@ final class RowChunk implements AutoCloseable {
         }
         int block = count <= INLINE_BLOCK_COUNT ? rows.getIntAcquire(inlineBlock(row, (int) i)) : listed(row, (int) i);
         // During a change a reader may get a neighbouring block; checking its size keeps the access in bounds.
-        return Blocks.sizeOf(block) == BlockOrdinals.sizeOf(ordinal) ? block : Blocks.NONE;
+        return BlockOrdinals.fits(Blocks.sizeOf(block), ordinal) ? block : Blocks.NONE;
     }
 
     private int listed(int row, int i) {

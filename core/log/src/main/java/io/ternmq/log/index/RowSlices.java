@@ -149,7 +149,7 @@ final class RowSlices {
         }
         int handle = (int) number;
         if (!blocks.contains(handle)
-                || Blocks.sizeOf(handle) != BlockOrdinals.sizeOf(ordinal)
+                || !BlockOrdinals.fits(Blocks.sizeOf(handle), ordinal)
                 || blocks.owner(handle) != BlockLayout.owner(queueNo, ordinal)
                 || BlockAllocator.mark(usedBlocks, handle)) {
             throw new CorruptIndexException(
@@ -162,7 +162,7 @@ final class RowSlices {
         long first = BlockOrdinals.firstOffset(ordinal);
         int fromSlot = (int) Math.max(0, from - first);
         int endSlot = (int) Math.min(BlockOrdinals.sizeOf(ordinal).entryCount(), end - first);
-        if (handle != Blocks.NONE && !blocks.areValid(handle, fromSlot, endSlot)) {
+        if (handle != Blocks.NONE && !blocks.restore(handle, fromSlot, endSlot)) {
             throw new CorruptIndexException("index files: an entry of block " + handle + " is corrupt");
         }
     }

@@ -39,7 +39,7 @@ public final class SegmentPreallocator implements Maintenance.Task {
     private static final long RATE_WINDOW_MS = 200;
     private static final long BULK_BYTES_PER_MS = 64 * 1024;
 
-    /** With this many bytes for each fsync, a quarter of that rate is a bulk load. */
+    /** With this many bytes for each fsync, any rate that fills it in one window is a bulk load. */
     private static final long BULK_BYTES_PER_FSYNC = 128 * 1024;
 
     private final SegmentFiles files;
@@ -115,7 +115,7 @@ public final class SegmentPreallocator implements Maintenance.Task {
             boolean areFsyncsRare = bytes >= (fsyncCount - windowStartFsyncCount) * BULK_BYTES_PER_FSYNC;
             isBulkLoad = windowStartMs != 0
                     && elapsedMs > 0
-                    && bytes / elapsedMs >= (areFsyncsRare ? BULK_BYTES_PER_MS / 4 : BULK_BYTES_PER_MS);
+                    && bytes / elapsedMs >= (areFsyncsRare ? BULK_BYTES_PER_FSYNC / RATE_WINDOW_MS : BULK_BYTES_PER_MS);
             windowStartFsyncCount = fsyncCount;
             windowStartMs = nowMs;
             windowStartPosition = position;

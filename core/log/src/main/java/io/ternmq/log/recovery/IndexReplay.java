@@ -1,9 +1,11 @@
 package io.ternmq.log.recovery;
 
 import io.ternmq.log.append.Indexes;
+import io.ternmq.log.entry.BatchRow;
 import io.ternmq.log.entry.EntryLayout;
 import io.ternmq.log.entry.EntryView;
 import io.ternmq.log.entry.RecordKind;
+import io.ternmq.log.entry.TableRows;
 import io.ternmq.log.index.IndexMismatchException;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.log.segment.EntryScan;
@@ -45,13 +47,27 @@ final class IndexReplay {
             indexes.assumeDeltas();
         }
         try {
-            if (entry.kind() == RecordKind.MESSAGE) {
+            BatchRow batch = entry.row().batch();
+            if (batch != null) {
+                batch(entry, batch, valid);
+            } else if (entry.kind() == RecordKind.MESSAGE) {
                 put(entry, valid);
             } else if (valid) {
                 move(entry);
             }
         } catch (IndexMismatchException e) {
             mismatched = true;
+        }
+    }
+
+    /** A corrupt batch is indexed too. Each read verifies it, and a replica may yet repair it. */
+    private void batch(EntryView entry, BatchRow batch, boolean valid) {
+        TableRows row = entry.row();
+        if (entry.kind() == RecordKind.MESSAGE) {
+            fillLongGap(row.queueNo(0), row.queueOffset(0), row.position());
+            indexes.addBatch(row, batch, entry.timeMs(), indexes.queues()::appendRun);
+        } else if (valid) {
+            indexes.addBatch(row, batch, entry.timeMs(), indexes.queues()::moveReplayed);
         }
     }
 

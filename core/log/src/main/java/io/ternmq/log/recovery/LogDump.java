@@ -1,5 +1,6 @@
 package io.ternmq.log.recovery;
 
+import io.ternmq.log.entry.BatchRow;
 import io.ternmq.log.entry.ChainLink;
 import io.ternmq.log.entry.ControlRecordLayout;
 import io.ternmq.log.entry.EntryView;
@@ -9,8 +10,11 @@ import io.ternmq.log.segment.Segment;
 import io.ternmq.log.segment.UnreadablePages;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;
+import io.ternmq.protocol.batch.BatchExpander;
+import io.ternmq.protocol.batch.DecompressedBatch;
 import io.ternmq.protocol.message.MessageRecord;
 import java.io.IOException;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
 
 /**
@@ -26,7 +30,7 @@ public final class LogDump implements AutoCloseable {
         /**
          * Receives a message record of the current entry.
          *
-         * @param buffer holds the full record, or a delta that cannot be expanded; valid only during the call
+         * @param buffer holds the full record, or a delta or batch that cannot be expanded; valid only during the call
          * @return false to stop
          */
         boolean message(Row record, DirectBuffer buffer, int index, int length);
@@ -166,7 +170,28 @@ public final class LogDump implements AutoCloseable {
                 chained));
         entry.beginRows();
         while (more && entry.nextRow()) {
-            more = visitRow(entry, visitor);
+            BatchRow batch = entry.row().batch();
+            more = batch == null ? visitRow(entry, visitor) : visitBatch(entry, batch, visitor);
+        }
+        return more;
+    }
+
+    private static boolean visitBatch(EntryView entry, BatchRow batch, Visitor visitor) {
+        MessageRecord stored = Objects.requireNonNull(entry.message());
+        DecompressedBatch messages = entry.isRecordValid() ? new DecompressedBatch(stored) : null;
+        var expander = new BatchExpander();
+        boolean more = true;
+        for (int i = 0; more && i < batch.count(); i++) {
+            var row = new Row(
+                    entry.recordPosition() + i,
+                    entry.kind(),
+                    entry.row().queueNo(0),
+                    entry.row().queueOffset(0) + i,
+                    batch.tagHash(i),
+                    0,
+                    messages != null);
+            MessageRecord message = messages == null ? stored : expander.expand(messages, i);
+            more = visitor.message(row, message.buffer(), message.recordIndex(), message.length());
         }
         return more;
     }

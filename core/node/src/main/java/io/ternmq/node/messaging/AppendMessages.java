@@ -6,6 +6,7 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.attribute.SendRules;
+import io.ternmq.protocol.batch.ProducedBatch;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.request.Callback;
@@ -17,6 +18,7 @@ import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.protocol.send.ProducerSequence;
 import io.ternmq.protocol.send.StoredMessages;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -59,6 +61,15 @@ record AppendMessages(
                 return;
             }
             caller.principal().requireSend(request.topic());
+            if (request instanceof ProducedBatch batch
+                    && shard.catalog().featureLevel().isAtLeast(FeatureLevel.V0_2)) {
+                caller.onSent(batch.count(), batch.sentBytes(), nowMs);
+                var unused = shard.call(
+                        caller,
+                        new AppendBatch(batch.topic(), batch.queueId(), batch.copyOfBytes(), batch.link()),
+                        callback);
+                return;
+            }
             byte[] messages = encode(request);
             // count the send here, because the node that stores it cannot apply this connection's rate limit
             caller.onSent(request.count(), request.contentBytes(), nowMs);
@@ -119,7 +130,7 @@ record AppendMessages(
         store(shard, client, new Cursor(link), callback);
     }
 
-    private static void store(LocalShard shard, Client client, ProduceRequest request, Callback<Appended> callback) {
+    static void store(LocalShard shard, Client client, ProduceRequest request, Callback<Appended> callback) {
         BrokerServices.of(shard)
                 .produce
                 .send(

@@ -1,6 +1,8 @@
 package io.ternmq.node.messaging;
 
+import io.ternmq.protocol.batch.StoredBatch;
 import io.ternmq.protocol.message.DeltaRecord;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.RecordBatchWriter;
 import io.ternmq.protocol.message.RecordSink;
 import java.util.Arrays;
@@ -30,6 +32,23 @@ final class BatchCollector implements RecordSink {
     @Override
     public boolean accept(DirectBuffer buffer, int index, int length, long offset) {
         return reserve(length) && add(writer.write(buffer, index, length, view, end), length);
+    }
+
+    @Override
+    public boolean takesBatches() {
+        return true;
+    }
+
+    @Override
+    public int acceptBatch(MessageRecord batch, long offset, int countLeft) {
+        if (!reserve(batch.length())) {
+            return FULL;
+        }
+        view.putBytes(end, batch.buffer(), batch.recordIndex(), batch.length());
+        end += batch.length();
+        count++;
+        writer.end();
+        return (int) (StoredBatch.endOffset(batch) - offset);
     }
 
     @Override

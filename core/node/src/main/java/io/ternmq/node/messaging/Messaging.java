@@ -97,6 +97,7 @@ public final class Messaging {
                 AwaitPartitions.class,
                 AppendMessages.class,
                 AppendLinkedMessages.class,
+                AppendBatch.class,
                 FindOffset.class,
                 ForwardTransport.StoreForwarded.class,
                 ForwardTransport.AwaitForwarded.class,

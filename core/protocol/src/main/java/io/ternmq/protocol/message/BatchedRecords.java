@@ -3,6 +3,7 @@ package io.ternmq.protocol.message;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over messages in the {@linkplain RecordBatchLayout batch layout} without expanding them:
@@ -57,6 +58,11 @@ public final class BatchedRecords {
         beforeId = hasId ? ids.keyIndex() - propertiesIndex : Integer.MAX_VALUE;
         afterId = hasId ? propertiesLength - beforeId - ids.keyLength() : 0;
         return next + length;
+    }
+
+    /** Returns the current record if it is a {@link io.ternmq.protocol.batch.StoredBatch}, otherwise null. */
+    public @Nullable MessageRecord storedBatch() {
+        return base.isBatch() ? base : null;
     }
 
     public boolean isBase() {

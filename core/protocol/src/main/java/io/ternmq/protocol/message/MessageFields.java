@@ -29,6 +29,7 @@ public final class MessageFields {
     private int reconsumeTimes;
     private long preparedTransactionOffset;
     private boolean region;
+    private boolean isBatch;
 
     public MessageFields clear() {
         topicBytes.wrap(0, 0);
@@ -45,6 +46,7 @@ public final class MessageFields {
         reconsumeTimes = 0;
         preparedTransactionOffset = 0;
         region = false;
+        isBatch = false;
         return this;
     }
 
@@ -52,6 +54,16 @@ public final class MessageFields {
     public MessageFields topic(byte[] utf8) {
         topicBytes.wrap(utf8);
         return this;
+    }
+
+    /** Marks the record as a {@link io.ternmq.protocol.batch.StoredBatch}. */
+    public MessageFields asBatch() {
+        isBatch = true;
+        return this;
+    }
+
+    boolean isBatch() {
+        return isBatch;
     }
 
     public MessageFields queueId(int queueId) {
@@ -163,7 +175,7 @@ public final class MessageFields {
 
     DirectBuffer regionBytes() {
         boolean fits = REGION.capacity() + propertiesBytes.capacity() <= MessageRecordLayout.PROPERTIES_BYTES_MAX;
-        return region && fits ? REGION : NO_REGION;
+        return region && fits && !isBatch ? REGION : NO_REGION;
     }
 
     public DirectBuffer body() {

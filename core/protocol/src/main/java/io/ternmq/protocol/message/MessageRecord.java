@@ -2,6 +2,7 @@ package io.ternmq.protocol.message;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -41,7 +42,7 @@ public final class MessageRecord {
             return problem("totalSize", totalSize, Integer.toString(length));
         }
         int magic = magic();
-        if (magic != MessageRecordLayout.MAGIC_V1 && magic != MessageRecordLayout.MAGIC_V2) {
+        if (magic != MessageRecordLayout.MAGIC_V1 && magic != MessageRecordLayout.MAGIC_V2 && !isBatch()) {
             return problem("magic", "0x" + Integer.toHexString(magic), "a message record's");
         }
         return validateLengths(MessageRecordLayout.topicLengthBytes(magic));
@@ -96,9 +97,14 @@ public final class MessageRecord {
         return intAt(MessageRecordLayout.TOTAL_SIZE);
     }
 
-    /** Returns {@link MessageRecordLayout#MAGIC_V1} or {@link MessageRecordLayout#MAGIC_V2}. */
+    /** Returns one of the magic numbers of {@link MessageRecordLayout}. */
     public int magic() {
         return intAt(MessageRecordLayout.MAGIC);
+    }
+
+    /** Returns whether this is a {@link io.ternmq.protocol.batch.StoredBatch}, which only a sink that asks for it gets. */
+    public boolean isBatch() {
+        return magic() == MessageRecordLayout.MAGIC_BATCH;
     }
 
     public int bodyCrc() {
@@ -180,7 +186,9 @@ public final class MessageRecord {
 
     public int topicLength() {
         int at = topicLengthIndex();
-        return magic() == MessageRecordLayout.MAGIC_V2 ? buffer.getShort(at, BIG_ENDIAN) : buffer.getByte(at);
+        return MessageRecordLayout.topicLengthBytes(magic()) == Short.BYTES
+                ? buffer.getShort(at, BIG_ENDIAN)
+                : buffer.getByte(at);
     }
 
     public int topicIndex() {
@@ -203,6 +211,14 @@ public final class MessageRecord {
         return MessageProperties.find(buffer, propertiesIndex(), propertiesLength(), name);
     }
 
+    /** Returns whether the text is the message's id or one of its keys, in the stored form. */
+    public boolean hasKey(String key) {
+        String keys = property(PropertyNames.KEYS);
+        return (keys != null && List.of(keys.split(" ", -1)).contains(key))
+                || key.equals(property(PropertyNames.UNIQUE_KEY))
+                || key.equals(property(PropertyNames.BINARY_KEY));
+    }
+
     public void forEachProperty(BiConsumer<String, String> consumer) {
         scanner.wrap(buffer, propertiesIndex(), propertiesLength());
         while (scanner.next()) {
@@ -217,7 +233,7 @@ public final class MessageRecord {
 
     private int propertiesLengthIndex() {
         int at = topicLengthIndex();
-        return magic() == MessageRecordLayout.MAGIC_V2
+        return MessageRecordLayout.topicLengthBytes(magic()) == Short.BYTES
                 ? at + Short.BYTES + buffer.getShort(at, BIG_ENDIAN)
                 : at + Byte.BYTES + buffer.getByte(at);
     }

@@ -24,7 +24,7 @@ public final class MessageRecordEncoder {
         return MessageRecordLayout.bodyLength(fields.effectiveSysFlag())
                 + Integer.BYTES
                 + bodyLength
-                + MessageRecordLayout.topicLengthBytes(magic(topicLength))
+                + MessageRecordLayout.topicLengthBytes(magic(fields))
                 + topicLength
                 + Short.BYTES
                 + fields.regionBytes().capacity()
@@ -45,10 +45,7 @@ public final class MessageRecordEncoder {
     /** Like {@link #encode(MessageFields, MutableDirectBuffer, int)}, given the {@link #encodedLength}. */
     public void encode(MessageFields fields, MutableDirectBuffer dst, int index, int length) {
         int sysFlag = fields.effectiveSysFlag();
-        dst.putLong(
-                index + MessageRecordLayout.TOTAL_SIZE,
-                pair(length, magic(fields.topicBytes().capacity())),
-                BIG_ENDIAN);
+        dst.putLong(index + MessageRecordLayout.TOTAL_SIZE, pair(length, magic(fields)), BIG_ENDIAN);
         dst.putLong(index + MessageRecordLayout.QUEUE_ID, pair(fields.queueId(), fields.flag()), BIG_ENDIAN);
         dst.putLong(index + MessageRecordLayout.QUEUE_OFFSET, 0);
         dst.putLong(index + MessageRecordLayout.PHYSICAL_OFFSET, 0);
@@ -83,7 +80,7 @@ public final class MessageRecordEncoder {
         at += fields.bodyLength();
 
         DirectBuffer topic = fields.topicBytes();
-        if (magic(topic.capacity()) == MessageRecordLayout.MAGIC_V1) {
+        if (magic(fields) == MessageRecordLayout.MAGIC_V1) {
             dst.putByte(at, (byte) topic.capacity());
             at += Byte.BYTES;
         } else {
@@ -102,8 +99,11 @@ public final class MessageRecordEncoder {
         dst.putBytes(at, properties, 0, properties.capacity());
     }
 
-    private static int magic(int topicLength) {
-        return topicLength <= MessageRecordLayout.TOPIC_BYTES_MAX_V1
+    private static int magic(MessageFields fields) {
+        if (fields.isBatch()) {
+            return MessageRecordLayout.MAGIC_BATCH;
+        }
+        return fields.topicBytes().capacity() <= MessageRecordLayout.TOPIC_BYTES_MAX_V1
                 ? MessageRecordLayout.MAGIC_V1
                 : MessageRecordLayout.MAGIC_V2;
     }

@@ -43,6 +43,9 @@ public final class MessageRecordLayout {
     /** Magic for a longer topic. */
     public static final int MAGIC_V2 = 0xDAA320AB;
 
+    /** Magic for a record that holds a whole batch. Its topic length takes two bytes. RocketMQ's clients never get one. */
+    public static final int MAGIC_BATCH = 0x54454241; // "TEBA"
+
     public static final int HOST_BYTES_IPV4 = 4 + Integer.BYTES;
     public static final int HOST_BYTES_IPV6 = 16 + Integer.BYTES;
 
@@ -95,6 +98,6 @@ public final class MessageRecordLayout {
     }
 
     public static int topicLengthBytes(int magic) {
-        return magic == MAGIC_V2 ? Short.BYTES : Byte.BYTES;
+        return magic == MAGIC_V2 || magic == MAGIC_BATCH ? Short.BYTES : Byte.BYTES;
     }
 }

@@ -5,12 +5,32 @@ import org.agrona.DirectBuffer;
 /** Receives the records of a read. */
 @FunctionalInterface
 public interface RecordSink {
+    /** A result of {@link #acceptBatch}. */
+    int FULL = -1;
+
     /**
      * @param buffer holds the record; valid only during the call
      * @param offset its queue offset
      * @return false to stop without consuming this record
      */
     boolean accept(DirectBuffer buffer, int index, int length, long offset);
+
+    /** Returns whether the sink wants {@link #acceptBatch} to be called. */
+    default boolean takesBatches() {
+        return false;
+    }
+
+    /**
+     * Offers a {@link io.ternmq.protocol.batch.StoredBatch}, still compressed, of which no message has been deleted.
+     *
+     * @param batch valid only during the call
+     * @param offset the first offset to read, which may lie within the batch
+     * @param countLeft how many more messages the read asks for; the sink may take the rest of the batch anyway
+     * @return the number of messages consumed; 0 to get them singly; {@link #FULL} to stop without consuming any
+     */
+    default int acceptBatch(MessageRecord batch, long offset, int countLeft) {
+        return 0;
+    }
 
     /** Announces that the next record is the base of a stored batch, whose deltas {@link #tryCopy} will offer. */
     default void beginBatch() {}

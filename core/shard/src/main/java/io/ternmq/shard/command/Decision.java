@@ -2,8 +2,10 @@ package io.ternmq.shard.command;
 
 import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.index.Removal;
+import io.ternmq.protocol.batch.BatchSummary;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
@@ -143,6 +145,9 @@ public interface Decision {
      * @param message the whole record as stored in the log
      */
     void move(EncodedMessage message, int queueNo);
+
+    /** Like {@link #move}, for all messages of a stored batch. */
+    void moveBatch(MessageRecord batch, BatchSummary summary, int queueNo);
 
     /** Removes committed messages from their queue. Readers stop seeing them once the record is durable. */
     void remove(Removal removal);

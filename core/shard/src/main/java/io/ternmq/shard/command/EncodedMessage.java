@@ -1,6 +1,7 @@
 package io.ternmq.shard.command;
 
 import io.ternmq.log.append.CommandLimits;
+import io.ternmq.protocol.batch.BatchSummary;
 import io.ternmq.protocol.message.MessageRecord;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ public final class EncodedMessage {
     private final int tagHash;
     private final long[] keyHashes;
     private boolean isInIdRange;
+    private @Nullable BatchSummary batch;
     private int keyedQueueNo = NO_QUEUE;
     private @Nullable String compactionKey;
     private long queueOffset = -1;
@@ -50,6 +52,23 @@ public final class EncodedMessage {
         EncodedMessage message = new EncodedMessage(buffer, index, length, tagHash, rangeHash);
         message.isInIdRange = true;
         return message;
+    }
+
+    /** Creates a {@link io.ternmq.protocol.batch.StoredBatch}. Its offset and position are those of its first message. */
+    public static EncodedMessage ofBatch(DirectBuffer buffer, int index, int length, BatchSummary summary) {
+        EncodedMessage record = new EncodedMessage(buffer, index, length, summary.tagHash(0));
+        record.batch = summary;
+        return record;
+    }
+
+    /** Returns null for a single message. */
+    public @Nullable BatchSummary batch() {
+        return batch;
+    }
+
+    /** Returns the number of offsets that the record takes. */
+    public int count() {
+        return batch == null ? 1 : batch.count();
     }
 
     /** Returns the hash of the message's id range, or 0 if it is in none. */
@@ -89,7 +108,9 @@ public final class EncodedMessage {
      * entry.
      */
     public long logBytes() {
-        return CommandLimits.messageBytes(length, keyHashes.length);
+        return batch == null
+                ? CommandLimits.messageBytes(length, keyHashes.length)
+                : CommandLimits.batchBytes(length, batch, 0);
     }
 
     /**
@@ -106,7 +127,7 @@ public final class EncodedMessage {
     /** Returns whether the message has a key, which compacted topics require. */
     public boolean hasKeyIn(int queueNo) {
         findKeyIn(queueNo);
-        return compactionKey != null;
+        return batch == null ? compactionKey != null : batch.isKeyed();
     }
 
     /** Returns the key hashes plus the compaction key's hash, if there is one. Do not modify the array. */
@@ -119,7 +140,9 @@ public final class EncodedMessage {
 
     /** Returns the size in the log when appended to a compacted queue. */
     public long logBytesIn(int queueNo) {
-        return CommandLimits.messageBytes(length, keyHashes.length + (hasKeyIn(queueNo) ? 1 : 0));
+        return batch != null
+                ? logBytes()
+                : CommandLimits.messageBytes(length, keyHashes.length + (hasKeyIn(queueNo) ? 1 : 0));
     }
 
     /** Returns the queue offset, or -1 before the append. */

@@ -2,8 +2,10 @@ package io.ternmq.shard.command;
 
 import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadScratch;
+import io.ternmq.log.entry.BatchRow;
 import io.ternmq.log.index.KeyIndex;
 import io.ternmq.log.index.QueueIndex;
+import io.ternmq.protocol.batch.StoredBatch;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.RecordSink;
@@ -12,7 +14,9 @@ import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Topic;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.ToIntFunction;
 import org.agrona.collections.LongArrayList;
 
@@ -35,7 +39,33 @@ public final class FormerPosition {
 
     private static final int COMMIT_KEYS = 2;
 
+    /** Like {@link #POSITIONS}, for an entry that stands for a group of positions within a batch. */
+    private static final String GROUPS = "::";
+
+    /** Less than the fixed part of a record, so that a group that begins in a batch reaches no other record. */
+    private static final int GROUP_SIZE = 16;
+
     private FormerPosition() {}
+
+    /** Like {@link #with}, for a whole batch. */
+    public static List<BatchRow.Alias> aliases(MessageRecord batch) {
+        long[] formers = first(batch) == batch.position()
+                ? new long[] {batch.position()}
+                : new long[] {batch.position(), first(batch)};
+        List<BatchRow.Alias> aliases = new ArrayList<>();
+        int count = StoredBatch.count(batch);
+        for (int i = 0; i < count; i++) {
+            for (long former : formers) {
+                long inGroup = (former + i) % GROUP_SIZE;
+                if (inGroup == 0) {
+                    aliases.add(new BatchRow.Alias(i, groupHash(former + i)));
+                } else if (inGroup > i) { // its group begins before the batch
+                    aliases.add(new BatchRow.Alias(i, hash(former + i)));
+                }
+            }
+        }
+        return aliases;
+    }
 
     /**
      * Returns the given key hashes plus the hashes of the record's former positions. Call this for a record that is
@@ -101,7 +131,13 @@ public final class FormerPosition {
     public static long follow(KeyIndex keys, long position) {
         LongArrayList found = new LongArrayList();
         try {
-            return keys.find(hash(position), 0, Long.MAX_VALUE, 1, found) == 0 ? -1 : found.getLong(0);
+            if (keys.find(hash(position), 0, Long.MAX_VALUE, 1, found) > 0) {
+                return found.getLong(0);
+            }
+            long inGroup = position % GROUP_SIZE;
+            return keys.find(groupHash(position - inGroup), 0, Long.MAX_VALUE, 1, found) == 0
+                    ? -1
+                    : found.getLong(0) + inGroup;
         } catch (IOException e) {
             throw new UncheckedIOException("key index: query failed", e);
         }
@@ -129,5 +165,9 @@ public final class FormerPosition {
 
     private static long hash(long position) {
         return KeyHash.of(POSITIONS, Long.toString(position));
+    }
+
+    private static long groupHash(long position) {
+        return KeyHash.of(GROUPS, Long.toString(position));
     }
 }

@@ -5,6 +5,8 @@ import io.ternmq.log.LogReader.ReadStatus;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.index.IndexEntries;
+import io.ternmq.protocol.batch.BatchSummary;
+import io.ternmq.protocol.batch.BatchValidator;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.CompactionKey;
@@ -15,6 +17,7 @@ import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.copy.MessageCopier;
 import io.ternmq.shard.copy.Relocator;
 import io.ternmq.shard.state.ShardState;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
 import org.agrona.DirectBuffer;
@@ -28,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 public final class Compaction implements Relocator {
     /** The usual number of bytes that a moved message adds to the message table of its log entry. */
     public static final int ROW_BYTES = (int) CommandLimits.messageBytes(0, 1 + FormerPosition.KEYS_MAX);
+
+    /** Like {@link #ROW_BYTES}, for each message of a batch. */
+    private static final int BATCHED_ROW_BYTES = 6;
 
     /** Compaction is skipped if more than this fraction of the range would have to be moved. */
     private static final double MOVED_SHARE_MAX = 0.75;
@@ -46,6 +52,9 @@ public final class Compaction implements Relocator {
     private static final int RETAINED_COUNT_MAX = 512;
 
     private static final long BYTES_MAX = 256 * 1024;
+
+    /** A batch counts as if it were compressed no better than this, because moving it decompresses it. */
+    private static final int COMPRESSION_RATIO_MAX = 8;
     /**
      * The retry interval after a read error. Normally, a message that is still unreadable after
      * {@link #RETRY_TIMEOUT_MS} is dropped as corrupt. With per-topic retention, it is kept until the disk is full. The
@@ -67,6 +76,11 @@ public final class Compaction implements Relocator {
     private final SkippableChunks chunks = new SkippableChunks();
     private volatile @Nullable CompactionScan scan;
     private boolean moving;
+    private final WholeBatches wholeBatches = new WholeBatches();
+    private @Nullable BatchValidator validator;
+
+    /** The old position of the last batch that was moved whole. The index still has it until the copy is durable. */
+    private long movedBatchPosition = -1;
     /** Whether the scan was begun by {@link #scanRetained}. */
     private boolean movesAll;
     /** Whether the cursor is on a retained message that still has to be moved. */
@@ -90,6 +104,14 @@ public final class Compaction implements Relocator {
         this.log = log;
         this.state = state;
         this.retainedListBytesMax = retainedListBytesMax;
+    }
+
+    /** Estimates what a message takes in the log, with its part of the entry's table; 0 for a hole. */
+    public static int logBytes(IndexEntries entries, int i) {
+        if (entries.isBatched(i)) {
+            return entries.retainedBytes(i) + BATCHED_ROW_BYTES + ROW_BYTES / entries.countInRecord(i);
+        }
+        return entries.isHole(i) ? 0 : entries.size(i) + ROW_BYTES;
     }
 
     /** Runs one step of the pending scan on the log's background thread, and returns whether more work may remain. */
@@ -141,6 +163,7 @@ public final class Compaction implements Relocator {
 
     private void begin(CompactionScan next) {
         scan = next;
+        movedBatchPosition = -1;
         moving = false;
         log.wakeBackground();
     }
@@ -229,14 +252,45 @@ public final class Compaction implements Relocator {
         long bytes = 0;
         int countMax = movesAll ? RETAINED_COUNT_MAX : COUNT_MAX;
         committedCount = 0;
+        wholeBatches.forget();
         for (int i = 0; i < countMax && committedCount < COUNT_MAX && hasCurrent && bytes < BYTES_MAX; i++) {
             long movedBytes = move(decision, retained.queueNo(), retained.offset(), current.before());
             if (movedBytes < 0) {
                 return;
             }
             bytes += movedBytes;
-            hasCurrent = retained.advance();
+            hasCurrent = skipMoved(retained);
         }
+    }
+
+    /** Advances to the next message that has not been moved with its batch, and returns whether there is one. */
+    private boolean skipMoved(RetainedOffsets retained) {
+        boolean hasNext = retained.advance();
+        while (hasNext
+                && movedBatchPosition >= 0
+                && log.queues().copyOne(retained.queueNo(), retained.offset(), entry)
+                && entry.recordPosition(0) == movedBatchPosition) {
+            hasNext = retained.advance();
+        }
+        movedBatchPosition = -1;
+        return hasNext;
+    }
+
+    private long moveBatch(Decision decision, MessageRecord batch, int queueNo) {
+        validator = validator == null ? new BatchValidator() : validator;
+        BatchSummary summary = validator.summarize(batch);
+        if (!hasSpace(CommandLimits.batchBytes(batch.length(), summary, FormerPosition.KEYS_MAX * summary.count()))) {
+            return -1;
+        }
+        decision.moveBatch(batch, summary, queueNo);
+        movedBatchPosition = batch.position();
+        retryDeadlineMs = 0;
+        return Math.max(batch.length(), summary.recordsBytes() / COMPRESSION_RATIO_MAX);
+    }
+
+    /** Leaves space for a purge, which is how an operator frees a full disk. */
+    private boolean hasSpace(long copyBytes) {
+        return log.hasSpace(copyBytes + (movesAll ? 2 * Decision.RECORDS_BYTES : 0), true);
     }
 
     /**
@@ -251,10 +305,15 @@ public final class Compaction implements Relocator {
         if (!exists) {
             return 0;
         }
-        int size = entry.size(0);
+        if (wholeBatches.include(log.queues(), queueNo, entry, 0)) {
+            Long movedBytes = log.reader().readBatch(entry, 0, scratch, batch -> moveBatch(decision, batch, queueNo));
+            if (movedBytes != null) {
+                return movedBytes;
+            }
+        }
+        int size = entry.isBatched(0) ? exactSize(queueNo, offset) : entry.size(0);
         long copyBytes = CommandLimits.messageBytes(size, MessageCopier.KEYS_MAX + 1 + FormerPosition.KEYS_MAX);
-        // leaves space for a purge, which is how an operator frees a full disk
-        if (!log.hasSpace(copyBytes + (movesAll ? 2 * Decision.RECORDS_BYTES : 0), true)) {
+        if (!hasSpace(copyBytes) || !log.queues().prepareMove(queueNo, offset)) {
             return -1;
         }
         ReadStatus status = log.reader()
@@ -281,6 +340,10 @@ public final class Compaction implements Relocator {
             return size;
         }
         return 0;
+    }
+
+    private int exactSize(int queueNo, long offset) {
+        return Objects.requireNonNullElse(log.reader().readOne(queueNo, offset, scratch, MessageRecord::length), 0);
     }
 
     private boolean shouldRetry(long nowMs) {

@@ -59,6 +59,7 @@ final class CompactionScan {
     private final KeyBatch newest = new KeyBatch(STEP_COUNT);
     private final LongArrayList versions = new LongArrayList();
     private final MessageRecord record = new MessageRecord();
+    private final WholeBatches wholeBatches = new WholeBatches();
     private boolean isStarted;
     private int nextQueue;
     /** The last queue with an unreadable message. */
@@ -209,8 +210,7 @@ final class CompactionScan {
                 continue;
             }
             if (entries.offset(i) >= keptOffset) {
-                // The copies of a batch's consecutive messages form a batch again.
-                int size = entries.storedBytes(i) + Compaction.ROW_BYTES;
+                int size = copyBytes(queueNo, i);
                 candidates.add(new Candidate(queueNo, entries.offset(i), position, size, null, false));
                 keptBytes += size;
                 continue;
@@ -226,6 +226,14 @@ final class CompactionScan {
             nextQueue++;
             beginQueue();
         }
+    }
+
+    private int copyBytes(int queueNo, int i) {
+        if (wholeBatches.include(log.queues(), queueNo, entries, i)) {
+            return Compaction.logBytes(entries, i);
+        }
+        // The copies of consecutive deltas are deltas again.
+        return (entries.isBatched(i) ? entries.size(i) : entries.storedBytes(i)) + Compaction.ROW_BYTES;
     }
 
     private void add(Candidate candidate) {

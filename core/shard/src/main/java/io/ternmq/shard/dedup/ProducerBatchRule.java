@@ -88,7 +88,8 @@ public final class ProducerBatchRule implements AppendRule {
             return;
         }
         rule.append(message, queueNo, decision);
-        int i = next++;
+        int i = next;
+        next += message.count();
         long offset = isInPartition(i, message) ? message.queueOffset() : NO_OFFSET;
         if (i == 0) {
             baseOffset = offset;

@@ -16,7 +16,7 @@ final class QueueTally {
     private final AgeSearch ages;
     private long first;
     private long end;
-    private long count;
+    private long logBytes;
     private long bytes;
 
     /** The log, with the buffers that all tallies share. */
@@ -34,7 +34,7 @@ final class QueueTally {
 
     /** Returns the size of the retained messages in the log. */
     long logBytes() {
-        return bytes + count * Compaction.ROW_BYTES;
+        return logBytes;
     }
 
     long oldestMs() {
@@ -49,8 +49,8 @@ final class QueueTally {
             return false;
         }
         for (int i = 0; i < copied; i++) {
-            count += entries.isHole(i) ? 0 : 1;
-            bytes += entries.size(i);
+            logBytes += Compaction.logBytes(entries, i);
+            bytes += entries.retainedBytes(i);
         }
         end = copied == 0 ? end : entries.firstOffset() + copied;
         return copied == 0 || end >= offset;
@@ -64,7 +64,7 @@ final class QueueTally {
         }
         first = min;
         end = min;
-        count = 0;
+        logBytes = 0;
         bytes = 0;
         return true;
     }
@@ -85,11 +85,12 @@ final class QueueTally {
             return true;
         }
         for (int i = 0; i < copied; i++) {
-            if (entries.offset(i) >= end || (entries.offset(i) >= offset && bytes - entries.size(i) < bytesMax)) {
+            if (entries.offset(i) >= end
+                    || (entries.offset(i) >= offset && bytes - entries.retainedBytes(i) < bytesMax)) {
                 return true;
             }
-            count -= entries.isHole(i) ? 0 : 1;
-            bytes -= entries.size(i);
+            logBytes -= Compaction.logBytes(entries, i);
+            bytes -= entries.retainedBytes(i);
             first = entries.offset(i) + 1;
         }
         return copied == 0;
@@ -106,7 +107,7 @@ final class QueueTally {
                 && sum <= bytesMax
                 && source.log().queues().copy(queueNo, next, entries.capacity(), entries) > 0) {
             for (int i = 0; i < entries.count() && entries.offset(i) < offset; i++) {
-                sum += entries.isHole(i) ? 0 : entries.size(i) + Compaction.ROW_BYTES;
+                sum += Compaction.logBytes(entries, i);
             }
             next = entries.firstOffset() + entries.count();
         }

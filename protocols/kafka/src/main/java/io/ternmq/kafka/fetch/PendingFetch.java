@@ -16,7 +16,12 @@ import io.ternmq.node.messaging.Fetched;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.TopicPartitions;
+import io.ternmq.protocol.batch.BatchCompression;
+import io.ternmq.protocol.batch.BatchExpander;
+import io.ternmq.protocol.batch.DecompressedBatch;
+import io.ternmq.protocol.batch.StoredBatch;
 import io.ternmq.protocol.message.BatchedRecords;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.EpochHistory;
 import io.ternmq.protocol.receive.OffsetReadResult;
@@ -42,6 +47,9 @@ final class PendingFetch {
     /** The greatest {@code fetch.min.bytes} that is honoured. */
     private static final int WAITED_BYTES_MAX = 512 << 10;
 
+    /** The first version of Fetch whose clients read Zstandard. */
+    private static final int ZSTD_VERSION = 10;
+
     private final Messaging messaging;
     private final KafkaTopics topics;
     private final Request request;
@@ -52,6 +60,7 @@ final class PendingFetch {
     private final List<Source> sources = new ArrayList<>();
     private long leaderOverlapMs;
     private int encodedBytes;
+    private int decompressedBytes;
 
     /** A partition that is read, and its place in the response. */
     private record Source(
@@ -231,8 +240,10 @@ final class PendingFetch {
                 offset, part.records().length, topics.directory().isCompacted(position.topic()));
         batch.limit(lengthMax, encodedBytes == 0);
         for (var messages = new BatchedRecords(part.records()); messages.next(); ) {
-            if (messages.offset() >= nextOffset || !batch.add(messages.offset(), messages)) {
-                nextOffset = Math.min(nextOffset, messages.offset());
+            long first = Math.max(offset, messages.offset());
+            long leftOut = first >= nextOffset ? first : add(messages, first, batch);
+            if (leftOut != NONE) {
+                nextOffset = Math.min(nextOffset, leftOut);
                 break;
             }
         }
@@ -241,6 +252,32 @@ final class PendingFetch {
         }
         encodedBytes += batch.length();
         return batch.finish(nextOffset, epoch);
+    }
+
+    /** Adds the current record from an offset on. Returns the first offset that did not fit, or {@link #NONE}. */
+    private long add(BatchedRecords records, long first, BatchEncoder response) {
+        MessageRecord stored = records.storedBatch();
+        if (stored == null) {
+            return response.add(first, records) ? NONE : first;
+        }
+        if (exchange.version() >= ZSTD_VERSION || StoredBatch.compression(stored) != BatchCompression.ZSTD) {
+            return response.addStored(stored) ? NONE : first;
+        }
+        if (decompressedBytes >= RESPONSE_BYTES_MAX) {
+            return first;
+        }
+        var batch = new DecompressedBatch(stored);
+        decompressedBytes += batch.heapBytes();
+        var expander = new BatchExpander();
+        for (long offset = first; offset < StoredBatch.endOffset(stored); offset++) {
+            MessageRecord message = expander.expand(batch, (int) (offset - stored.queueOffset()));
+            byte[] bytes = new byte[message.length()];
+            message.buffer().getBytes(0, bytes);
+            if (!response.add(offset, bytes)) {
+                return offset;
+            }
+        }
+        return NONE;
     }
 
     private static PartitionData withoutRange(int partition, KafkaError error) {

@@ -3,8 +3,8 @@ package io.ternmq.kafka.produce;
 import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.kafka.metadata.KafkaTopics;
-import io.ternmq.kafka.record.InvalidBatchException;
-import io.ternmq.kafka.record.ProducedBatch;
+import io.ternmq.protocol.batch.InvalidBatchException;
+import io.ternmq.protocol.batch.ProducedBatch;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -138,7 +138,7 @@ final class AppendQueue {
             client.warn(
                     "invalid batch",
                     "rejected records for '" + KafkaTopics.kafkaName(pending.topic()) + "': " + invalid.getMessage());
-            pending.fail(invalid.error(), invalid.getMessage());
+            pending.fail(invalid);
             return ProducedBatch.RECORDS_BYTES_MAX; // what decompressing it may have cost
         }
         return send(queued, batch);

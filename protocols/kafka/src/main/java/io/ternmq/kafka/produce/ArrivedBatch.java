@@ -1,9 +1,11 @@
 package io.ternmq.kafka.produce;
 
 import io.ternmq.kafka.api.ProduceApi.PartitionResponse;
+import io.ternmq.kafka.api.ProduceApi.RecordError;
 import io.ternmq.kafka.codec.KafkaError;
-import io.ternmq.kafka.record.ProducedBatch;
 import io.ternmq.node.messaging.TopicPartitions;
+import io.ternmq.protocol.batch.InvalidBatchException;
+import io.ternmq.protocol.batch.ProducedBatch;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import java.nio.ByteBuffer;
@@ -41,6 +43,21 @@ record ArrivedBatch(
         result.accept(failed(partition, error, detail));
     }
 
+    void fail(InvalidBatchException invalid) {
+        KafkaError error = switch (invalid.reason()) {
+            case MALFORMED -> KafkaError.INVALID_RECORD;
+            case CHECKSUM -> KafkaError.CORRUPT_MESSAGE;
+            case TOO_LARGE -> KafkaError.MESSAGE_TOO_LARGE;
+            case UNSUPPORTED_FORMAT -> KafkaError.UNSUPPORTED_FOR_MESSAGE_FORMAT;
+            case UNSUPPORTED_COMPRESSION -> KafkaError.UNSUPPORTED_COMPRESSION_TYPE;
+        };
+        List<RecordError> faults = invalid.faults().stream()
+                .map(fault -> new RecordError(fault.index(), shortened(fault.problem())))
+                .toList();
+        result.accept(
+                new PartitionResponse(partition, error, NONE, NONE, NONE, faults, shortened(invalid.getMessage())));
+    }
+
     void fail(RejectedException failure) {
         // UNKNOWN_PRODUCER_ID is fatal for several clients. Only a leader of an earlier version rejects the retry too.
         boolean needsRetry = failure.errorCode() == ErrorCode.UNKNOWN_PRODUCER && !isRetry;
@@ -50,9 +67,12 @@ record ArrivedBatch(
     }
 
     static PartitionResponse failed(int partition, KafkaError error, @Nullable String detail) {
-        String message = detail == null ? null : detail.substring(0, Math.min(detail.length(), MESSAGE_CHARS_MAX));
         // Without a start offset, Java's producer would repeat the batch instead of beginning a new epoch.
         long startOffset = error == KafkaError.UNKNOWN_PRODUCER_ID ? 0 : NONE;
-        return new PartitionResponse(partition, error, NONE, NONE, startOffset, List.of(), message);
+        return new PartitionResponse(partition, error, NONE, NONE, startOffset, List.of(), shortened(detail));
+    }
+
+    private static @Nullable String shortened(@Nullable String detail) {
+        return detail == null ? null : detail.substring(0, Math.min(detail.length(), MESSAGE_CHARS_MAX));
     }
 }

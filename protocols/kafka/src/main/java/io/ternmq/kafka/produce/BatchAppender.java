@@ -1,11 +1,11 @@
 package io.ternmq.kafka.produce;
 
 import io.ternmq.kafka.connection.KafkaConnection;
-import io.ternmq.kafka.record.InvalidBatchException;
-import io.ternmq.kafka.record.ProducedBatch;
-import io.ternmq.kafka.record.PropertiesEncoder;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.TopicPartitions;
+import io.ternmq.protocol.batch.BatchValidator;
+import io.ternmq.protocol.batch.InvalidBatchException;
+import io.ternmq.protocol.batch.ProducedBatch;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.Callback;
@@ -25,9 +25,6 @@ final class BatchAppender {
     private final MemoryAccount memory;
     private final AtomicInteger inFlightCount = new AtomicInteger();
 
-    @SuppressWarnings("ThreadLocalUsage") // one for each event loop
-    private final ThreadLocal<PropertiesEncoder> encoders = ThreadLocal.withInitial(PropertiesEncoder::new);
-
     BatchAppender(Messaging messaging) {
         this.messaging = messaging;
         this.memory = messaging.node().memory();
@@ -39,7 +36,7 @@ final class BatchAppender {
                 pending.topic().name(),
                 pending.topic().queue(pending.partition()),
                 pending.records(),
-                encoders.get(),
+                BatchValidator.ofThread(),
                 messaging.node().timeMs());
     }
 

@@ -1,9 +1,14 @@
 package io.ternmq.kafka.record;
 
+import io.ternmq.protocol.batch.BatchLayout;
+import io.ternmq.protocol.batch.ExtensionHeaders;
+import io.ternmq.protocol.batch.MessageKeyText;
+import io.ternmq.protocol.batch.StoredBatch;
 import io.ternmq.protocol.message.BatchedRecords;
 import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.BodyDecompression;
 import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.PropertyScanner;
@@ -17,7 +22,10 @@ import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes stored messages of any protocol as an uncompressed record batch. A batch has only one log append time, so each new one begins another batch. Not thread-safe. */
+/**
+ * Builds the record batches of a response. Stored batches are copied, and single messages of any protocol are encoded
+ * as uncompressed batches. A batch has only one log append time, so each new one begins another. Not thread-safe.
+ */
 public final class BatchEncoder {
 
     /** The length of a batch without records. */
@@ -121,7 +129,7 @@ public final class BatchEncoder {
         bytes(value, valueIndex, valueLength);
         System.arraycopy(encodedHeaders, 0, out, length, encodedHeaders.length);
         length += encodedHeaders.length;
-        if (length > lengthMax && !(takesAnyFirst && count == 0)) {
+        if (length > lengthMax && !(takesAnyFirst && count == 0 && start == 0)) {
             length = lengthBefore;
             return false;
         }
@@ -137,6 +145,27 @@ public final class BatchEncoder {
             isAppendTime = hasAppendTime;
         }
         maxTimestamp = Math.max(maxTimestamp, timestamp);
+        return true;
+    }
+
+    /** Copies a batch, which may begin before the base offset if it is the first. Returns false if it exceeds the limit. */
+    public boolean addStored(MessageRecord stored) {
+        int at = count == 0 ? start : length;
+        int bytes = StoredBatch.batchBytes(stored);
+        if (at + bytes > lengthMax && !(takesAnyFirst && at == 0)) {
+            return false;
+        }
+        if (count > 0) {
+            writeHeader(length, stored.queueOffset());
+        }
+        reserve(bytes + HEADER_BYTES);
+        stored.buffer().getBytes(stored.bodyIndex(), out, at, bytes);
+        start = at + bytes;
+        length = start + HEADER_BYTES;
+        baseOffset = StoredBatch.endOffset(stored);
+        baseTimestamp = NONE;
+        maxTimestamp = NONE;
+        count = 0;
         return true;
     }
 
@@ -224,7 +253,11 @@ public final class BatchEncoder {
 
     /** Like {@link #finish(long)}, for messages that were all stored in one epoch of their partition. */
     public ByteBuffer finish(long nextOffset, int epoch) {
-        writeHeader(length, nextOffset);
+        if (count == 0 && start > 0) {
+            length = start;
+        } else {
+            writeHeader(length, nextOffset);
+        }
         ByteBuffer batches = ByteBuffer.wrap(out, 0, length);
         for (int at = 0; at < length; at += BatchLayout.LEADER_EPOCH + batches.getInt(at + BatchLayout.LENGTH)) {
             batches.putInt(at + BatchLayout.LEADER_EPOCH, epoch); // not covered by the checksum

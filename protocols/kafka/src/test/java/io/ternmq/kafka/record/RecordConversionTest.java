@@ -4,12 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ternmq.kafka.codec.KafkaError;
+import io.ternmq.protocol.batch.BatchExpander;
+import io.ternmq.protocol.batch.BatchLayout;
+import io.ternmq.protocol.batch.BatchValidator;
+import io.ternmq.protocol.batch.DecompressedBatch;
+import io.ternmq.protocol.batch.InvalidBatchException;
+import io.ternmq.protocol.batch.ProducedBatch;
 import io.ternmq.protocol.message.BatchedRecords;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageFields;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordEncoder;
+import io.ternmq.protocol.message.MessageRecordPlaceholders;
 import io.ternmq.protocol.message.RecordBatchWriter;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -31,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RecordConversionTest {
 
     private static final HostAddress HOST = HostAddress.of(new byte[] {127, 0, 0, 1}, 1);
+    private static final BatchValidator VALIDATOR = new BatchValidator();
     private static final String[] NAMES = {"a", "b", "größe", "", "a\1", "TAGS", "UNIQ_KEY", "__TERN_KEY"};
     private static final byte[][] VALUES = {
         null,
@@ -67,7 +74,7 @@ class RecordConversionTest {
         assertThatThrownBy(() -> convert(batch))
                 .isInstanceOfSatisfying(
                         InvalidBatchException.class,
-                        e -> assertThat(e.error()).isEqualTo(KafkaError.MESSAGE_TOO_LARGE));
+                        e -> assertThat(e.reason()).isEqualTo(InvalidBatchException.Reason.TOO_LARGE));
     }
 
     @ParameterizedTest
@@ -78,12 +85,13 @@ class RecordConversionTest {
         for (int i = 0; i < 1_000; i++) {
             ByteBuffer batch = batch(codec, records(random));
             for (int changes = 1 + random.nextInt(3); changes > 0; changes--) {
-                batch.put(random.nextInt(Math.min(batch.limit(), 120)), (byte) random.nextInt());
+                batch.put(random.nextInt(i % 2 == 0 ? batch.limit() : Math.min(batch.limit(), 120)), (byte)
+                        random.nextInt());
             }
             batch.putInt(BatchLayout.CRC, BatchLayout.crc(batch));
             try {
                 MemoryRecords.readableRecords(convert(batch)).records().forEach(record -> record.ensureValid());
-            } catch (InvalidBatchException | MalformedMessageException expected) {
+            } catch (InvalidBatchException expected) {
                 rejected++;
             }
         }
@@ -97,7 +105,32 @@ class RecordConversionTest {
 
         assertThatThrownBy(() -> convert(batch))
                 .isInstanceOfSatisfying(
-                        InvalidBatchException.class, e -> assertThat(e.error()).isEqualTo(KafkaError.CORRUPT_MESSAGE));
+                        InvalidBatchException.class,
+                        e -> assertThat(e.reason()).isEqualTo(InvalidBatchException.Reason.CHECKSUM));
+    }
+
+    @Test
+    void rejectionNamesEachInvalidRecord() {
+        var good = new SimpleRecord(utf8("paid"));
+        var bad =
+                new SimpleRecord(0, null, utf8("paid"), new Header[] {new RecordHeader("tern-delay-ms", utf8("soon"))});
+
+        assertThatThrownBy(() -> convert(batch("zstd", good, bad, good, bad)))
+                .hasMessageContaining("record 1: header tern-delay-ms: 'soon'")
+                .isInstanceOfSatisfying(
+                        InvalidBatchException.class,
+                        e -> assertThat(e.faults())
+                                .extracting(InvalidBatchException.RecordFault::index)
+                                .containsExactly(1, 3));
+    }
+
+    private static DecompressedBatch storedWhole(ProducedBatch produced) {
+        var fields =
+                new MessageFields().clear().topic(utf8("orders")).bornHost(HOST).storeHost(HOST);
+        produced.whole(fields);
+        var encoder = new MessageRecordEncoder();
+        var stored = new UnsafeBuffer(new byte[encoder.encodedLength(fields)]);
+        return new DecompressedBatch(new MessageRecord().wrap(stored, 0, encoder.encode(fields, stored, 0)));
     }
 
     private static SimpleRecord[] records(Random random) {
@@ -134,10 +167,12 @@ class RecordConversionTest {
     }
 
     private static ByteBuffer convert(ByteBuffer batch) {
-        var produced = new ProducedBatch("orders", 0, batch, new PropertiesEncoder(), 1_700_000_000_000L);
+        var produced = new ProducedBatch("orders", 0, batch, VALIDATOR, 1_700_000_000_000L);
         var encoder = new MessageRecordEncoder();
         var writer = new RecordBatchWriter();
         var batches = new ExpandableArrayBuffer();
+        DecompressedBatch whole = storedWhole(produced);
+        var expander = new BatchExpander();
         int end = 0;
         for (int i = 0; i < produced.count(); i++) {
             var fields = new MessageFields().clear();
@@ -145,6 +180,10 @@ class RecordConversionTest {
             fields.topic(utf8("orders")).bornHost(HOST).storeHost(HOST).region(true);
             byte[] stored = new byte[encoder.encodedLength(fields)];
             encoder.encode(fields, new UnsafeBuffer(stored), 0, stored.length);
+            MessageRecordPlaceholders.fill(new UnsafeBuffer(stored), 0, i, i, 0);
+            MessageRecord expanded = expander.expand(whole, i);
+            assertThat(Arrays.copyOf(expanded.buffer().byteArray(), expanded.length()))
+                    .isEqualTo(stored);
             batches.checkLimit(end + stored.length);
             end += writer.write(new UnsafeBuffer(stored), 0, stored.length, batches, end);
         }

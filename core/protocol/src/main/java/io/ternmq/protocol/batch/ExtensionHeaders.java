@@ -1,27 +1,44 @@
-package io.ternmq.kafka.record;
+package io.ternmq.protocol.batch;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.PropertyNames;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
 /** The record headers that reach what Kafka's protocol lacks. Consumers get them like any other header. */
-final class ExtensionHeaders {
+public final class ExtensionHeaders {
 
-    static final String TAG = "tern-tag";
+    public static final String TAG = "tern-tag";
 
     /** Marks a body that a RocketMQ client has compressed and that the server could not decompress. */
-    static final String COMPRESSED = "tern-compressed";
+    public static final String COMPRESSED = "tern-compressed";
 
     /** Consumers do not get this one, because a client that forwards headers would delay the record again. */
-    static final String DELAY_MS = "tern-delay-ms";
+    public static final String DELAY_MS = "tern-delay-ms";
 
     private static final String ID = "tern-id";
 
     private static final String DELIVER_AT = "tern-deliver-at";
 
+    private static final byte[] PREFIX = "tern-".getBytes(US_ASCII);
+
     private ExtensionHeaders() {}
+
+    /** Returns whether the current record may have one of these headers. */
+    static boolean mayBeIn(RecordCursor record) {
+        for (int i = 0; i < record.headerCount; i++) {
+            int at = record.nameIndex(i);
+            if (record.nameLength(i) > PREFIX.length
+                    && Arrays.equals(record.bytes, at, at + PREFIX.length, PREFIX, 0, PREFIX.length)) {
+                return true;
+            }
+        }
+        return false;
+    }
 
     /** Adds the properties that the headers stand for. */
     static void apply(List<BinaryFields.Header> headers, Map<String, String> properties) {

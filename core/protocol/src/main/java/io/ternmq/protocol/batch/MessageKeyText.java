@@ -1,11 +1,11 @@
-package io.ternmq.kafka.record;
+package io.ternmq.protocol.batch;
 
 /** Recognizes the keys that are stored exactly as they are. */
-final class MessageKeyText {
+public final class MessageKeyText {
 
     private MessageKeyText() {}
 
-    static boolean isVisibleAscii(byte[] bytes, int index, int length) {
+    public static boolean isVisibleAscii(byte[] bytes, int index, int length) {
         for (int i = index; i < index + length; i++) {
             if (bytes[i] <= ' ') {
                 return false;

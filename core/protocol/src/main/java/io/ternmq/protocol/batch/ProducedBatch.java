@@ -1,0 +1,143 @@
+package io.ternmq.protocol.batch;
+
+import io.ternmq.protocol.message.MessageFields;
+import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.message.UniqueKeys;
+import io.ternmq.protocol.send.BatchLink;
+import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.send.ProducerSequence;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A producer's valid record batch for one partition. The broker stores it whole, or asks for its single messages. */
+public final class ProducedBatch implements ProduceRequest {
+    /** The most bytes that the records of one batch may have after decompression. */
+    public static final int RECORDS_BYTES_MAX = 8 << 20;
+
+    /** An upper bound for a record's fixed fields, topic and id. */
+    private static final int OVERHEAD_BYTES = 512 + MessageRecordLayout.TOPIC_BYTES_MAX;
+
+    private final String topic;
+    private final int queue;
+    private final ByteBuffer batch;
+    private final String firstId;
+    private final BatchSummary summary;
+    private @Nullable BatchLink link;
+    private @Nullable Consumer<MessageFields> singles;
+    private int decoded;
+
+    /**
+     * @param batch on the heap, from index 0; not copied
+     * @throws InvalidBatchException unless the buffer holds exactly one valid batch
+     */
+    public ProducedBatch(String topic, int queue, ByteBuffer batch, BatchValidator validator, long nowMs) {
+        this.topic = topic;
+        this.queue = queue;
+        this.batch = batch;
+        this.firstId = UniqueKeys.of(UniqueKeys.newPrefix(nowMs), 0);
+        this.summary = validator.validate(topic, batch, firstId);
+    }
+
+    /** Reads the header of a batch that may be invalid. Returns null if it names no idempotent producer. */
+    public static @Nullable ProducerSequence sequenceOf(ByteBuffer batch) {
+        long producerId = batch.limit() < BatchLayout.RECORDS ? -1 : batch.getLong(BatchLayout.PRODUCER_ID);
+        return producerId < 0
+                ? null
+                : new ProducerSequence(
+                        producerId,
+                        batch.getShort(BatchLayout.PRODUCER_EPOCH),
+                        batch.getInt(BatchLayout.BASE_SEQUENCE));
+    }
+
+    public BatchSummary summary() {
+        return summary;
+    }
+
+    public byte[] copyOfBytes() {
+        byte[] copy = new byte[batch.limit()];
+        batch.get(0, copy);
+        return copy;
+    }
+
+    /** Returns whether consumers may get the batch as it is, and whether it and each of its messages fit into a record. */
+    public boolean isStorableWhole(int recordBytesMax) {
+        int bodyBytes = StoredBatch.bodyBytes(batch, summary);
+        return !summary.needsSingleRecords()
+                && (batch.getShort(BatchLayout.ATTRIBUTES) & ~BatchLayout.COMPRESSION_MASK) == 0
+                && bodyBytes <= MessageRecordLayout.BODY_BYTES_MAX
+                && Math.max(bodyBytes, summary.largestBytes()) + OVERHEAD_BYTES <= recordBytesMax;
+    }
+
+    /** Like {@link #next}, for the {@link StoredBatch} that holds all messages. */
+    public void whole(MessageFields record) {
+        StoredBatch.describe(batch, summary, firstId, record);
+    }
+
+    @Override
+    public String topic() {
+        return topic;
+    }
+
+    @Override
+    public int queueId() {
+        return queue;
+    }
+
+    @Override
+    public boolean isAppend() {
+        return true;
+    }
+
+    @Override
+    public int count() {
+        return summary.count();
+    }
+
+    @Override
+    public long sentBytes() {
+        return batch.limit();
+    }
+
+    @Override
+    public long contentBytes() {
+        return summary.recordsBytes();
+    }
+
+    @Override
+    public @Nullable ProducerSequence sequence() {
+        return sequenceOf(batch);
+    }
+
+    public void setLink(BatchLink link) {
+        this.link = link;
+    }
+
+    @Override
+    public @Nullable BatchLink link() {
+        return link;
+    }
+
+    @Override
+    public void next(MessageFields message) {
+        if (singles == null) {
+            singles = decoder();
+        }
+        singles.accept(message);
+        if (decoded == count()) {
+            singles = null; // frees the decompressed records while the request is in flight
+        }
+    }
+
+    private Consumer<MessageFields> decoder() {
+        var record = new RecordCursor(BatchCompression.records(batch, summary.recordsBytes()));
+        var ids = new BatchIds(firstId);
+        var properties = new PropertiesEncoder();
+        decoded = 0;
+        return message -> {
+            record.next(decoded);
+            properties.encode(record, ids.of(decoded++), message);
+            message.bornTimestamp(batch.getLong(BatchLayout.BASE_TIMESTAMP) + record.timestampDelta);
+        };
+    }
+}
