@@ -2,9 +2,11 @@ package io.ternmq.contract;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.DeadLetterQueue;
+import io.ternmq.InvalidRequestException;
 import io.ternmq.Lease;
 import io.ternmq.Message;
 import io.ternmq.MessageHeader;
@@ -139,6 +141,30 @@ class MessageFieldsTest {
                 expected = edit.apply(expected);
             }
             receive(receiver, Map.of("row", expected), Lease::ack);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MYSQL", "MARIADB"})
+    void onlyTheSizeOfTheMessageLimitsItsFields(Engine engine) {
+        Message plain = Message.to("large").body(utf8("body"));
+        Map<String, Message> rows = new HashMap<>(Map.of(
+                "key", plain.binaryKey(random(100_000)),
+                "header", plain.header("bytes", random(200_000)),
+                "property", plain.property("text", "x".repeat(500_000))));
+        rows.replaceAll((name, message) -> message.tag(name));
+        try (TernMQ mq = open(engine, "large");
+                Receiver receiver = mq.receiver("lifter", "large").open()) {
+            List<SendReceipt> receipts = rows.values().stream().map(mq::send).toList();
+            receive(receiver, rows, Lease::deadLetter);
+            DeadLetterQueue dead = mq.admin().deadLetters("lifter");
+            await().until(() -> dead.unresolved() == rows.size());
+            receipts.forEach(receipt -> dead.redrive(receipt.id(), UnaryOperator.identity()));
+            receive(receiver, rows, Lease::ack);
+
+            assertThatThrownBy(() -> mq.send(plain.binaryKey(random(5 << 20))))
+                    .isInstanceOf(InvalidRequestException.class)
+                    .hasMessageContaining("at most");
         }
     }
 

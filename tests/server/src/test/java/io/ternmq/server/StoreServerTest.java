@@ -216,7 +216,7 @@ class StoreServerTest {
     @Test
     void rejectsOversizedPropertiesAndGrowthBeyondTheCatalogLimits() throws Exception {
         startOne();
-        assertRejected(a.send("POST", "topics/orders/messages", withProperties(50_000)), 413, "at most 32767");
+        assertRejected(a.send("POST", "topics/orders/messages", withProperties(50_000)), 413, "at most 8192");
         a.text("POST", "topics/orders/messages", withProperties(2_000));
         assertThat(take(a, "count=1").findValuesAsText("p1999")).containsExactly("v");
 

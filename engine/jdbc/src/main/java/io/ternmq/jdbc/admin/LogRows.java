@@ -3,6 +3,7 @@ package io.ternmq.jdbc.admin;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.common.SearchRules;
 import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.sql.Statements;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ record LogRows(AdminSql sql) {
     static final byte[] NO_BODY = {};
 
     private static final int LOCATIONS_PER_STATEMENT = 128;
+    private static final long PROPERTIES_CHARS_MAX = 8 << 20;
 
     record Location(LogRange range, long offset) {
         private List<Long> key() {
@@ -41,7 +43,11 @@ record LogRows(AdminSql sql) {
         }
     }
 
-    /** @param text a substring that the database searches for in each body; null for none */
+    /**
+     * May end early with a list that {@linkplain #isFull is full}.
+     *
+     * @param text a substring that the database searches for in each body; null for none
+     */
     List<LogEntry> entries(Window window, boolean newestFirst, int countMax, @Nullable String text) {
         List<Object> values = new ArrayList<>();
         if (text != null) {
@@ -50,23 +56,57 @@ record LogRows(AdminSql sql) {
         values.addAll(List.of(window.range.id(), window.from, window.to));
         values.addAll(window.values);
         values.add(countMax);
-        return sql.list(
-                "SELECT pos, id, sent_at, stored_at, props, octet_length(body), "
+        List<Listed> listed = sql.list(
+                "SELECT pos, id, sent_at, stored_at, " + MessageRows.INLINE_PROPS + ", octet_length(body), "
                         + (text == null ? "1" : "position(? IN body)")
                         + " FROM " + window.range.table(window.from) + " WHERE part = ? AND pos >= ? AND pos < ? AND ("
                         + window.condition + ") ORDER BY pos" + (newestFirst ? " DESC" : "") + " LIMIT ?",
-                row -> new LogEntry(
-                        window.range,
-                        MessageRow.of(
-                                row.getLong(1),
-                                row.getString(2),
-                                row.getLong(3),
-                                row.getLong(4),
-                                row.getString(5),
-                                NO_BODY),
+                row -> new Listed(
+                        row.getLong(1),
+                        row.getString(2),
+                        row.getLong(3),
+                        row.getLong(4),
+                        row.getString(5),
                         row.getInt(6),
                         row.getInt(7) > 0),
                 values);
+        List<LogEntry> entries = new ArrayList<>();
+        for (Listed each : listed) {
+            String props = each.props;
+            if (props == null) {
+                if (isFull(entries)) {
+                    break;
+                }
+                Location location = new Location(window.range, each.pos);
+                props = read(List.of(location), "props", row -> row.getString(3))
+                        .get(location);
+            }
+            if (props != null) { // or else retention has just deleted it
+                MessageRow row = MessageRow.of(each.pos, each.id, each.sentMs, each.storedMs, props, NO_BODY);
+                entries.add(new LogEntry(window.range, row, each.bodyBytes, each.hasText));
+            }
+        }
+        return entries;
+    }
+
+    /** @param props null if they are large */
+    private record Listed(
+            long pos,
+            String id,
+            long sentMs,
+            long storedMs,
+            @Nullable String props,
+            int bodyBytes,
+            boolean hasText) {}
+
+    /** Returns whether the properties of these entries are so large that no more should be loaded. */
+    static boolean isFull(List<LogEntry> entries) {
+        long chars = entries.stream()
+                .flatMap(entry -> entry.row().all().entrySet().stream())
+                .mapToLong(property ->
+                        property.getKey().length() + (long) property.getValue().length())
+                .sum();
+        return chars >= PROPERTIES_CHARS_MAX;
     }
 
     Optional<LogEntry> entry(LogRange range, long offset) {

@@ -78,7 +78,7 @@ record LogSearch(LogRows rows, List<TopicState> topics) implements SearchRules.S
         long scanned = 0;
         int candidates = 0;
         while (!ends.isEmpty() && found.size() < countMax && found.stream().noneMatch(isEnough)) {
-            if (scanned >= SCANNED_MAX || candidates >= CANDIDATES_MAX) {
+            if (scanned >= SCANNED_MAX || candidates >= CANDIDATES_MAX || LogRows.isFull(found)) {
                 return new Found(found, true);
             }
             long window = Math.max(1, Math.min(WINDOW_MAX, (SCANNED_MAX - scanned) / ends.size()));
@@ -97,7 +97,7 @@ record LogSearch(LogRows rows, List<TopicState> topics) implements SearchRules.S
                         CANDIDATES_PER_STATEMENT,
                         null);
                 end.setValue(
-                        some.size() < CANDIDATES_PER_STATEMENT
+                        some.size() < CANDIDATES_PER_STATEMENT && !LogRows.isFull(some)
                                 ? from
                                 : some.get(some.size() - 1).offset());
                 scanned += to - end.getValue();

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads {@code tern_waiting} along its index on the due time. Thread-safe. */
 record WaitingRows(AdminContext context) {
     private static final int BODY_BYTES_MAX = 4 * 1024;
+    private static final long PROPERTIES_BYTES_MAX = 16 << 20;
 
     /** The maximum number of pages of delayed messages that one search examines, soonest first. */
     private static final int WINDOWS_MAX = 20;
@@ -65,17 +66,39 @@ record WaitingRows(AdminContext context) {
     /** @param isComplete false if there were too many delayed messages to examine them all */
     record Delayed(List<Waiting> rows, boolean isComplete) {}
 
-    /** Returns the first rows that meet a condition, in order of due time. */
+    /** Returns the first rows that meet a condition, in order of due time; fewer if their properties are large. */
     List<Waiting> read(String condition, List<?> values, int countMax) {
+        return first(condition, values, countMax).rows();
+    }
+
+    private Delayed first(String condition, List<?> values, int countMax) {
         // The rows are chosen first, so that the database sorts no bodies.
         List<Long> keys = context.sql()
                 .list(
                         "SELECT w.seq" + TABLES + " WHERE " + condition + " ORDER BY w.due, w.seq LIMIT " + countMax,
                         row -> row.getLong(1),
                         values);
-        return load(keys, BODY_BYTES_MAX).stream()
+        int count = keys.size() <= 1 ? keys.size() : fitting(keys);
+        List<Waiting> rows = load(keys.subList(0, count), BODY_BYTES_MAX).stream()
                 .sorted(Comparator.comparingLong(Waiting::dueMs).thenComparingLong(Waiting::seq))
                 .toList();
+        return new Delayed(rows, count == keys.size());
+    }
+
+    /** Returns how many of these rows can be loaded at once. */
+    private int fitting(List<Long> keys) {
+        Map<Long, Long> sizes = new TreeMap<>();
+        context.sql()
+                .list(
+                        "SELECT seq, octet_length(props) FROM tern_waiting WHERE " + AdminSql.in("seq", keys),
+                        row -> Map.entry(row.getLong(1), row.getLong(2)),
+                        keys)
+                .forEach(size -> sizes.put(size.getKey(), size.getValue()));
+        int count = 0;
+        for (long bytes = 0; count < keys.size() && bytes < PROPERTIES_BYTES_MAX; count++) {
+            bytes += sizes.getOrDefault(keys.get(count), 0L);
+        }
+        return count;
     }
 
     /**
@@ -148,7 +171,11 @@ record WaitingRows(AdminContext context) {
                     .orElse(Long.MAX_VALUE);
             List<Object> values = new ArrayList<>(List.of(fromMs, toMs, topic, NewMessage.idColumn(id)));
             values.removeIf(""::equals);
-            found.addAll(read(condition, values, countMax - found.size()));
+            Delayed some = first(condition, values, countMax - found.size());
+            found.addAll(some.rows());
+            if (!some.isComplete()) {
+                return new Delayed(found, false);
+            }
             fromMs = toMs;
         }
         return new Delayed(found, fromMs == Long.MAX_VALUE || found.size() == countMax);

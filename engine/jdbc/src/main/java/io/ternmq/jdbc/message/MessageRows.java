@@ -11,6 +11,7 @@ import io.ternmq.protocol.message.ReservedProperties;
 import io.ternmq.runtime.message.BinaryProperties;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Converts messages to rows. */
 public final class MessageRows {
@@ -18,7 +19,14 @@ public final class MessageRows {
     /** The same limit as on a server. */
     private static final int BODY_BYTES_MAX = 4 << 20;
 
-    public static final int PROPERTIES_CHARS_MAX = 32_767;
+    /** Properties beyond this length, as JSON, count towards the limit of the body. */
+    private static final int PROPERTIES_CHARS_FREE = 32_767;
+
+    /** Each property takes far more heap than its text. */
+    private static final int PROPERTIES_MAX = 8_192;
+
+    /** Larger properties are read with a separate query, so that a result set with many messages stays small. */
+    public static final String INLINE_PROPS = "CASE WHEN octet_length(props) <= 32768 THEN props END";
 
     private MessageRows() {}
 
@@ -70,20 +78,38 @@ public final class MessageRows {
         properties.remove(PropertyNames.FAILURE_MS);
         properties.putIfAbsent(PropertyNames.RETRY_TOPIC, stored.partition().topic());
         properties.putAll(systemProperties);
-        return create(stored.id(), stored.sentAt().toEpochMilli(), properties, stored.body());
+        // unchecked, because the largest message must have room for its failure
+        return row(stored.id(), stored.sentAt().toEpochMilli(), properties, stored.body());
     }
 
+    /** @throws InvalidRequestException if the message is too large */
     public static NewMessage create(String id, long nowMs, Map<String, String> properties, byte[] body) {
-        if (body.length > BODY_BYTES_MAX) {
-            throw new InvalidRequestException(
-                    "body: " + body.length + " bytes (expected: at most " + BODY_BYTES_MAX + ")");
+        NewMessage row = row(id, nowMs, properties, body);
+        String problem = sizeProblem(properties.size(), row.props().length(), body.length);
+        if (problem != null) {
+            throw new InvalidRequestException(problem);
         }
+        return row;
+    }
+
+    /** Returns which limit a message exceeds, or null. */
+    public static @Nullable String sizeProblem(int properties, int propertiesChars, int bodyBytes) {
+        if (bodyBytes > BODY_BYTES_MAX) {
+            return "body: " + bodyBytes + " bytes (expected: at most " + BODY_BYTES_MAX + ")";
+        }
+        if (properties > PROPERTIES_MAX) {
+            return "properties: " + properties + " (expected: at most " + PROPERTIES_MAX + ")";
+        }
+        int charsMax = PROPERTIES_CHARS_FREE + BODY_BYTES_MAX - bodyBytes;
+        return propertiesChars <= charsMax
+                ? null
+                : "properties: " + propertiesChars + " characters as JSON (expected: at most " + charsMax
+                        + " beside a body of " + bodyBytes + " bytes)";
+    }
+
+    private static NewMessage row(String id, long nowMs, Map<String, String> properties, byte[] body) {
         String column = NewMessage.idColumn(id);
         String text = PropertiesJson.write(column.equals(id) ? properties : withId(properties, id));
-        if (text.length() > PROPERTIES_CHARS_MAX) {
-            throw new InvalidRequestException("properties: " + text.length() + " characters as JSON (expected: at most "
-                    + PROPERTIES_CHARS_MAX + ")");
-        }
         return new NewMessage(column, nowMs, text, body);
     }
 

@@ -3,6 +3,7 @@ package io.ternmq.jdbc.read;
 import io.ternmq.LeaseLostException;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.sql.AppendPosition;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
@@ -70,8 +71,8 @@ public final class LogTableReader {
         List<Object> values = new ArrayList<>();
         List<List<Found>> found = new ArrayList<>();
         for (FetchRange range : ranges) {
-            text.append(
-                    " UNION ALL (SELECT ?, pos, id, sent_at, stored_at, props, octet_length(body), CASE WHEN octet_length(body) <= ");
+            text.append(" UNION ALL (SELECT ?, pos, id, sent_at, stored_at, " + MessageRows.INLINE_PROPS
+                    + ", octet_length(body) + octet_length(props), CASE WHEN octet_length(body) <= ");
             text.append(BODY_INLINE_MAX).append(" THEN body END FROM ").append(range.table());
             text.append(" WHERE part = ? AND pos >= ? AND pos < ? ORDER BY pos)");
             values.addAll(List.of(found.size(), range.part().id(), range.begin(), range.begin() + range.count()));
@@ -116,7 +117,7 @@ public final class LogTableReader {
         return new FetchResult(log, rows, unconfirmed);
     }
 
-    /** A row whose body may not be loaded yet. */
+    /** A row whose properties and body may not be loaded yet. */
     @SuppressWarnings("ArrayRecordComponent") // read once, never compared
     private record Found(
             int range,
@@ -124,7 +125,7 @@ public final class LogTableReader {
             String id,
             long sentMs,
             long storedMs,
-            String props,
+            @Nullable String props,
             long size,
             byte @Nullable [] body) {
 
@@ -166,10 +167,21 @@ public final class LogTableReader {
                                 each.pos())
                         .orElse(null);
             }
-            if (body == null) { // the log table that held this row was just emptied
+            String props = each.props();
+            if (props == null) {
+                String select = "SELECT props FROM " + range.table() + " WHERE part = ? AND pos = ?";
+                props = dialect.first(
+                                connection,
+                                select,
+                                row -> row.getString(1),
+                                range.part().id(),
+                                each.pos())
+                        .orElse(null);
+            }
+            if (body == null || props == null) { // the log table that held this row was just emptied
                 break;
             }
-            rows.add(MessageRow.of(each.pos(), each.id(), each.sentMs(), each.storedMs(), each.props(), body));
+            rows.add(MessageRow.of(each.pos(), each.id(), each.sentMs(), each.storedMs(), props, body));
             heapBytes += rows.get(rows.size() - 1).heapBytes();
         }
         return rows;

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 public final class ReadAheadLimit {
     static final ReadAheadLimit NONE = new ReadAheadLimit(Long.MAX_VALUE);
 
-    /** The maximum rows per statement. With the largest properties and inline bodies, that is about 6 MiB of text. */
+    /** The maximum rows per statement. With the largest inline properties and bodies, that is about 6 MiB of text. */
     static final int STATEMENT_ROWS_MAX = 128;
 
     /** The byte limit of one statement's result. The message that exceeds the limit is the last one returned. */

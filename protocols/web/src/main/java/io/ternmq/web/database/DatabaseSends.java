@@ -17,10 +17,10 @@ import io.ternmq.node.messaging.Outgoing;
 import io.ternmq.node.messaging.Send;
 import io.ternmq.node.messaging.Sent;
 import io.ternmq.protocol.attribute.Priority;
-import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.runtime.message.BinaryProperties;
 import io.ternmq.runtime.message.MessageIds;
 import java.time.Duration;
 import java.time.Instant;
@@ -113,25 +113,18 @@ final class DatabaseSends {
     }
 
     private OutgoingMessage convert(String topic, Outgoing outgoing) {
-        if (outgoing.body().length > MessageRecordLayout.BODY_BYTES_MAX) {
-            throw new RejectedException(
-                    ErrorCode.TOO_LARGE,
-                    "body: " + outgoing.body().length + " bytes (expected: at most "
-                            + MessageRecordLayout.BODY_BYTES_MAX + ")");
-        }
         int chars = PropertiesJson.write(outgoing.properties()).length();
-        if (chars > MessageRows.PROPERTIES_CHARS_MAX) {
-            throw new RejectedException(
-                    ErrorCode.TOO_LARGE,
-                    "properties: " + chars + " characters as JSON (expected: at most "
-                            + MessageRows.PROPERTIES_CHARS_MAX + ")");
+        String problem = MessageRows.sizeProblem(outgoing.properties().size(), chars, outgoing.body().length);
+        if (problem != null) {
+            throw new RejectedException(ErrorCode.TOO_LARGE, problem);
         }
         Message message = Message.to(topic).body(outgoing.body());
         Map<String, String> userProperties = new LinkedHashMap<>();
         for (Map.Entry<String, String> property : outgoing.properties().entrySet()) {
             message = with(message, property.getKey(), property.getValue(), userProperties);
         }
-        message = message.withProperties(userProperties);
+        userProperties.keySet().removeAll(BinaryProperties.NAMES);
+        message = BinaryProperties.restore(message.withProperties(userProperties), outgoing.properties());
         return new OutgoingMessage(message.id().orElseGet(ids::next), message, outgoing.body());
     }
 
