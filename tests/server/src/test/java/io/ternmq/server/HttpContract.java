@@ -46,6 +46,13 @@ final class HttpContract {
             List.of("POST", "topics/known/messages?delay=9999999999999999d", "{}", "delay"),
             List.of("POST", "topics/known/messages?delay=PT2562047788015215H", "{}", "delay"),
             List.of("POST", "topics/known/messages", "{\"deliverAt\":\"+999999999-01-01T00:00:00Z\"}", "deliverAt"),
+            List.of("POST", "topics/known/messages?key=1&binary-key=AP8", "{}", "key"),
+            List.of("POST", "topics/known/messages", "{\"binary\":{\"key\":\"?\"}}", "binary.key"),
+            List.of("POST", "topics/known/messages", "{\"binary\":{\"headers\":[{}]}}", "binary.headers"),
+            List.of("POST", "topics/known/messages", "{\"body\":\"a\",\"binary\":{\"nullBody\":true}}", "body"),
+            List.of("GET", "topics/known/messages?binary-key=A", "", "binary-key"),
+            List.of("GET", "topics/known/messages?binary-key=AP8&key=1", "", "key"),
+            List.of("GET", "topics/known/messages/export?binary-key=AP8&key=1", "", "key"),
             List.of("PUT", "topics/a%00b", "", "topic"),
             List.of("POST", "groups/g/take", "", "topic"),
             List.of("POST", "groups/g/take?topic=known&tag=a&sql=a%3D1", "", "tag"),
@@ -85,6 +92,7 @@ final class HttpContract {
                         dynamicTest("the priority selects the partition of a priority topic", this::priorities),
                         dynamicTest("a batch by key routes each message as if it were sent alone", this::batchByKey),
                         dynamicTest("a key combines with other filters, and is exported", this::keyWithFilters),
+                        dynamicTest("binary fields are sent, found by key, and follow an edit", this::binaryFields),
                         dynamicTest("a flag without a value is honoured", this::bareFlag),
                         dynamicTest("an ordered group gets one key's messages in order", this::orderedGroup),
                         dynamicTest("a lease ends by extension, expiry or a nack", this::leases),
@@ -248,6 +256,22 @@ final class HttpContract {
                 .isTrue();
         assertThat(api.text("GET", "topics/keyed/messages/export?key=a", "").lines())
                 .hasSize(3);
+    }
+
+    private void binaryFields() throws Exception {
+        topic("binary", 4);
+        String binary = """
+                "binary":{"key":"AP/+","nullBody":true,"headers":[{"name":"a","encoding":"base64","value":"/w=="},\
+                {"name":"b","encoding":"text"},{"name":"a","encoding":"text","value":"1"}]}""";
+        api.text("POST", "topics/binary/messages", "{\"id\":\"first\"," + binary + "}");
+        String search = "topics/binary/messages?binary-key=AP_-";
+        assertThat(api.text("GET", search, "")).contains(binary);
+        assertThat(api.text("GET", search + "&order=oldest", "")).contains(binary);
+
+        api.text("POST", "topics/binary/messages/first/resend", "{\"body\":\"x\",\"properties\":{\"a\":\"2\"}}");
+        assertThat(api.text("GET", search, "")).contains("""
+                "nullBody":false,"headers":[{"name":"b","encoding":"text"},\
+                {"name":"a","encoding":"text","value":"2"}]""");
     }
 
     private void bareFlag() throws Exception {

@@ -1,4 +1,5 @@
 // Helpers for the body and properties of a message.
+import { t } from './text.js';
 
 /** System properties; all others are user properties. */
 const NOTED = new Set(`KEYS TAGS UNIQ_KEY WAIT DELAY RETRY_TOPIC REAL_TOPIC REAL_QID TRAN_MSG __transactionId__ TRANSACTION_CHECK_TIMES
@@ -19,12 +20,41 @@ export function propertiesOf(message) {
 /** Base64 as hexadecimal digits. */
 const digitsOf = (base64) => '0x' + [...atob(base64)].map((character) => character.charCodeAt(0).toString(16).padStart(2, '0')).join('');
 
-/** The key for display; a binary one in hexadecimal. */
-export function keyOf(message) {
-  return message.binary?.key === undefined ? message.key : digitsOf(message.binary.key);
+/** Hexadecimal digits, which may follow 0x, as Base64. */
+export function base64Of(digits) {
+  const plain = digits.trim().replace(/^0x/, '');
+  if (plain.length % 2 || /[^0-9a-f]/i.test(plain)) throw new Error(t('Not hexadecimal bytes, such as 0x00ff: {digits}', { digits }));
+  return btoa(plain.replace(/../g, (pair) => String.fromCharCode(parseInt(pair, 16))));
 }
 
-/** A Kafka record's headers for display, as pairs; null if the properties show them all. */
+const digitsOfText = (text) => '0x' + [...new TextEncoder().encode(text)].map((byte) => byte.toString(16).padStart(2, '0')).join('');
+const hasControls = (text) => /\p{Cc}/u.test(text);
+
+/** Headers as lines to edit: name=text, name=0xHEX, or only the name for a null value. */
+export function headerLines(headers) {
+  return headers.map(({ name, encoding, value }) => {
+    if (value === undefined) return name;
+    if (encoding === 'base64') return name + '=' + digitsOf(value);
+    return name + '=' + (value.startsWith('0x') || hasControls(value) ? digitsOfText(value) : value);
+  }).join('\n');
+}
+
+export function headersFrom(lines) {
+  return lines.split('\n').filter((line) => line.trim()).map((line) => {
+    const at = line.indexOf('=');
+    if (at < 0) return { name: line };
+    const [name, value] = [line.slice(0, at), line.slice(at + 1)];
+    return value.startsWith('0x') ? { name, encoding: 'base64', value: base64Of(value) } : { name, value };
+  });
+}
+
+/** The key for display; a binary one in hexadecimal. */
+export function keyOf(message) {
+  if (message.binary?.key !== undefined) return digitsOf(message.binary.key);
+  return message.key && hasControls(message.key) ? digitsOfText(message.key) : message.key;
+}
+
+/** The headers for display, as pairs; null if the properties show them all. */
 export function headersOf(message) {
   return message.binary?.headers.map(({ name, encoding, value }) =>
     [name, value === undefined ? 'null' : encoding === 'base64' ? digitsOf(value) : value]) ?? null;

@@ -2,7 +2,7 @@
 import { defineComponent, h, reactive, watch } from '../lib/vue.js';
 import { del, get, path, post } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
-import { failureOf } from '../core/message.js';
+import { failureOf, keyOf } from '../core/message.js';
 import { change, route, to } from '../core/route.js';
 import { hasRole } from '../core/session.js';
 import { fullTime, number, phrase, t } from '../core/text.js';
@@ -109,12 +109,12 @@ function chooser(summaries, name = '') {
 function columns(chosen, withGroup) {
   return [
     hasRole('operator') && { title: h('span', { class: 'unseen' }, t('Select')), class: 'box', cell: (dead) => h('input', {
-      type: 'checkbox', checked: chosen.has(dead.message.offsetId), 'aria-label': t('Select {key}', { key: dead.message.key || dead.message.id }),
+      type: 'checkbox', checked: chosen.has(dead.message.offsetId), 'aria-label': t('Select {key}', { key: keyOf(dead.message) || dead.message.id }),
       onChange: (event) => (event.target.checked ? chosen.set(dead.message.offsetId, dead) : chosen.delete(dead.message.offsetId)),
     }) },
     { title: t('Dead-lettered at'), class: 'keep', cell: (dead) => h('a', { href: to(route.parts, { ...route.query, at: dead.message.offsetId }) }, clock(dead.message.stored)) },
     withGroup && { title: t('Group'), class: 'name secondary', cell: (dead) => dead.group },
-    { title: t('Key'), class: 'name', cell: (dead) => mono(dead.message.key || dead.message.id) },
+    { title: t('Key'), class: 'name', cell: (dead) => mono(keyOf(dead.message) || dead.message.id) },
     { title: t('Error message'), class: 'text', cell: (dead) => reasonOf(dead) || h('span', { class: 'muted' }, t('not reported')) },
     { title: t('Retries'), num: true, class: 'secondary', cell: (dead) => (dead.message.attempts > 0 ? number(dead.message.attempts) : '–') },
     { title: h('span', { class: 'unseen' }, t('Resolved')), class: 'keep', cell: (dead) => dead.redriven && tag(t('resolved'), 'good') },

@@ -2,6 +2,7 @@
 import { defineComponent, h } from '../lib/vue.js';
 import { get } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
+import { keyOf } from '../core/message.js';
 import { topicLabel } from '../core/names.js';
 import { route, to } from '../core/route.js';
 import { t } from '../core/text.js';
@@ -15,7 +16,7 @@ export const Find = defineComponent(() => {
     card(null, null, ...table(t('Messages'), [
       { title: t('Stored at'), class: 'keep', cell: (message) => link(clock(message.stored), to(['topics', message.topic, message.offsetId])) },
       { title: t('Topic'), class: 'name', cell: (message) => link(topicLabel(message.topic), to(['topics', message.topic])) },
-      { title: t('Key'), class: 'name', cell: (message) => message.key && mono(message.key) },
+      { title: t('Key'), class: 'name', cell: (message) => keyOf(message) && mono(keyOf(message)) },
       { title: t('Message ID'), class: 'wrap', cell: (message) => mono(message.id) },
     ], found, {
       key: (message) => message.offsetId,

@@ -2,7 +2,7 @@
 import { defineComponent, h } from '../lib/vue.js';
 import { get, path } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
-import { failureOf } from '../core/message.js';
+import { failureOf, keyOf } from '../core/message.js';
 import { placeOf } from '../core/partition.js';
 import { route, to } from '../core/route.js';
 import { may } from '../core/session.js';
@@ -25,7 +25,7 @@ export const Message = defineComponent(() => {
   const trace = useLoaded(() => 0, (signal) => get(path`topics/${topic}/messages/${id}/trace`, {}, signal), { every: 5000 });
   return () => {
     const data = trace.data;
-    const title = data ? data.message.key || data.message.id : id;
+    const title = data ? keyOf(data.message) || data.message.id : id;
     return [
       head([h('a', { class: 'crumb', href: to(['topics', topic]) }, topic), h('span', { class: 'crumb' }, ' / '), title]),
       problemBox(trace.problem, trace.reload),

@@ -2,7 +2,7 @@
 import { defineComponent, h, onUnmounted, watch } from '../lib/vue.js';
 import { get, path } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
-import { headersOf, keyOf, preview, propertiesOf } from '../core/message.js';
+import { base64Of, headersOf, keyOf, preview, propertiesOf } from '../core/message.js';
 import { partitionOf, placeOf } from '../core/partition.js';
 import { change, route, to } from '../core/route.js';
 import { hasRole, may } from '../core/session.js';
@@ -21,14 +21,14 @@ const LIVE_MAX = 200;
 const FOLLOWED = { text: 1, key: 1, tag: 1, sql: 1 };
 
 /** The label of each search mode. */
-const BY = { text: phrase('Body contains'), key: phrase('Key'), tag: phrase('Tag'), id: phrase('Message ID'), sql: phrase('SQL filter') };
-const HINTS = { text: 'paid', key: '42', tag: 'paid', id: 'AC11…', sql: "region = 'north' AND amount > 100" };
+const BY = { text: phrase('Body contains'), key: phrase('Key'), 'binary-key': phrase('Binary key'), tag: phrase('Tag'), id: phrase('Message ID'), sql: phrase('SQL filter') };
+const HINTS = { text: 'paid', key: '42', 'binary-key': '0x00ff', tag: 'paid', id: 'AC11…', sql: "region = 'north' AND amount > 100" };
 
 function queryOf({ order, number: partitionNumber, partition, broker, from, to: until, offset, by, q, cursor }) {
   return {
     order: offset ? undefined : order, offset, ...(partitionNumber ? { 'partition-number': partitionNumber } : { partition, broker }),
     from: from && new Date(from).toISOString(), to: until && new Date(until).toISOString(),
-    [by && by !== 'id' ? by : 'text']: q, cursor,
+    [by && by !== 'id' ? by : 'text']: by === 'binary-key' && q ? base64Of(q) : q, cursor,
   };
 }
 
@@ -74,7 +74,8 @@ export const Messages = defineComponent({
       const { by = 'text', q } = route.query;
       const source = new EventSource('api/v1/events?' + new URLSearchParams({ tail: props.topic, ...(q && by in FOLLOWED ? { [by]: q } : {}) }));
       source.addEventListener('messages', (event) => {
-        const news = JSON.parse(event.data).reverse();
+        const news = JSON.parse(event.data).reverse()
+          .filter((message) => by !== 'binary-key' || !q || keyOf(message) === '0x' + q.trim().toLowerCase().replace(/^0x/, ''));
         if (list.data) list.data = { items: [...news, ...list.data.items].slice(0, LIVE_MAX) };
       });
       return source;
@@ -173,10 +174,9 @@ export function messageView(message, topic, { actions, more = [] } = {}) {
   const [own, noted] = propertiesOf(message);
   const whole = () => (message.truncated ? loadWhole(topic, message) : message);
   return [
-    h('h2', { class: 'wrap mono' }, message.key || message.id),
+    h('h2', { class: 'wrap mono' }, keyOf(message) || message.id),
     h('div', { class: 'actions left' }, actions || [
-      // The form cannot hold binary keys and headers.
-      may('send', 'topic', topic) && !message.binary && button(t('Edit and resend'), async () => sendTo(topic, await whole()), { isSmall: true }),
+      may('send', 'topic', topic) && button(t('Edit and resend'), async () => sendTo(topic, await whole()), { isSmall: true }),
       hasRole('reader') && link(t('Trace'), to(['topics', topic, message.offsetId]), { class: 'button small' }),
     ]),
     facts([
@@ -187,7 +187,7 @@ export function messageView(message, topic, { actions, more = [] } = {}) {
       [t('Offset'), number(message.offset)],
       [t('Broker'), message.broker && mono(message.broker)],
       [t('Original message'), origin(message)],
-      [t('Message ID'), message.key && mono(message.id)],
+      [t('Message ID'), keyOf(message) && mono(message.id)],
       [t('Key'), keyOf(message) && mono(keyOf(message))],
       [t('Tag'), message.tag && tag(message.tag)],
       [t('Retries'), message.attempts > 0 && number(message.attempts)],

@@ -3,7 +3,7 @@ import { defineComponent, h } from '../lib/vue.js';
 import { del, get, path, post } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { topicLabel } from '../core/names.js';
-import { preview } from '../core/message.js';
+import { keyOf, preview } from '../core/message.js';
 import { change, route, to } from '../core/route.js';
 import { localField, number, t } from '../core/text.js';
 import { button, card, clock, empty, head, link, mono, problemBox, waiting } from '../parts/basics.js';
@@ -37,7 +37,7 @@ export const Timed = defineComponent(() => {
       card(null, null, ...table(t('Delayed messages'), [
         { title: t('Deliver at'), class: 'keep', cell: (timed) => clock(timed.deliverAt) },
         { title: t('Topic'), class: 'name', cell: (timed) => link(topicLabel(timed.topic), to(['topics', timed.topic])) },
-        { title: t('Key'), class: 'name', cell: (timed) => timed.message.key && mono(timed.message.key) },
+        { title: t('Key'), class: 'name', cell: (timed) => keyOf(timed.message) && mono(keyOf(timed.message)) },
         { title: t('Body'), class: 'text', cell: (timed) => mono(preview(timed.message) ?? t('{n} byte{n:s}', { n: timed.message.bodyBytes })) },
         { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (timed) => [
           button(t('Reschedule'), () => move(timed, reload), { isSmall: true }), ' ',

@@ -1,6 +1,6 @@
 // The dialog that sends a new message or resends an existing one.
 import { post, path } from '../core/api.js';
-import { propertiesOf } from '../core/message.js';
+import { base64Of, headerLines, headersFrom, keyOf, propertiesOf } from '../core/message.js';
 import { placeOf } from '../core/partition.js';
 import { t } from '../core/text.js';
 import { ask, say } from './dialog.js';
@@ -33,19 +33,34 @@ export function messageFields(message) {
 
 /** @param message the message to resend; none for a new one */
 export function sendTo(topic, message) {
+  const isHex = Boolean(message) && keyOf(message) !== message.key;
+  const headers = message?.binary?.headers ?? [];
+  const lines = headerLines(headers);
+  // The headers include the properties.
+  const [body, key, ...others] = messageFields(message && { ...message, key: keyOf(message), properties: message.binary ? {} : message.properties });
   ask({
     title: message ? t('Resend to {topic}', { topic }) : t('Send to {topic}', { topic }),
     isWide: true,
     fields: [
-      ...messageFields(message),
+      { ...body, isShown: (values) => !values.isNull },
+      { name: 'isNull', type: 'checkbox', label: t('Null body'), value: Boolean(message?.binary?.nullBody) },
+      key,
+      { name: 'isHex', type: 'checkbox', label: t('The key is in hexadecimal'), value: isHex },
+      ...others,
+      { name: 'headers', type: 'textarea', rows: 2, label: t('Headers'), hint: t('One per line: name=text, name=0x00ff, or only the name for null'), value: lines },
       { name: 'deliverAt', type: 'datetime-local', step: 1, label: t('Deliver at'), hint: t('Leave empty to deliver now') },
     ],
     action: t('Send'),
     async submit(values) {
       const receipt = await post(path`topics/${topic}/messages`, {
-        body: values.body,
+        body: values.isNull ? '' : values.body,
         encoding: message && message.encoding === 'base64' ? 'base64' : 'text',
-        ...keysFrom(values.key, message),
+        ...(values.isHex ? {} : keysFrom(values.key, message)),
+        binary: {
+          key: values.isHex && values.key ? base64Of(values.key) : undefined,
+          nullBody: values.isNull,
+          headers: values.headers === lines ? headers : headersFrom(values.headers),
+        },
         tag: values.tag || undefined,
         properties: propertiesFrom(values.properties),
         deliverAt: values.deliverAt ? new Date(values.deliverAt).toISOString() : undefined,

@@ -109,6 +109,11 @@ export default {
   'Tag': 'Tag',
   'Properties': '属性',
   'One name=value per line': '每行一个：名称=值',
+  'Null body': '消息体为 null',
+  'The key is in hexadecimal': 'Key 为十六进制',
+  'Headers': '消息头',
+  'One per line: name=text, name=0x00ff, or only the name for null': '每行一个：名称=文本、名称=0x00ff，只写名称表示 null',
+  'Not hexadecimal bytes, such as 0x00ff: {digits}': '不是十六进制字节（如 0x00ff）：{digits}',
   'Resend to {topic}': '重新发送到 {topic}',
   'Send to {topic}': '发送到 {topic}',
   'Deliver at': '投递时间',
@@ -440,6 +445,7 @@ export default {
   'View dead letters': '查看死信',
 
   // pages/messages.js
+  'Binary key': '二进制 Key',
   'Searching…': '正在查找…',
   'Show new messages as they arrive': '实时显示新消息',
   'Live': '实时',

@@ -1,6 +1,7 @@
 package io.ternmq.http.api;
 
 import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
@@ -13,6 +14,7 @@ import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.RequiredRole;
+import io.ternmq.protocol.message.KeyLookup;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -45,6 +47,8 @@ public final class MessageResource {
     private static final Parameter<String> KEY = Parameter.text(
             "key",
             "Only messages that have this key. Without other filters, order and cursor, the key index gives the newest ones as a single page.");
+    private static final Parameter<byte[]> BINARY_KEY =
+            Parameter.bytes("binary-key", "Like key, for a key of any bytes.");
     static final Parameter<String> TAG = Parameter.text("tag", "Only messages that have this tag.");
     static final Parameter<String> SQL =
             Parameter.text("sql", "Only messages whose properties match this SQL92 expression.");
@@ -81,12 +85,13 @@ public final class MessageResource {
                                 SQL,
                                 TEXT,
                                 BODY_MAX,
-                                ENCODING)
+                                ENCODING,
+                                BINARY_KEY)
                         .requires(RequiredRole.LOGIN)
                         .returnsPage(MessageJson.class, MessageResource::browse),
                 Operation.get(MESSAGES + "/export", "Exports the matching messages of a topic to a file, in order.")
                         .with(ORDER, PARTITION, PARTITION_NUMBER, OFFSET, FROM, TO, KEY, TAG, SQL, TEXT)
-                        .with(MessageExport.FORMAT, MessageExport.COUNT_MAX)
+                        .with(MessageExport.FORMAT, MessageExport.COUNT_MAX, BINARY_KEY)
                         .requires(RequiredRole.LOGIN)
                         .responds(MessageExport.SHAPE, MessageResource::export),
                 Operation.post(
@@ -105,11 +110,22 @@ public final class MessageResource {
     private static Page<MessageJson> browse(HttpCall call, AdminAreas admin) {
         Page.Request page = call.page();
         int bodyMax = call.get(BODY_MAX, BODY_BYTES_MAX);
-        String key = call.get(KEY);
+        String key = key(call);
         Page<MessageView> found = key != null && SCANNING.stream().noneMatch(call::has)
                 ? new Page<>(admin.messages().byKey(call.path("topic"), key, page.limit(), bodyMax), null)
                 : pages(call, bodyMax).apply(admin, page);
         return json(found, call.get(ENCODING));
+    }
+
+    private static @Nullable String key(HttpCall call) {
+        byte[] binary = call.get(BINARY_KEY);
+        if (binary == null) {
+            return call.get(KEY);
+        }
+        if (call.has(KEY)) {
+            throw AdminException.invalid("key: " + call.get(KEY) + " (expected: none, as binary-key is given)");
+        }
+        return KeyLookup.textOf(binary);
     }
 
     private static void export(HttpCall call) {
@@ -141,7 +157,7 @@ public final class MessageResource {
                 from,
                 call.get(TO),
                 offset,
-                new MessageQuery.Filter(call.get(TAG), call.get(SQL), call.get(TEXT), call.get(KEY)),
+                new MessageQuery.Filter(call.get(TAG), call.get(SQL), call.get(TEXT), key(call)),
                 bodyMax);
     }
 

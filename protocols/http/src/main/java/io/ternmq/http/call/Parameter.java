@@ -4,6 +4,7 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -42,6 +43,20 @@ public record Parameter<T>(
 
     public static Parameter<String> text(String name, String doc) {
         return new Parameter<>(name, "string", "text", doc, text -> text);
+    }
+
+    /** Creates a parameter for bytes in standard or URL-safe Base64. */
+    public static Parameter<byte[]> bytes(String name, String doc) {
+        return new Parameter<>(name, "string", "Base64", doc, Parameter::fromBase64);
+    }
+
+    /** Returns null for invalid text. */
+    static byte @Nullable [] fromBase64(String text) {
+        try {
+            return Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/'));
+        } catch (IllegalArgumentException invalid) {
+            return null;
+        }
     }
 
     public static Parameter<Integer> number(String name, int min, int max, String doc) {

@@ -1,5 +1,6 @@
 package io.ternmq.http.messaging;
 
+import io.ternmq.http.call.BinaryFieldsJson;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.ProblemException;
@@ -26,13 +27,15 @@ record MessageBody(
         @Nullable Instant deliverAt,
         @Nullable String orderingKey,
         @Nullable String lane,
-        @Nullable Integer priority) {
+        @Nullable Integer priority,
+        @Nullable BinaryFieldsJson binary) {
     static final MessageBody EMPTY =
-            new MessageBody(null, null, null, null, null, null, null, null, null, null, null, null);
+            new MessageBody(null, null, null, null, null, null, null, null, null, null, null, null, null);
 
     /** Converts this to a message; rejects conflicting properties. */
     Outgoing message(long nowMs) {
-        return new Outgoing(BodyText.bytes(body, encoding), propertiesMap(), 0, nowMs);
+        byte[] bytes = BodyText.bytes(body, encoding);
+        return new Outgoing(bytes, binary == null ? propertiesMap() : binary.addTo(propertiesMap(), bytes), 0, nowMs);
     }
 
     private Map<String, String> propertiesMap() {

@@ -1,6 +1,7 @@
 package io.ternmq.http.messaging;
 
 import io.ternmq.admin.NameEscaping;
+import io.ternmq.http.call.BinaryFieldsJson;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
@@ -36,6 +37,8 @@ public final class SendResource {
                     + "selects the partition.");
     private static final Parameter<String> SINGLE_KEY =
             Parameter.text("single-key", "One key, which may contain spaces; in place of key.");
+    private static final Parameter<String> BINARY_KEY =
+            Parameter.text("binary-key", "A key of any bytes, in Base64; in place of key.");
     private static final Parameter<String> TAG = Parameter.text("tag", "A tag that consumers can filter by.");
     private static final Parameter<String> DELAY = Parameter.text("delay", "The delivery delay, such as 90s.");
     private static final Parameter<Instant> AT = Parameter.time("deliver-at", "When the message is delivered.");
@@ -96,7 +99,7 @@ public final class SendResource {
                                 "Sends a message. The request body is the message body, unless its type is "
                                         + "application/json, in which case it describes the message. Responds once the message is "
                                         + "stored.")
-                        .with(ID, KEY, TAG, DELAY, AT, ORDERING_KEY, PARTITION, SINGLE_KEY, PRIORITY)
+                        .with(ID, KEY, TAG, DELAY, AT, ORDERING_KEY, PARTITION, SINGLE_KEY, PRIORITY, BINARY_KEY)
                         .accepts(MessageBody.class)
                         .orRawBody()
                         .requires(RequiredRole.LOGIN)
@@ -132,12 +135,20 @@ public final class SendResource {
                         either(call, AT, envelope.deliverAt()),
                         either(call, ORDERING_KEY, envelope.orderingKey()),
                         envelope.lane(),
-                        either(call, PRIORITY, envelope.priority()))
+                        either(call, PRIORITY, envelope.priority()),
+                        binary(call, envelope.binary()))
                 .message(clock.time());
         if (!isEnvelope) {
             message = new Outgoing(call.bodyBytes(), message.properties(), 0, message.bornMs());
         }
         send(call, call.path("topic"), List.of(message), false);
+    }
+
+    private static @Nullable BinaryFieldsJson binary(HttpCall call, @Nullable BinaryFieldsJson inBody) {
+        if (inBody == null) {
+            return call.has(BINARY_KEY) ? new BinaryFieldsJson(call.get(BINARY_KEY), null, null) : null;
+        }
+        return new BinaryFieldsJson(either(call, BINARY_KEY, inBody.key()), inBody.nullBody(), inBody.headers());
     }
 
     private static @Nullable List<String> keys(HttpCall call, @Nullable List<String> inBody) {

@@ -187,6 +187,19 @@ class ConsoleTest {
         page.clickInRow("0x00ff");
         page.sees("0x0007");
         page.sees("The value is null.");
+
+        page.click("Edit and resend");
+        page.fill("Key", "0xf");
+        page.click("Send");
+        page.sees("Not hexadecimal bytes");
+        page.fill("Key", "0xfe01");
+        page.fill("Headers", "attempt=0xff08");
+        page.click("Send");
+        page.sees("Stored in partition");
+        page.go(console.page("topics/tombstones?by=binary-key&q=fe01"));
+        page.clickInRow("0xfe01");
+        page.sees("0xff08");
+        page.sees("The value is null.");
     }
 
     @Test
