@@ -3,6 +3,9 @@ package io.ternmq.cli.argument;
 import io.ternmq.Message;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.protocol.message.BinaryFields;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.Map;
 
 /** Validates keys, tags and properties, rejecting those that could not be queried or read back. */
@@ -16,6 +19,28 @@ public final class MessageTexts {
         if (!MessageKeys.isValid(key) || !isStorable(key)) {
             throw new UsageException(option + ": '" + key + "' (expected: " + MessageKeys.EXPECTED + ")");
         }
+    }
+
+    /** Parses hexadecimal digits, which may follow {@code 0x}. */
+    public static byte[] hex(String option, String text) {
+        try {
+            return HexFormat.of().parseHex(text.startsWith("0x") ? text.substring(2) : text);
+        } catch (IllegalArgumentException invalid) {
+            throw new UsageException(
+                    option + ": '" + text + "' (expected: two hexadecimal digits for each byte, such as 0x00ff)");
+        }
+    }
+
+    /** Parses NAME=TEXT, NAME=0xHEX, or NAME for a null value. */
+    public static BinaryFields.Header header(String text) {
+        int equals = text.indexOf('=');
+        if (equals < 0) {
+            return new BinaryFields.Header(text, null);
+        }
+        String value = text.substring(equals + 1);
+        return new BinaryFields.Header(
+                text.substring(0, equals),
+                value.startsWith("0x") ? hex("--header", value) : value.getBytes(StandardCharsets.UTF_8));
     }
 
     /** @throws UsageException if the Java API would reject the id */

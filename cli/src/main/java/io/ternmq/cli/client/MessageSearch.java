@@ -3,6 +3,7 @@ package io.ternmq.cli.client;
 import io.ternmq.Partition;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.client.wire.WireErrors;
+import io.ternmq.protocol.message.KeyLookup;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
@@ -27,7 +28,7 @@ public final class MessageSearch {
      */
     public List<MessageDetails> byKey(String topic, String key, int countMax) {
         return query(topic, MessageKeys.escape(key), countMax, false).stream()
-                .filter(message -> MessageKeys.split(message.keys()).contains(key))
+                .filter(message -> KeyLookup.matches(message.properties(), key))
                 .toList();
     }
 

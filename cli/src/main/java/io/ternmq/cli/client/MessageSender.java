@@ -111,8 +111,9 @@ public final class MessageSender {
     /** Chooses the queue as the Java API would, so that messages with the same key stay in order. */
     private static Optional<Partition> queueOfKey(Map<String, String> properties, List<Partition> route) {
         StoredMessage.SenderHeaders headers = StoredMessage.SenderHeaders.of(properties);
-        Optional<String> key =
-                headers.orderingGroup().or(() -> headers.keys().stream().findFirst());
+        Optional<String> key = headers.orderingGroup()
+                .or(() -> headers.keys().stream().findFirst())
+                .or(() -> Optional.ofNullable(properties.get(PropertyNames.BINARY_KEY)));
         return key.filter(text -> !text.isEmpty())
                 .map(text -> QueueSelectors.byKey()
                         .select(Message.to(route.get(0).topic()).orderingGroup(text), route));

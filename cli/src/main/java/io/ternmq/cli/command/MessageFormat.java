@@ -8,6 +8,7 @@ import io.ternmq.cli.terminal.Fields;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.runtime.message.BinaryProperties;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Formats messages for output, as text or JSON. */
 public final class MessageFormat {
@@ -42,8 +44,40 @@ public final class MessageFormat {
         fields.put("reconsumeTimes", message.reconsumeTimes());
         fields.put("partition", message.partition());
         fields.put("properties", message.properties());
+        if (Stream.of(PropertyNames.BINARY_KEY, PropertyNames.BINARY_HEADERS, PropertyNames.NULL_BODY)
+                .anyMatch(message.properties()::containsKey)) {
+            fields.put("binary", binary(message));
+        }
         putBody(fields, message.body());
         return fields;
+    }
+
+    /** Has the same form as in the REST API. */
+    private static Map<String, Object> binary(MessageDetails message) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        BinaryProperties.key(message.properties())
+                .ifPresent(key -> fields.put("key", Base64.getEncoder().encodeToString(key)));
+        fields.put("nullBody", isBodyNull(message));
+        fields.put(
+                "headers",
+                BinaryFields.of(message.properties()).headers().stream()
+                        .map(MessageFormat::header)
+                        .toList());
+        return fields;
+    }
+
+    private static Map<String, Object> header(BinaryFields.Header header) {
+        byte[] value = header.value();
+        if (value == null) {
+            return Fields.of("name", header.name(), "encoding", "text");
+        }
+        Optional<String> text = text(value).filter(MessageFormat::isPrintable);
+        String shown = text.orElseGet(() -> Base64.getEncoder().encodeToString(value));
+        return Fields.of("name", header.name(), "encoding", text.isPresent() ? "text" : "base64", "value", shown);
+    }
+
+    private static boolean isBodyNull(MessageDetails message) {
+        return message.body().length == 0 && message.properties().containsKey(PropertyNames.NULL_BODY);
     }
 
     public static void putBody(Map<String, Object> fields, byte[] bytes) {
@@ -80,7 +114,9 @@ public final class MessageFormat {
         if (message.reconsumeTimes() > 0) {
             line.append("  retries=").append(message.reconsumeTimes());
         }
-        return line.append("  ").append(body(message.body(), hex)).toString();
+        return line.append("  ")
+                .append(isBodyNull(message) ? "(null)" : body(message.body(), hex))
+                .toString();
     }
 
     /** Unlike a body, a key or a tag must not break its line. */

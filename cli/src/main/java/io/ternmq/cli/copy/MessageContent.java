@@ -9,6 +9,7 @@ import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
+import io.ternmq.runtime.message.BinaryProperties;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -48,10 +49,13 @@ record MessageContent(
 
     /** Returns a message with the fields by which a partition is selected. */
     Message routing(String topic) {
-        return envelope(topic)
+        Message message = envelope(topic)
                 .keys(MessageKeys.split(reserved.get(PropertyNames.KEYS)).stream()
                         .filter(MessageKeys::isValid)
                         .toList());
+        return message.keys().isEmpty()
+                ? BinaryProperties.key(reserved).map(message::binaryKey).orElse(message)
+                : message;
     }
 
     /** Returns a message with the fields that an engine interprets. */

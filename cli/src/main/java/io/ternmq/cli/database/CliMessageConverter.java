@@ -5,8 +5,10 @@ import io.ternmq.admin.MessageKeys;
 import io.ternmq.cli.client.CliMessage;
 import io.ternmq.cli.client.MessageDetails;
 import io.ternmq.client.lease.RetryDelayLevels;
+import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.runtime.message.BinaryProperties;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -29,6 +31,11 @@ final class CliMessageConverter {
         if (senderHeaders.priority() > 0) {
             properties.put(PropertyNames.PRIORITY, Integer.toString(senderHeaders.priority()));
         }
+        ((StoredFields) message.origin()).reserved().forEach((name, value) -> {
+            if (BinaryProperties.NAMES.contains(name)) {
+                properties.put(name, value);
+            }
+        });
         return new MessageDetails(
                 message.partition().topic(),
                 message.partition().id(),
@@ -54,9 +61,10 @@ final class CliMessageConverter {
                 case PropertyNames.PRIORITY -> message.priority(Integer.parseInt(value));
                 case PropertyNames.DELAY_LEVEL -> message.delay(RetryDelayLevels.delay(Integer.parseInt(value)));
                 case PropertyNames.TIMER_DELIVER_MS -> message.deliverAt(Instant.ofEpochMilli(Long.parseLong(value)));
-                default -> message.property(each.getKey(), value);
+                default ->
+                    BinaryProperties.NAMES.contains(each.getKey()) ? message : message.property(each.getKey(), value);
             };
         }
-        return message;
+        return BinaryProperties.restore(message, outgoing.properties());
     }
 }

@@ -19,8 +19,10 @@ import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
+import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.DatabaseTools;
+import io.ternmq.protocol.message.KeyLookup;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.MessageIds;
 import java.time.Duration;
@@ -117,7 +119,7 @@ public final class DatabaseQueueAccess implements QueueAccess {
     /** There is no key index, so the topic is scanned from the beginning. */
     @Override
     public List<MessageDetails> byKey(String topic, String key, int countMax) {
-        return search(topic, message -> message.headers().keys().contains(key), countMax);
+        return search(topic, message -> KeyLookup.matches(((StoredFields) message.origin()).reserved(), key), countMax);
     }
 
     @Override

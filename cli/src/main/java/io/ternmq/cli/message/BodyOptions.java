@@ -27,6 +27,9 @@ public final class BodyOptions {
     @Option(names = "--size", paramLabel = "SIZE", description = "generate a body of this size: 100, 64kb, 1MiB")
     private String size = "";
 
+    @Option(names = "--null-body", description = "send a null body, which deletes its key in a compacted topic")
+    private boolean isNull;
+
     @Option(names = "--count", paramLabel = "N", description = "send it N times (default: ${DEFAULT-VALUE})")
     private long count = 1;
 
@@ -38,6 +41,12 @@ public final class BodyOptions {
         if (sources > 1) {
             throw new UsageException("--body, --file and --size together (expected: one of them)");
         }
+        if (isNull) {
+            if (sources > 0) {
+                throw new UsageException("--null-body (expected: not together with --body, --file or --size)");
+            }
+            return MessageBodies.repeated(new byte[0], count);
+        }
         if (sources == 0) {
             if (count > 1) {
                 throw new UsageException("--count: '" + count + "' (expected: together with --body, --file or --size)");
@@ -47,13 +56,17 @@ public final class BodyOptions {
         return MessageBodies.repeated(body(sizeBytes), count);
     }
 
+    boolean isNull() {
+        return isNull;
+    }
+
     boolean isSingle() {
         return !areLines() && count <= 1;
     }
 
     /** Whether each line of standard input is a message. */
     boolean areLines() {
-        return text == null && file == null && (size.isEmpty() || size.equals("0"));
+        return !isNull && text == null && file == null && (size.isEmpty() || size.equals("0"));
     }
 
     private byte[] body(int sizeBytes) throws IOException {

@@ -3,11 +3,13 @@ package io.ternmq.cli.message;
 import io.netty.buffer.Unpooled;
 import io.ternmq.UnavailableException;
 import io.ternmq.admin.MessageKeys;
-import io.ternmq.cli.argument.MessageTexts;
 import io.ternmq.cli.client.CliMessage;
 import io.ternmq.client.json.JsonObject;
+import io.ternmq.protocol.message.BinaryFields;
+import io.ternmq.protocol.message.FieldEdits;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
+import io.ternmq.runtime.message.BinaryProperties;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -49,7 +51,7 @@ final class ExportedMessage {
      * @param overrides properties that replace the message's own
      * @throws IllegalArgumentException if the line is not a whole exported message
      */
-    static CliMessage read(byte[] line, String topic, Map<String, String> overrides) {
+    static CliMessage read(byte[] line, String topic, Map<String, String> overrides, BinaryFields added) {
         JsonObject fields = fields(line)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "no message (expected: JSON with topic, offsetId and body, like the first line)"));
@@ -59,7 +61,9 @@ final class ExportedMessage {
         Map<String, String> properties = new LinkedHashMap<>();
         JsonObject exported = fields.object("properties");
         for (String name : exported.names()) {
-            if (OF_SENDER.contains(name) || !ReservedProperties.contains(name)) {
+            if (OF_SENDER.contains(name)
+                    || BinaryProperties.NAMES.contains(name)
+                    || !ReservedProperties.contains(name)) {
                 properties.put(name, exported.text(name, ""));
             }
         }
@@ -69,14 +73,14 @@ final class ExportedMessage {
                 properties,
                 PropertyNames.KEYS,
                 MessageKeys.join(fields.texts(fields.names().contains("keyList") ? "keyList" : "keys")));
-        properties.putAll(overrides);
         properties.forEach((name, value) -> {
-            if (name.isEmpty() || value.isEmpty() || !MessageTexts.isStorable(name + value)) {
+            if (name.isEmpty() || value.isEmpty() || name.indexOf('\1') >= 0 || (name + value).indexOf('\2') >= 0) {
                 throw new IllegalArgumentException(
                         "property: '" + name + "=" + value + "' (expected: neither empty nor with control characters)");
             }
         });
-        return new CliMessage(topic, properties, body(fields));
+        return new CliMessage(
+                topic, FieldEdits.with(FieldEdits.edited(properties, overrides, null), added), body(fields));
     }
 
     private static void putIfSet(Map<String, String> properties, String name, String value) {

@@ -17,6 +17,7 @@ import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.engine.OffsetRange;
+import io.ternmq.protocol.message.KeyLookup;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +66,9 @@ final class ListCommand extends QueueCommand {
     @Option(names = "--key", paramLabel = "KEY", description = "only messages with this key")
     private @Nullable String key;
 
+    @Option(names = "--binary-key", paramLabel = "HEX", description = "only messages with this key, such as 0x00ff")
+    private @Nullable String binaryKey;
+
     @Option(names = "--id", paramLabel = "ID", description = "only the message with this id")
     private @Nullable String id;
 
@@ -82,6 +86,10 @@ final class ListCommand extends QueueCommand {
         if (key != null) {
             MessageTexts.checkKey("--key", key);
         }
+        if (key != null && binaryKey != null) {
+            throw new UsageException("--key and --binary-key together (expected: one of them)");
+        }
+        String wanted = binaryKey == null ? key : KeyLookup.textOf(MessageTexts.hex("--binary-key", binaryKey));
         if (fromOffset != null && fromTime != null) {
             throw new UsageException("--from-offset and --from-time together (expected: one of them)");
         }
@@ -96,8 +104,8 @@ final class ListCommand extends QueueCommand {
                         .orElseThrow(
                                 () -> new InvalidRequestException("no message with id '" + id + "' in topic " + topic));
                 show(message);
-            } else if (key != null) {
-                queue.byKey(stored, key, countMax).stream().limit(countMax).forEach(this::show);
+            } else if (wanted != null) {
+                queue.byKey(stored, wanted, countMax).stream().limit(countMax).forEach(this::show);
             } else {
                 Map<Partition, Integer> numbers = queue.partitionNumbers(stored);
                 browse(queue, queues(all, each -> numbers.getOrDefault(each, NumberedPartition.UNKNOWN)));

@@ -9,14 +9,13 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** A source of message bodies to send. Not thread-safe. */
 interface MessageBodies extends AutoCloseable {
 
-    byte[] END = {};
-
-    /** Returns the next body, or {@link #END}. */
-    byte[] next() throws IOException;
+    /** Returns the next body, or null at the end. */
+    byte @Nullable [] next() throws IOException;
 
     /** Returns whether {@link #next} may block because no input is available. */
     boolean isIdle() throws IOException;
@@ -34,8 +33,8 @@ interface MessageBodies extends AutoCloseable {
             private long left = count;
 
             @Override
-            public byte[] next() {
-                return left-- > 0 ? body : END;
+            public byte @Nullable [] next() {
+                return left-- > 0 ? body : null;
             }
 
             @Override
@@ -78,7 +77,7 @@ interface MessageBodies extends AutoCloseable {
 
         /** @throws InvalidRequestException when a line is longer than a body may be */
         @Override
-        public byte[] next() throws IOException {
+        public byte @Nullable [] next() throws IOException {
             var line = new ByteArrayOutputStream();
             int next = in.read();
             while (next >= 0) {
@@ -95,7 +94,8 @@ interface MessageBodies extends AutoCloseable {
                 next = in.read();
             }
             lineCount++;
-            return checked(withoutMark(line.toByteArray()));
+            byte[] last = checked(withoutMark(line.toByteArray()));
+            return last.length == 0 ? null : last;
         }
 
         @Override

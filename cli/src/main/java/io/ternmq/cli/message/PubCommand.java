@@ -15,6 +15,8 @@ import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.protocol.message.BinaryFields;
+import io.ternmq.protocol.message.FieldEdits;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.mqtt.TopicName;
 import java.io.IOException;
@@ -77,6 +79,15 @@ final class PubCommand extends QueueCommand {
     @Option(names = "--key", paramLabel = "KEY", description = "a key for looking the message up; may be repeated")
     private List<String> keys = List.of();
 
+    @Option(names = "--binary-key", paramLabel = "HEX", description = "a key of any bytes, such as 0x00ff")
+    private @Nullable String binaryKey;
+
+    @Option(
+            names = "--header",
+            paramLabel = "HEADER",
+            description = "NAME=TEXT, NAME=0xHEX, or NAME for a null value; may be repeated, also with the same name")
+    private List<String> headers = List.of();
+
     @Option(names = "--tag", paramLabel = "TAG", description = "a tag that consumers can filter by")
     private String tag = "";
 
@@ -126,6 +137,7 @@ final class PubCommand extends QueueCommand {
         NameArguments.checkTopic(topic);
         Ranges.check("--delay-level", delayLevel, 0, DELAY_LEVEL_MAX);
         Map<String, String> allProperties = messageProperties();
+        BinaryFields fields = binaryFields();
         var options = new PipelinedSender.Options(server.timeout(), retryDuration(), busyDuration(), common.json());
         try (QueueAccess queue = server.queue(context, true);
                 MessageBodies source = bodies.open(
@@ -133,7 +145,7 @@ final class PubCommand extends QueueCommand {
                         common.json() ? ExportedMessage.LINE_BYTES_MAX : BodyOptions.SIZE_MAX)) {
             var sender = new PipelinedSender(context, queue.sender(NameEscaping.escape(topic)), options);
             try {
-                publish(source, allProperties, sender);
+                publish(source, allProperties, fields, sender);
             } catch (InvalidRequestException notSent) {
                 sender.flush();
                 throw notSent;
@@ -144,12 +156,22 @@ final class PubCommand extends QueueCommand {
     }
 
     private int publishWithMqtt() throws IOException {
-        List<String> unsupported =
-                List.of("--key", "--tag", "--id", "--priority", "--delay-level", "--delay", "--at", "--retry-for");
+        List<String> unsupported = List.of(
+                "--key",
+                "--tag",
+                "--id",
+                "--priority",
+                "--delay-level",
+                "--delay",
+                "--at",
+                "--retry-for",
+                "--binary-key",
+                "--header",
+                "--null-body");
         long count = 0;
         try (MessageBodies source = bodies.open(context.console().in(), BodyOptions.SIZE_MAX);
                 CliMqttClient client = mqtt.connect(context, server, TopicName.validate(topic), unsupported)) {
-            for (byte[] body = source.next(); body.length > 0; body = source.next()) {
+            for (byte[] body = source.next(); body != null; body = source.next()) {
                 client.publish(topic, mqtt.qos(), mqtt.retains(), properties, body);
                 count++;
                 if (source.isIdle()) {
@@ -163,19 +185,21 @@ final class PubCommand extends QueueCommand {
                 "sent " + count + (count == 1 ? " message" : " messages") + " to " + topic);
     }
 
-    private void publish(MessageBodies source, Map<String, String> allProperties, PipelinedSender sender)
+    private void publish(
+            MessageBodies source, Map<String, String> allProperties, BinaryFields fields, PipelinedSender sender)
             throws IOException {
         if (bodies.areLines() && context.console().interactiveInput()) {
             context.err().println("tern pub: each line that you type is a message; Ctrl-D ends");
             context.err().flush();
         }
+        Map<String, String> withFields = FieldEdits.with(allProperties, fields);
         boolean isExport = false;
         for (boolean isFirst = true; ; isFirst = false) {
             if (source.isIdle()) {
                 sender.flush();
             }
             byte[] body = source.next();
-            if (body.length == 0) {
+            if (body == null) {
                 return;
             }
             isExport |= isFirst
@@ -184,8 +208,8 @@ final class PubCommand extends QueueCommand {
                     && ExportedMessage.fields(body).isPresent();
             try {
                 CliMessage message = isExport
-                        ? ExportedMessage.read(body, NameEscaping.escape(topic), allProperties)
-                        : new CliMessage(NameEscaping.escape(topic), allProperties, body);
+                        ? ExportedMessage.read(body, NameEscaping.escape(topic), allProperties, fields)
+                        : new CliMessage(NameEscaping.escape(topic), withFields, body);
                 if (message.body().length > BodyOptions.SIZE_MAX) {
                     throw new IllegalArgumentException(
                             "too long for a message (expected: at most " + BodyOptions.SIZE_MAX + " bytes)");
@@ -207,6 +231,16 @@ final class PubCommand extends QueueCommand {
 
     private Duration busyDuration() {
         return retryFor == null && !bodies.areLines() ? BUSY_DURATION : retryDuration();
+    }
+
+    private BinaryFields binaryFields() {
+        if (binaryKey != null && !keys.isEmpty()) {
+            throw new UsageException("--key and --binary-key together (expected: one of them)");
+        }
+        return new BinaryFields(
+                binaryKey == null ? null : MessageTexts.hex("--binary-key", binaryKey),
+                bodies.isNull(),
+                headers.stream().map(MessageTexts::header).toList());
     }
 
     private Map<String, String> messageProperties() {

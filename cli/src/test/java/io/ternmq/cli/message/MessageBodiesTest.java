@@ -58,7 +58,7 @@ class MessageBodiesTest {
         List<String> lines = new ArrayList<>();
         try (MessageBodies bodies =
                 MessageBodies.lines(new ByteArrayInputStream(input.getBytes(ISO_8859_1)), BYTES_MAX)) {
-            for (byte[] body = bodies.next(); body.length > 0; body = bodies.next()) {
+            for (byte[] body = bodies.next(); body != null; body = bodies.next()) {
                 lines.add(new String(body, ISO_8859_1));
             }
         }

@@ -51,6 +51,15 @@ class ClientCommandsTest {
     }
 
     @Test
+    void keepsBinaryFields() {
+        DatabaseCommandsTest.keepsBinaryFields(tern, server.address());
+        tern.misuse("pub binary --body x --binary-key 0xf");
+        assertThat(tern.err()).contains("--binary-key: '0xf' (expected: two hexadecimal digits");
+        tern.misuse("pub binary --body x --null-body");
+        tern.misuse("pub binary --body x --key a --binary-key ff");
+    }
+
+    @Test
     void showsMessagesToPeopleOnALineEach() {
         tern.succeed("pub people --tag t --key k --body hello");
         tern.succeed("sub people --group readers --from earliest --count 1");

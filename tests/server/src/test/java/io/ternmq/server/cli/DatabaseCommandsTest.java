@@ -53,10 +53,27 @@ class DatabaseCommandsTest {
         reschedulesAndCancelsDelayedMessages(tern);
         changesSettingsAndSchedules(tern);
         sendsWithAPriorityAndAnId(tern);
+        keepsBinaryFields(tern, url);
         reportsTheQueueCountAfterAShrink(tern);
         tern.succeed("topic delete orders");
         tern.fail("topic delete orders");
         assertThat(tern.err()).contains("topic 'orders' does not exist");
+    }
+
+    static void keepsBinaryFields(ServerCommands tern, String address) {
+        String binary = """
+                "binary":{"key":"AP8=","nullBody":true,"headers":[{"name":"a","encoding":"text","value":"1"},\
+                {"name":"b","encoding":"text"},{"name":"a","encoding":"base64","value":"AAE="}]}""";
+        tern.succeed("pub binary --binary-key 0x00ff --header a=1 --header b --header a=0x0001 --null-body");
+        tern.succeed("list binary --binary-key 00ff");
+        assertThat(tern.out()).endsWith("  keys=0x00ff  (null)\n");
+        tern.succeed("sub binary --group binary-readers --from earliest --count 1 --wait 60 --json");
+        assertThat(tern.out()).contains(binary);
+
+        assertThat(tern.withInput(tern.out(), "pub", "binary-imported", "--connect", address, "--json"))
+                .isZero();
+        tern.succeed("list binary-imported --json");
+        assertThat(tern.out()).contains(binary);
     }
 
     static void reportsTheQueueCountAfterAShrink(ServerCommands tern) {
