@@ -9,6 +9,7 @@ import io.ternmq.DelayedQueue;
 import io.ternmq.Lease;
 import io.ternmq.Message;
 import io.ternmq.MessageSelection;
+import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
 import io.ternmq.TernMQ;
 import io.ternmq.admin.TopicAdmin;
@@ -262,6 +263,26 @@ class MovedRecordsTest {
 
         newest.values().removeIf(fields -> fields.value().equals("null"));
         assertThat(read(SERVERS.get(2), topic)).isSubsetOf(sent).containsAll(newest.values());
+    }
+
+    @Test
+    void forwardingThroughTheJavaApiKeepsAllFields() throws Exception {
+        KafkaSetup server = SERVERS.get(1);
+        String from = create(server, "to-java", 1);
+        String to = create(server, "from-java", 1);
+        List<Fields> sent = send(server, records.next(from, 32));
+        try (TernMQ mq = PatientClient.open(server.url());
+                Receiver receiver = mq.receiver("forwarder", from).open()) {
+            for (Lease lease : receive(receiver, sent.size())) {
+                ReceivedMessage received = lease.message();
+                Message message = Message.to(to).body(received.body()).headers(received.headers());
+                message = received.binaryKey().map(message::binaryKey).orElse(message);
+                mq.send(received.isBodyNull() ? message.nullBody() : message);
+            }
+        }
+        assertThat(read(server, to))
+                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("timestamp")
+                .containsExactlyInAnyOrderElementsOf(sent);
     }
 
     private static void deadLetter(List<Lease> leases, DeadLetterQueue dead) {
