@@ -141,9 +141,13 @@ class SameResponsesTest {
             Map<String, String> actual,
             Map<String, String> differences) {
         if (step.request() instanceof FetchRequestData fetch) {
-            // Kafka returns whole batches, and the client skips the records before its offset.
+            // A batch may begin before the fetch offset, and the client skips those records.
             LongStream.range(0, fetch.topics().get(0).partitions().get(0).fetchOffset())
-                    .forEach(offset -> expected.remove("record[" + offset + "]"));
+                    .mapToObj(offset -> "record[" + offset + "]")
+                    .forEach(path -> {
+                        expected.remove(path);
+                        actual.remove(path);
+                    });
         }
         String api = ApiKeys.forId(step.request().apiKey()).name;
         List<String> paths = Stream.concat(expected.keySet().stream(), actual.keySet().stream())
