@@ -272,6 +272,7 @@ class MqttServerTest {
                 from.publish("work/" + i, "x", 1);
             }
             await().atMost(PATIENCE).until(() -> one.received.size() + two.received.size() >= 40);
+            two.flushAcknowledgements();
             two.close();
             from.publish("work/last", "y", 1);
             await().atMost(PATIENCE).until(() -> one.received.contains("work/last=y"));

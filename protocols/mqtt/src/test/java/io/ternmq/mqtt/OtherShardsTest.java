@@ -117,6 +117,7 @@ class OtherShardsTest {
             first.client.subscribe("$share/workers/jobs/#", 1);
             publish("1");
             until(first, 1);
+            first.flushAcknowledgements();
         }
         publish("2", "3");
         server.restart();

@@ -140,6 +140,15 @@ final class TestClient implements MqttCallback, AutoCloseable {
         client.publish(topic, body.getBytes(StandardCharsets.UTF_8), 1, true);
     }
 
+    /**
+     * Waits until the server has read the PUBACK of each received message. Paho queues one after its callback, on the
+     * thread that also completes requests, so it precedes the second request.
+     */
+    void flushAcknowledgements() throws MqttException {
+        client.unsubscribe("never/subscribed");
+        client.unsubscribe("never/subscribed");
+    }
+
     /** Waits until that many messages have arrived, and returns all that have. */
     List<String> awaitReceived(int count) {
         await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(5)).until(() -> received.size() >= count);
