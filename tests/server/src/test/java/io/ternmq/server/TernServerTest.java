@@ -20,6 +20,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -112,6 +113,7 @@ class TernServerTest {
     @Test
     void logsOneLineOfARequestThatItDoesNotKnowHoweverOftenItComes() throws IOException {
         var lines = new ListAppender<ILoggingEvent>();
+        lines.list = new CopyOnWriteArrayList<>();
         var logger = (Logger) LoggerFactory.getLogger("io.ternmq.remoting");
         lines.start();
         logger.addAppender(lines);

@@ -13,8 +13,8 @@ import java.util.List;
 /** Runs commands in this process and keeps what the last one printed. */
 public final class CommandRun {
 
-    private StringWriter out = new StringWriter();
-    private StringWriter err = new StringWriter();
+    private volatile StringWriter out = new StringWriter();
+    private volatile StringWriter err = new StringWriter();
 
     public int run(String... arguments) {
         return runWithInput("", arguments);
