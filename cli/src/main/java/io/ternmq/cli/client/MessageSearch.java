@@ -5,6 +5,7 @@ import io.ternmq.admin.MessageKeys;
 import io.ternmq.client.wire.WireErrors;
 import io.ternmq.protocol.message.KeyLookup;
 import io.ternmq.protocol.message.OffsetMessageId;
+import io.ternmq.protocol.message.WideRecords;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import java.util.ArrayList;
@@ -59,6 +60,7 @@ public final class MessageSearch {
         String what = "search topic " + topic;
         return connection
                 .call(RequestCode.QUERY_MESSAGE, what)
+                .field(WideRecords.FIELD, "true")
                 .field("topic", topic)
                 .field("key", key)
                 .field("bname", broker)
@@ -85,6 +87,7 @@ public final class MessageSearch {
         for (String broker : connection.brokersOf(topic)) {
             CompletableFuture<List<MessageDetails>> found = connection
                     .call(RequestCode.VIEW_MESSAGE_BY_ID, "find message " + id)
+                    .field(WideRecords.FIELD, "true")
                     .field("topic", topic)
                     .field("offset", offsetId.position())
                     .to(

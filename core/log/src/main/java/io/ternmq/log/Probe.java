@@ -40,7 +40,7 @@ enum Probe {
         int magic = record.getInt(MessageRecordLayout.MAGIC, BIG_ENDIAN);
         boolean isPlausible = length >= MessageRecordLayout.RECORD_BYTES_MIN
                 && length <= Math.min(recordBytesMax, limit - position)
-                && (magic == MessageRecordLayout.MAGIC_V1 || magic == MessageRecordLayout.MAGIC_V2)
+                && MessageRecordLayout.isSingleMessage(magic)
                 && record.getLong(MessageRecordLayout.PHYSICAL_OFFSET, BIG_ENDIAN) == position;
         return isPlausible ? RECORD : NOTHING;
     }

@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.ternmq.broker.core.CreationRules;
+import io.ternmq.protocol.message.BatchBody;
+import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.RecordBatchLayout;
+import io.ternmq.protocol.message.WideRecords;
 import io.ternmq.protocol.remoting.FrameBody;
 import io.ternmq.protocol.remoting.HeaderFormat;
 import io.ternmq.protocol.remoting.RemotingFrame;
@@ -15,6 +20,7 @@ import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.SendRequest;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -191,6 +197,43 @@ class SendAndPullTest {
         assertThat(compact.body().readableBytes()).isLessThanOrEqualTo(bytesMax);
         assertThat(compact.getLong("nextBeginOffset"))
                 .isBetween((long) (gainMin * fullCount), 2L * bytesMax / recordBytes);
+    }
+
+    @Test
+    void onlyAClientThatAsksForWideRecordsGetsOne() {
+        String large = "x".repeat(70_000);
+        byte[] properties = MessageProperties.format(Map.of("UNIQ_KEY", "id", "small", "s", "large", large));
+        ByteBuffer item = ByteBuffer.allocate(23 + properties.length);
+        item.putInt(item.capacity())
+                .putLong(0)
+                .putInt(0)
+                .putInt(1)
+                .put((byte) 'b')
+                .putShort(BatchBody.WIDE_LENGTH)
+                .put(properties);
+        client.ask(RequestCode.SEND_BATCH_MESSAGE, BrokerFixture.sendFields("orders", 2, Map.of()), item.array());
+
+        for (boolean batches : List.of(false, true)) {
+            Map<String, Object> fields = BrokerFixture.pullFields("g", "orders", 2, 0);
+            fields.put(RecordBatchLayout.FIELD, batches);
+            MessageRecord narrow = pullOnlyRecord(fields);
+            assertThat(narrow.magic()).isEqualTo(MessageRecordLayout.MAGIC_V1);
+            assertThat(narrow.property("TERN_OMITTED")).isEqualTo("large");
+            assertThat(narrow.property("small")).isEqualTo("s");
+
+            fields.put(WideRecords.FIELD, true);
+            MessageRecord wide = pullOnlyRecord(fields);
+            assertThat(wide.property("large")).isEqualTo(large);
+            assertThat(wide.position()).isEqualTo(narrow.position());
+        }
+    }
+
+    private MessageRecord pullOnlyRecord(Map<String, Object> fields) {
+        byte[] bytes = ByteBufUtil.getBytes(
+                client.ask(RequestCode.PULL_MESSAGE, fields).body());
+        MessageRecord record = new MessageRecord().wrap(new UnsafeBuffer(bytes), 0, bytes.length);
+        assertThat(record.validate()).isNull();
+        return record;
     }
 
     @Test

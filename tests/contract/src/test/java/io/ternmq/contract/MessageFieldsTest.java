@@ -68,6 +68,8 @@ class MessageFieldsTest {
                 "odd-names",
                 plain.header("", utf8("x")).header("TAGS", utf8("y")).header("\2", utf8("z")));
         rows.put("long-headers", plain.property("trace", "at x\n".repeat(2_000)).header("bytes", random(9_000)));
+        rows.put("wide", plain.binaryKey(random(70_000)).header("bytes", random(270_000)));
+        rows.put("almost-wide", plain.property("text", "x".repeat(32_650)));
         rows.replaceAll((name, message) -> message.tag(name));
         return rows;
     }
@@ -145,7 +147,7 @@ class MessageFieldsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"POSTGRESQL", "MYSQL", "MARIADB"})
+    @EnumSource
     void onlyTheSizeOfTheMessageLimitsItsFields(Engine engine) {
         Message plain = Message.to("large").body(utf8("body"));
         Map<String, Message> rows = new HashMap<>(Map.of(

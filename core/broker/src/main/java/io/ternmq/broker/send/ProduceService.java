@@ -68,7 +68,7 @@ public final class ProduceService {
     private final RoundRobin rotation = new RoundRobin();
     // encoder state, one per sending thread
     @SuppressWarnings("ThreadLocalUsage")
-    private final ThreadLocal<RecordWriter> writers = ThreadLocal.withInitial(RecordWriter::new);
+    private final ThreadLocal<RecordWriter> writers;
 
     public ProduceService(Broker broker, ProduceOptions options) {
         this(broker, options, DuplicateLookup.NONE);
@@ -114,6 +114,7 @@ public final class ProduceService {
         this.duplicates = duplicates;
         this.isOutsidePartitionMap = isOutsidePartitionMap;
         this.shard = shard;
+        this.writers = ThreadLocal.withInitial(() -> new RecordWriter(shard::featureLevel));
         this.options = options;
         this.consumesInOrder = consumesInOrder;
         this.placement = new Placement(shard, options, listener);

@@ -12,9 +12,11 @@ import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.RecordTemplate;
 import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.protocol.message.UniqueKeys;
+import io.ternmq.protocol.message.WideRecords;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.EncodedMessage;
@@ -25,6 +27,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +40,7 @@ final class RecordWriter {
     private static final int TOPICS_CACHED_MAX = 4_096;
     private static final long[] NO_KEYS = {};
 
+    private final Supplier<FeatureLevel> level;
     private final MessageFields fields = new MessageFields();
     private final MessageRecordEncoder encoder = new MessageRecordEncoder();
     private final SentProperties properties = new SentProperties();
@@ -52,6 +56,11 @@ final class RecordWriter {
     private String topic = "";
     private String producerGroup = "";
     private AppendRule alongside = AppendRule.NONE;
+    private boolean allowsWide;
+
+    RecordWriter(Supplier<FeatureLevel> level) {
+        this.level = level;
+    }
 
     /**
      * Loads and normalises the request's next message: removes the lease property of a previously consumed message,
@@ -68,6 +77,7 @@ final class RecordWriter {
 
     void begin(ProduceRequest produceRequest, String sentTo) {
         topic = sentTo;
+        allowsWide = produceRequest.allowsWide() && level.get().isAtLeast(FeatureLevel.V0_2);
         producerGroup = produceRequest.producerGroup();
         alongside = produceRequest instanceof AtomicProduceRequest atomic ? atomic.alongside() : AppendRule.NONE;
         if (template != null) {
@@ -80,6 +90,25 @@ final class RecordWriter {
         fields.clear();
         produceRequest.next(fields);
         apply(rules, produceRequest.isAppend(), nowMs);
+        if (fields.propertiesBytes().capacity() > MessageRecordLayout.PROPERTIES_BYTES_MAX) {
+            checkWide();
+        }
+    }
+
+    private void checkWide() {
+        try {
+            WideRecords.check(fields);
+            level.get()
+                    .require(
+                            FeatureLevel.V0_2,
+                            "a message with " + fields.propertiesBytes().capacity()
+                                    + " bytes of keys and headers (over " + MessageRecordLayout.PROPERTIES_BYTES_MAX
+                                    + ")");
+        } catch (MalformedMessageException e) {
+            throw new RejectedException(ErrorCode.TOO_LARGE, String.valueOf(e.getMessage()));
+        } catch (RejectedException e) {
+            throw new RejectedException(ErrorCode.TOO_LARGE, e.detail());
+        }
     }
 
     /** Like {@link #next}, for the one record that holds a whole batch. */
@@ -165,7 +194,7 @@ final class RecordWriter {
         normalised.remove(PropertyNames.POP_CHECK);
         normalised.putIfAbsent(PropertyNames.UNIQUE_KEY, uniqueKeys.next(nowMs));
         byte[] bytes = MessageProperties.format(normalised);
-        if (properties.isLeased() || bytes.length <= MessageRecordLayout.PROPERTIES_BYTES_MAX) {
+        if (allowsWide || properties.isLeased() || bytes.length <= MessageRecordLayout.PROPERTIES_BYTES_MAX) {
             setProperties(bytes);
         }
     }
@@ -237,6 +266,7 @@ final class RecordWriter {
                 .queueId(queueId)
                 .bornHost(bornHost)
                 .storeHost(storeHost)
+                .allowWide(allowsWide)
                 .region(!properties.hasRegion());
         try {
             return encoder.encodedLength(fields);

@@ -13,6 +13,7 @@ import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.PropertyScanner;
 import io.ternmq.protocol.message.TagHash;
+import io.ternmq.protocol.message.WideRecords;
 import io.ternmq.protocol.send.ProducerSequence;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -181,7 +182,7 @@ public final class BatchValidator {
             properties.encode(record, ids.of(i), message);
             DirectBuffer encoded = message.propertiesBytes();
             largestBytes = Math.max(largestBytes, message.bodyLength() + encoded.capacity());
-            needsSingleRecords |= encoded.capacity() > MessageRecordLayout.PROPERTIES_BYTES_MAX;
+            needsSingleRecords |= encoded.capacity() > WideRecords.THRESHOLD_BYTES;
             boolean hasKey = false;
             int tagHash = 0;
             scanner.wrap(encoded, 0, encoded.capacity());

@@ -38,10 +38,10 @@ public final class BatchBase {
     /**
      * Copies the shared parts of a record.
      *
-     * @return false if the bytes are not a well-formed record; the earlier base is then kept
+     * @return false if the bytes are a wide or malformed record; the earlier base is then kept
      */
     public boolean load(DirectBuffer buffer, int index, int length) {
-        if (record.wrap(buffer, index, length).validate() != null) {
+        if (record.wrap(buffer, index, length).validate() != null || record.isWide()) {
             return false;
         }
         int sysFlag = record.sysFlag();

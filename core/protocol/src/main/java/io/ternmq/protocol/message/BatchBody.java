@@ -18,6 +18,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Reusable; not thread-safe.
  */
 public final class BatchBody {
+    /** TernMQ's properties length for "the rest of the message". Servers without {@link WideRecords} reject it. */
+    public static final short WIDE_LENGTH = -1;
+
     private static final int BORN_TIMESTAMP = 4;
     private static final int FLAG = 12;
     private static final int BODY_LENGTH = 16;
@@ -65,6 +68,9 @@ public final class BatchBody {
         }
         propertiesLength = buffer.getShort(bodyIndex() + bodyLength, BIG_ENDIAN);
         int propertiesExpected = totalSize - INNER_BYTES_MIN - bodyLength();
+        if (propertiesLength == WIDE_LENGTH && propertiesExpected > MessageRecordLayout.PROPERTIES_BYTES_MAX) {
+            propertiesLength = propertiesExpected;
+        }
         if (propertiesLength() != propertiesExpected) {
             throw new MalformedMessageException("batch propertiesLength", propertiesLength(), "" + propertiesExpected);
         }

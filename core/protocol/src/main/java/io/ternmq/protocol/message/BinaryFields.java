@@ -37,8 +37,10 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record BinaryFields(byte @Nullable [] key, boolean isBodyNull, List<Header> headers) {
 
-    /** The most bytes in the names and values of all headers. After compression they must also fit into the properties. */
-    public static final int HEADERS_BYTES_MAX = 256 << 10;
+    /** Larger headers are not compressed, which bounds what a small record expands to. Version 0.1 inflates no more. */
+    private static final int DEFLATED_HEADERS_BYTES_MAX = 256 << 10;
+
+    public static final int HEADERS_MAX = 32_768;
 
     /** Larger headers, such as stack traces, are stored compressed, and are no ordinary properties. */
     private static final int PLAIN_HEADERS_BYTES_MAX = 8 << 10;
@@ -59,14 +61,14 @@ public record BinaryFields(byte @Nullable [] key, boolean isBodyNull, List<Heade
     /**
      * Returns the properties that hold these fields. Together with any others they must fit into a record.
      *
-     * @throws MalformedMessageException if the headers are too large
+     * @throws MalformedMessageException if there are too many headers
      */
     public Map<String, String> toProperties() {
         long headersBytes = headers.stream().mapToLong(Header::bytes).sum();
-        if (headersBytes > HEADERS_BYTES_MAX) {
-            throw new MalformedMessageException("headers", headersBytes + " bytes", "at most " + HEADERS_BYTES_MAX);
+        if (headers.size() > HEADERS_MAX) {
+            throw new MalformedMessageException("headers", headers.size(), "at most " + HEADERS_MAX);
         }
-        boolean areLarge = headersBytes > PLAIN_HEADERS_BYTES_MAX;
+        boolean deflates = headersBytes > PLAIN_HEADERS_BYTES_MAX && headersBytes <= DEFLATED_HEADERS_BYTES_MAX;
         Map<String, String> properties = new LinkedHashMap<>();
         Set<String> names = new HashSet<>();
         boolean arePlain = true;
@@ -79,7 +81,7 @@ public record BinaryFields(byte @Nullable [] key, boolean isBodyNull, List<Heade
         }
         if (!arePlain) {
             properties.put(
-                    PropertyNames.BINARY_HEADERS, areLarge ? DEFLATED + base64(deflateHeaders()) : encodeHeaders());
+                    PropertyNames.BINARY_HEADERS, deflates ? DEFLATED + base64(deflateHeaders()) : encodeHeaders());
         }
         if (isBodyNull) {
             properties.put(PropertyNames.NULL_BODY, "true");
@@ -185,7 +187,7 @@ public record BinaryFields(byte @Nullable [] key, boolean isBodyNull, List<Heade
     private static List<Header> inflateHeaders(byte[] deflated) throws IOException {
         byte[] bytes;
         try (var inflated = new InflaterInputStream(new ByteArrayInputStream(deflated))) {
-            bytes = inflated.readNBytes(Integer.BYTES + HEADERS_BYTES_MAX);
+            bytes = inflated.readNBytes(Integer.BYTES + DEFLATED_HEADERS_BYTES_MAX);
         }
         var in = new DataInputStream(new ByteArrayInputStream(bytes));
         List<Header> headers = new ArrayList<>();
@@ -202,8 +204,8 @@ public record BinaryFields(byte @Nullable [] key, boolean isBodyNull, List<Heade
             return inflateHeaders(fromBase64(encoded.substring(1)));
         }
         List<Header> headers = new ArrayList<>();
-        for (String header : encoded.split(",", -1)) {
-            String[] parts = header.split(":", -1);
+        for (String header : encoded.split(",", HEADERS_MAX)) {
+            String[] parts = header.split(":", 3);
             if (parts.length != 2) {
                 throw new IllegalArgumentException(header + " (expected: NAME:VALUE in Base64)");
             }

@@ -30,6 +30,7 @@ public final class MessageFields {
     private long preparedTransactionOffset;
     private boolean region;
     private boolean isBatch;
+    private boolean allowsWide;
 
     public MessageFields clear() {
         topicBytes.wrap(0, 0);
@@ -47,6 +48,7 @@ public final class MessageFields {
         preparedTransactionOffset = 0;
         region = false;
         isBatch = false;
+        allowsWide = false;
         return this;
     }
 
@@ -64,6 +66,16 @@ public final class MessageFields {
 
     boolean isBatch() {
         return isBatch;
+    }
+
+    /** Sets whether large properties make the record {@linkplain WideRecords wide}. */
+    public MessageFields allowWide(boolean allowsWide) {
+        this.allowsWide = allowsWide;
+        return this;
+    }
+
+    boolean isWide() {
+        return allowsWide && !isBatch && propertiesBytes.capacity() > WideRecords.THRESHOLD_BYTES;
     }
 
     public MessageFields queueId(int queueId) {
@@ -120,7 +132,7 @@ public final class MessageFields {
 
     /**
      * Sets the properties, encoded as in {@link MessageProperties}; at most
-     * {@link MessageRecordLayout#PROPERTIES_BYTES_MAX} bytes.
+     * {@link MessageRecordLayout#PROPERTIES_BYTES_MAX} bytes without {@link #allowWide}.
      */
     public MessageFields properties(byte[] bytes) {
         propertiesBytes.wrap(bytes);
@@ -143,10 +155,12 @@ public final class MessageFields {
 
     /**
      * Clears all fields, then copies the flag, the system flags, the born timestamp, both hosts and the body from the
-     * given record. The topic, queue, retry count, properties and prepared-transaction offset are not copied.
+     * given record. The topic, queue, retry count, properties and prepared-transaction offset are not copied. Only the
+     * copy of a wide record may be wide, so a copy needs no higher feature level than its source.
      */
     public MessageFields copyOf(MessageRecord source) {
-        return clear().flag(source.flag())
+        return clear().allowWide(source.isWide())
+                .flag(source.flag())
                 .sysFlag(source.sysFlag())
                 .bornTimestamp(source.bornTimestamp())
                 .bornHost(source.bornHost())

@@ -42,7 +42,7 @@ public final class MessageRecord {
             return problem("totalSize", totalSize, Integer.toString(length));
         }
         int magic = magic();
-        if (magic != MessageRecordLayout.MAGIC_V1 && magic != MessageRecordLayout.MAGIC_V2 && !isBatch()) {
+        if (!MessageRecordLayout.isSingleMessage(magic) && !isBatch()) {
             return problem("magic", "0x" + Integer.toHexString(magic), "a message record's");
         }
         return validateLengths(MessageRecordLayout.topicLengthBytes(magic));
@@ -50,7 +50,8 @@ public final class MessageRecord {
 
     private @Nullable String validateLengths(int topicLengthBytes) {
         int afterBodyLength = MessageRecordLayout.bodyLength(sysFlag()) + Integer.BYTES;
-        int bodyBytesMax = length - afterBodyLength - topicLengthBytes - Short.BYTES;
+        int bodyBytesMax =
+                length - afterBodyLength - topicLengthBytes - MessageRecordLayout.propertiesLengthBytes(magic());
         if (bodyBytesMax < 0) {
             return problem("record", length, "enough bytes for both hosts");
         }
@@ -64,7 +65,7 @@ public final class MessageRecord {
         if (topicLength < 1 || topicLength > Math.min(topicBytesMax, MessageRecordLayout.TOPIC_BYTES_MAX)) {
             return problem("topicLength", topicLength, "1.." + topicBytesMax);
         }
-        int propertiesLength = buffer.getShort(at + topicLengthBytes + topicLength, BIG_ENDIAN);
+        int propertiesLength = propertiesLengthAt(at + topicLengthBytes + topicLength);
         if (propertiesLength != topicBytesMax - topicLength) {
             return problem("propertiesLength", propertiesLength, Integer.toString(topicBytesMax - topicLength));
         }
@@ -105,6 +106,10 @@ public final class MessageRecord {
     /** Returns whether this is a {@link io.ternmq.protocol.batch.StoredBatch}, which only a sink that asks for it gets. */
     public boolean isBatch() {
         return magic() == MessageRecordLayout.MAGIC_BATCH;
+    }
+
+    public boolean isWide() {
+        return magic() == MessageRecordLayout.MAGIC_WIDE;
     }
 
     public int bodyCrc() {
@@ -200,11 +205,20 @@ public final class MessageRecord {
     }
 
     public int propertiesLength() {
-        return buffer.getShort(propertiesLengthIndex(), BIG_ENDIAN);
+        return propertiesLengthAt(propertiesLengthIndex());
+    }
+
+    private int propertiesLengthAt(int at) {
+        return isWide() ? buffer.getInt(at, BIG_ENDIAN) : buffer.getShort(at, BIG_ENDIAN);
+    }
+
+    /** Returns the size up to which the properties may grow in a copy of this record. */
+    public int propertiesBytesMax() {
+        return MessageRecordLayout.propertiesBytesMax(isWide(), bodyLength());
     }
 
     public int propertiesIndex() {
-        return propertiesLengthIndex() + Short.BYTES;
+        return propertiesLengthIndex() + MessageRecordLayout.propertiesLengthBytes(magic());
     }
 
     public @Nullable String property(String name) {

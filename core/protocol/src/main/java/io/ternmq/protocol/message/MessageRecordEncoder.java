@@ -18,15 +18,15 @@ public final class MessageRecordEncoder {
      */
     public int encodedLength(MessageFields fields) {
         int topicLength = checked("topic", fields.topicBytes().capacity(), 1, MessageRecordLayout.TOPIC_BYTES_MAX);
-        int propertiesLength =
-                checked("properties", fields.propertiesBytes().capacity(), 0, MessageRecordLayout.PROPERTIES_BYTES_MAX);
+        int propertiesMax = MessageRecordLayout.propertiesBytesMax(fields.isWide(), fields.bodyLength());
+        int propertiesLength = checked("properties", fields.propertiesBytes().capacity(), 0, propertiesMax);
         int bodyLength = checked("body", fields.bodyLength(), 0, MessageRecordLayout.BODY_BYTES_MAX);
         return MessageRecordLayout.bodyLength(fields.effectiveSysFlag())
                 + Integer.BYTES
                 + bodyLength
                 + MessageRecordLayout.topicLengthBytes(magic(fields))
                 + topicLength
-                + Short.BYTES
+                + MessageRecordLayout.propertiesLengthBytes(magic(fields))
                 + fields.regionBytes().capacity()
                 + propertiesLength;
     }
@@ -92,8 +92,13 @@ public final class MessageRecordEncoder {
 
         DirectBuffer region = fields.regionBytes();
         DirectBuffer properties = fields.propertiesBytes();
-        dst.putShort(at, (short) (region.capacity() + properties.capacity()), BIG_ENDIAN);
-        at += Short.BYTES;
+        if (fields.isWide()) {
+            dst.putInt(at, region.capacity() + properties.capacity(), BIG_ENDIAN);
+            at += Integer.BYTES;
+        } else {
+            dst.putShort(at, (short) (region.capacity() + properties.capacity()), BIG_ENDIAN);
+            at += Short.BYTES;
+        }
         dst.putBytes(at, region, 0, region.capacity());
         at += region.capacity();
         dst.putBytes(at, properties, 0, properties.capacity());
@@ -102,6 +107,9 @@ public final class MessageRecordEncoder {
     private static int magic(MessageFields fields) {
         if (fields.isBatch()) {
             return MessageRecordLayout.MAGIC_BATCH;
+        }
+        if (fields.isWide()) {
+            return MessageRecordLayout.MAGIC_WIDE;
         }
         return fields.topicBytes().capacity() <= MessageRecordLayout.TOPIC_BYTES_MAX_V1
                 ? MessageRecordLayout.MAGIC_V1

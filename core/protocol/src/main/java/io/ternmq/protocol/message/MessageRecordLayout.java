@@ -46,6 +46,9 @@ public final class MessageRecordLayout {
     /** Magic for a record that holds a whole batch. Its topic length takes two bytes. RocketMQ's clients never get one. */
     public static final int MAGIC_BATCH = 0x54454241; // "TEBA"
 
+    /** Magic for {@link WideRecords}. The topic length takes two bytes, and the properties length four. */
+    public static final int MAGIC_WIDE = 0x54455749; // "TEWI"
+
     public static final int HOST_BYTES_IPV4 = 4 + Integer.BYTES;
     public static final int HOST_BYTES_IPV6 = 16 + Integer.BYTES;
 
@@ -63,6 +66,7 @@ public final class MessageRecordLayout {
     /** Minimum record size: two IPv4 hosts, and empty body, topic and properties. */
     public static final int RECORD_BYTES_MIN = FIXED_BYTES + 2 * HOST_BYTES_IPV4;
 
+    /** A wide record may have two bytes more. */
     public static final int RECORD_BYTES_MAX =
             FIXED_BYTES + Byte.BYTES + 2 * HOST_BYTES_IPV6 + BODY_BYTES_MAX + TOPIC_BYTES_MAX + PROPERTIES_BYTES_MAX;
 
@@ -98,6 +102,19 @@ public final class MessageRecordLayout {
     }
 
     public static int topicLengthBytes(int magic) {
-        return magic == MAGIC_V2 || magic == MAGIC_BATCH ? Short.BYTES : Byte.BYTES;
+        return magic == MAGIC_V2 || magic == MAGIC_BATCH || magic == MAGIC_WIDE ? Short.BYTES : Byte.BYTES;
+    }
+
+    public static int propertiesLengthBytes(int magic) {
+        return magic == MAGIC_WIDE ? Integer.BYTES : Short.BYTES;
+    }
+
+    public static boolean isSingleMessage(int magic) {
+        return magic == MAGIC_V1 || magic == MAGIC_V2 || magic == MAGIC_WIDE;
+    }
+
+    /** A wide record's properties may also take the space that its body leaves. */
+    static int propertiesBytesMax(boolean isWide, int bodyBytes) {
+        return PROPERTIES_BYTES_MAX + (isWide ? Math.max(0, BODY_BYTES_MAX - bodyBytes) : 0);
     }
 }

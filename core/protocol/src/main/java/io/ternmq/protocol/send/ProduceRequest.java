@@ -109,4 +109,9 @@ public interface ProduceRequest {
     default long sentBytes() {
         return contentBytes();
     }
+
+    /** Returns whether the messages may become {@link io.ternmq.protocol.message.WideRecords}. */
+    default boolean allowsWide() {
+        return true;
+    }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ternmq.protocol.message.BinaryFields.Header;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -97,9 +98,9 @@ class BinaryFieldsTest {
 
     @Test
     void headersBeyondTheLimitAreRejected() {
-        var fields = new BinaryFields(null, false, List.of(new Header("a", new byte[BinaryFields.HEADERS_BYTES_MAX])));
+        var fields = new BinaryFields(null, false, Collections.nCopies(32_769, new Header("a", null)));
 
-        assertThatThrownBy(fields::toProperties).hasMessage("headers: 262153 bytes (expected: at most 262144)");
+        assertThatThrownBy(fields::toProperties).hasMessage("headers: 32769 (expected: at most 32768)");
     }
 
     private static BinaryFields fields(Random random) {

@@ -4,7 +4,6 @@ import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordEncoder;
-import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.protocol.message.TagHash;
@@ -62,7 +61,7 @@ public final class MessageCopier {
 
     private static byte[] propertiesOrOriginal(MessageRecord source, Changes changes) {
         byte[] properties = MessageProperties.format(changes.properties());
-        if (properties.length > MessageRecordLayout.PROPERTIES_BYTES_MAX) {
+        if (properties.length > source.propertiesBytesMax()) {
             properties = new byte[source.propertiesLength()];
             source.buffer().getBytes(source.propertiesIndex(), properties);
         }

@@ -3,7 +3,6 @@ package io.ternmq.shard.retry;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
@@ -91,7 +90,7 @@ public final class SendBackCopier {
     private Copy copy(MessageRecord record, GroupConfig group, RetryRule.Destination to, String failure, long nowMs) {
         Map<String, String> properties = MessageCopier.properties(record);
         setOriginalTopic(record, properties);
-        setFailure(properties, failure, nowMs);
+        setFailure(record, properties, failure, nowMs);
         if (to.isDeadLetter()) {
             setDeadLetterOrigin(properties);
             TopicConfig destination = TopicTemplate.deadLetterTopic(group.name());
@@ -154,7 +153,7 @@ public final class SendBackCopier {
             MessageRecord record, GroupConfig group, int reconsumeTimes, String failure, long nowMs) {
         Map<String, String> properties = MessageCopier.properties(record);
         if (!failure.isBlank()) {
-            setFailure(properties, failure, nowMs);
+            setFailure(record, properties, failure, nowMs);
         }
         setOriginalTopic(record, properties);
         setDeadLetterOrigin(properties);
@@ -175,13 +174,13 @@ public final class SendBackCopier {
         properties.remove(PropertyNames.DELAY_LEVEL);
     }
 
-    private static void setFailure(Map<String, String> properties, String failure, long nowMs) {
+    private static void setFailure(MessageRecord record, Map<String, String> properties, String failure, long nowMs) {
         properties.remove(PropertyNames.FAILURE);
         properties.remove(PropertyNames.FAILURE_MS);
         if (!failure.isBlank()) {
             properties.put(PropertyNames.FAILURE, failure);
             properties.put(PropertyNames.FAILURE_MS, Long.toString(nowMs));
-            if (MessageProperties.format(properties).length > MessageRecordLayout.PROPERTIES_BYTES_MAX) {
+            if (MessageProperties.format(properties).length > record.propertiesBytesMax()) {
                 properties.remove(PropertyNames.FAILURE);
             }
         }

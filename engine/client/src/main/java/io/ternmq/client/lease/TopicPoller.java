@@ -12,6 +12,7 @@ import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.GroupMember.LeaseRequest;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.protocol.message.RecordBatchLayout;
+import io.ternmq.protocol.message.WideRecords;
 import io.ternmq.protocol.remoting.RankedQueue;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -194,6 +195,7 @@ final class TopicPoller {
         String what = "receive messages of " + topic;
 
         Call call = new Call(RequestCode.POP_MESSAGE, what, context.timeoutMs())
+                .field(WideRecords.FIELD, "true")
                 .longPoll(pollMs)
                 .field("consumerGroup", context.group())
                 .field("topic", topic)

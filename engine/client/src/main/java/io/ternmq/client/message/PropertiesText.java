@@ -22,8 +22,7 @@ public final class PropertiesText {
     private static final char VALUE_END = 2;
     private static final byte[] ID_NAME = (PropertyNames.UNIQUE_KEY + NAME_END).getBytes(UTF_8);
     private static final int INITIAL_CAPACITY = 160;
-    /** Leaves space for the properties that brokers add to delayed and retried messages. */
-    private static final int BYTES_MAX = MessageRecordLayout.PROPERTIES_BYTES_MAX - 1024;
+    private static final int BYTES_MAX = MessageRecordLayout.BODY_BYTES_MAX;
 
     private final StringBuilder text = new StringBuilder(INITIAL_CAPACITY);
 

@@ -115,7 +115,7 @@ public final class RecordReader {
                 ? buffer.getByte(at - Byte.BYTES)
                 : buffer.getShort(at - Short.BYTES, ByteOrder.BIG_ENDIAN);
         String storedTopic = recordTopic.read(buffer, at, topicLength);
-        at += topicLength + Short.BYTES;
+        at += topicLength + MessageRecordLayout.propertiesLengthBytes(record.magic());
         byte[] properties = new byte[start + record.totalSize() - at];
         buffer.getBytes(at, properties);
 

@@ -13,6 +13,7 @@ import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReaderState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.RecordBatchLayout;
+import io.ternmq.protocol.message.WideRecords;
 import io.ternmq.protocol.partition.EpochHistory;
 import io.ternmq.protocol.receive.OffsetReadResult;
 import io.ternmq.protocol.remoting.HostPort;
@@ -169,7 +170,7 @@ public final class PullClient {
         long remainingMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - nanoClock.nanoTime());
         long waitMs = Math.max(0, Math.min(WAIT_MS_MAX, remainingMs));
         int flags = PullRequest.FLAG_SUBSCRIPTION | (waitMs > 0 ? PullRequest.FLAG_SUSPEND : 0);
-        var call = new Call(RequestCode.PULL_MESSAGE, what(request), timeoutMs);
+        var call = new Call(RequestCode.PULL_MESSAGE, what(request), timeoutMs).field(WideRecords.FIELD, "true");
         return (zone.isEmpty() ? call : call.field(PullRedirect.ZONE, zone))
                 .longPoll(waitMs > 0 ? waitMs + GRACE_MS : 0)
                 .field("consumerGroup", request.group())

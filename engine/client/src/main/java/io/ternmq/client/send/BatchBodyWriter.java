@@ -2,6 +2,7 @@ package io.ternmq.client.send;
 
 import io.netty.buffer.ByteBuf;
 import io.ternmq.client.wire.RequestWriter;
+import io.ternmq.protocol.message.BatchBody;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +83,10 @@ final class BatchBodyWriter implements RequestWriter.Body {
                 .putInt(message.flag())
                 .putInt(message.body().length)
                 .put(message.body())
-                .putShort((short) message.properties().length)
+                .putShort(
+                        message.properties().length > Short.MAX_VALUE
+                                ? BatchBody.WIDE_LENGTH
+                                : (short) message.properties().length)
                 .put(message.properties());
     }
 

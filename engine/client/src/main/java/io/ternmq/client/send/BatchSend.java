@@ -137,8 +137,7 @@ final class BatchSend extends Request implements RequestBatcher {
     @Override
     protected void write(RequestWriter out) {
         if (listeners.size() == 1) {
-            SendFields.write(out, RequestCode.SEND_MESSAGE_V2, accumulator.context(), first)
-                    .end(first.body());
+            SendFields.writeSingle(out, RequestCode.SEND_MESSAGE_V2, accumulator.context(), first);
         } else {
             SendFields.writeBatch(out, RequestCode.SEND_BATCH_MESSAGE, accumulator.context(), first)
                     .end(body);

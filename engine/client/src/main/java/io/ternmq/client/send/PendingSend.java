@@ -67,7 +67,7 @@ abstract class PendingSend extends Request {
 
     @Override
     protected void write(RequestWriter out) {
-        SendFields.write(out, RequestCode.SEND_MESSAGE_V2, context, encoded).end(encoded.body());
+        SendFields.writeSingle(out, RequestCode.SEND_MESSAGE_V2, context, encoded);
     }
 
     @Override

@@ -2,17 +2,26 @@ package io.ternmq.client.send;
 
 import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.wire.RequestWriter;
+import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.remoting.SendRequest;
+import java.util.List;
 
 /** Writes the header of a send request: single-letter fields in RocketMQ's order. */
 final class SendFields {
 
     private static final byte[] NONE = {};
 
+    /** Leaves space for the properties that brokers add to delayed and retried messages. */
+    private static final int HEADER_PROPERTIES_BYTES_MAX = MessageRecordLayout.PROPERTIES_BYTES_MAX - 1024;
+
     private SendFields() {}
 
-    static RequestWriter write(RequestWriter out, int code, SendContext context, WireMessage encoded) {
-        return write(out, code, context, encoded, encoded.properties());
+    static void writeSingle(RequestWriter out, int code, SendContext context, WireMessage encoded) {
+        if (encoded.properties().length <= HEADER_PROPERTIES_BYTES_MAX) {
+            write(out, code, context, encoded, encoded.properties()).end(encoded.body());
+        } else { // TernMQ treats a batch of one like a single send, so it may be delayed or transactional
+            write(out, code, context, encoded, NONE).field("m", "true").end(new BatchBodyWriter(List.of(encoded)));
+        }
     }
 
     /**

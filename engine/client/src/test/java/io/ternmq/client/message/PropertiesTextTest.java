@@ -87,7 +87,7 @@ class PropertiesTextTest {
 
     @Test
     void tooManyBytesAreRefused() {
-        assertThatThrownBy(() -> read(TO.property("name", "x".repeat(33_000))))
+        assertThatThrownBy(() -> read(TO.property("name", "x".repeat(4 << 20))))
                 .isInstanceOf(InvalidRequestException.class)
                 .hasMessageContaining("bytes");
     }

@@ -67,9 +67,11 @@ public record BinaryFieldsJson(
                         : headers.stream().map(BinaryHeader::decode).toList());
         try {
             return FieldEdits.with(properties, fields);
-        } catch (MalformedMessageException tooLarge) {
+        } catch (MalformedMessageException tooMany) {
             throw ProblemException.invalid(
-                    "binary.headers", "too large", "at most " + BinaryFields.HEADERS_BYTES_MAX + " bytes");
+                    "binary.headers",
+                    fields.headers().size() + " headers",
+                    "at most " + BinaryFields.HEADERS_MAX + " with the properties");
         }
     }
 

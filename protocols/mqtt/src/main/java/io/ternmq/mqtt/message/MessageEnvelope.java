@@ -4,6 +4,7 @@ import io.ternmq.node.messaging.MqttRecords;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.PropertyScanner;
+import io.ternmq.protocol.message.WideRecords;
 import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.pubsub.TopicMapping;
 import java.util.LinkedHashMap;
@@ -60,6 +61,9 @@ final class MessageEnvelope {
                 others = others.isEmpty() ? new LinkedHashMap<>() : others;
                 others.put(scanner.name(), scanner.value());
             }
+        }
+        if (record.isWide()) { // MQTT's strings have two-byte lengths
+            others = WideRecords.narrow(others);
         }
         this.keyBegin = keyIndex - end;
         this.keyEnd = keyBegin + keyLength;

@@ -34,8 +34,7 @@ public final class Exchange {
     private final boolean oneway;
     private final int code;
     private final int heldBytes;
-    private final int language;
-    private final int version;
+    private final RecordDialect dialect;
     private boolean open = true;
 
     Exchange(RemotingConnection connection, RemotingFrame request, int heldBytes) {
@@ -45,8 +44,7 @@ public final class Exchange {
         this.oneway = request.isOneway();
         this.code = request.code();
         this.heldBytes = heldBytes;
-        this.language = request.language();
-        this.version = request.version();
+        this.dialect = RecordDialect.of(request);
     }
 
     public RemotingConnection connection() {
@@ -54,7 +52,7 @@ public final class Exchange {
     }
 
     public RecordDialect dialect() {
-        return new RecordDialect(language, version);
+        return dialect;
     }
 
     public Messaging messaging() {

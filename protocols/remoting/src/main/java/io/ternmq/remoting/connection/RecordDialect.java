@@ -10,6 +10,7 @@ import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.MessageRecordPlaceholders;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.SysFlag;
+import io.ternmq.protocol.message.WideRecords;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.remoting.LanguageCode;
 import io.ternmq.protocol.remoting.RemotingFrame;
@@ -17,6 +18,7 @@ import io.ternmq.protocol.remoting.RemotingVersion;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -31,17 +33,34 @@ import org.jspecify.annotations.Nullable;
  *   <li>A body in a format that the client lacks is compressed anew with zlib. If that is impossible, the stored bytes
  *       are sent as an uncompressed body.
  *   <li>A topic name that is too long for the client is replaced by the original topic of a retry, or else truncated.
+ *   <li>A wide record is {@linkplain WideRecords#narrow(MessageRecord) narrowed}, which may omit properties.
  * </ul>
  */
-public record RecordDialect(int language, int version) {
+public record RecordDialect(int language, int version, boolean readsWide) {
     private static final int COMPRESSION_FLAGS = SysFlag.COMPRESSED | SysFlag.COMPRESSION_MASK;
 
+    public RecordDialect(int language, int version) {
+        this(language, version, false);
+    }
+
     public static RecordDialect of(RemotingFrame request) {
-        return new RecordDialect(request.language(), request.version());
+        return new RecordDialect(request.language(), request.version(), request.get(WideRecords.FIELD) != null);
+    }
+
+    /** Like {@link #convert}, for TernMQ's clients, which decode every body and topic. */
+    public @Nullable UnsafeBuffer narrow(MessageRecord record) {
+        return record.isWide() && !readsWide ? WideRecords.narrow(record) : null;
     }
 
     /** Returns an equivalent record that the client can decode, or null if it can decode the given one. */
     public @Nullable UnsafeBuffer convert(MessageRecord record) {
+        if (record.isWide()) {
+            UnsafeBuffer narrow = narrow(record);
+            return narrow == null
+                    ? null
+                    : Objects.requireNonNullElse(
+                            convert(new MessageRecord().wrap(narrow, 0, narrow.capacity())), narrow);
+        }
         boolean readsBody = readsBody(record);
         boolean readsTopic = record.magic() == MessageRecordLayout.MAGIC_V1 || isJavaSince(RemotingVersion.V5_1_0);
         if (readsBody && readsTopic) {

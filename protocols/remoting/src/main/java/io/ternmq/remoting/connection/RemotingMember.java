@@ -8,6 +8,7 @@ import io.ternmq.protocol.member.Member;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.WideRecords;
 import io.ternmq.protocol.remoting.LanguageCode;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -80,8 +81,15 @@ public final class RemotingMember implements DuplexConnection {
     @Override
     public void sendCheck(long position, long offset, byte[] message, Runnable onWritten) {
         connection.callOneway(
-                new ClientCall(RequestCode.CHECK_TRANSACTION_STATE, checkFields(position, offset, message), message),
+                new ClientCall(
+                        RequestCode.CHECK_TRANSACTION_STATE, checkFields(position, offset, message), narrow(message)),
                 onWritten);
+    }
+
+    /** The server starts these calls, so no request tells whether the client decodes wide records. */
+    private static byte[] narrow(byte[] message) {
+        MessageRecord record = new MessageRecord().wrap(new UnsafeBuffer(message), 0, message.length);
+        return record.isWide() ? WideRecords.narrow(record).byteArray() : message;
     }
 
     private Map<String, String> checkFields(long position, long offset, byte[] message) {
@@ -127,7 +135,7 @@ public final class RemotingMember implements DuplexConnection {
                 member,
                 RequestCode.CONSUME_MESSAGE_DIRECTLY,
                 fields,
-                record,
+                narrow(record),
                 ConsumerReportBody::consumeResult,
                 callback);
     }

@@ -60,7 +60,8 @@ public final class RecordBuffer implements RecordSink {
         if (!fits(length)) {
             return false;
         }
-        UnsafeBuffer converted = batches == null ? dialect.convert(record.wrap(buffer, index, length)) : null;
+        record.wrap(buffer, index, length);
+        UnsafeBuffer converted = batches == null ? dialect.convert(record) : dialect.narrow(record);
         if (converted == null) {
             append(buffer, index, length);
         } else {

@@ -2,11 +2,14 @@ package io.ternmq.remoting.send;
 
 import io.ternmq.protocol.message.BatchBody;
 import io.ternmq.protocol.message.MessageFields;
+import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.protocol.remoting.FrameBody;
 import io.ternmq.protocol.remoting.NameCache;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.SendRequest;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceRequest;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -102,11 +105,21 @@ final class RemotingProduceRequest implements ProduceRequest {
             message.flag(batch.flag())
                     .body(body, batch.bodyIndex(), batch.bodyLength())
                     .properties(body, batch.propertiesIndex(), batch.propertiesLength());
+        } else if (send.properties().capacity() > MessageRecordLayout.PROPERTIES_BYTES_MAX) {
+            throw new RejectedException(
+                    ErrorCode.TOO_LARGE,
+                    "properties: " + send.properties().capacity() + " bytes (expected: 0.."
+                            + MessageRecordLayout.PROPERTIES_BYTES_MAX + " bytes)");
         } else {
             message.flag(send.flag())
                     .body(body, 0, body.capacity())
                     .properties(send.properties(), 0, send.properties().capacity());
         }
+    }
+
+    @Override
+    public boolean allowsWide() {
+        return send.isBatch();
     }
 
     @Override

@@ -39,6 +39,11 @@ final class RandomRecords {
             if (random.nextInt(4) == 0) {
                 headers.add(new RecordHeader("tern-tag", new byte[] {'t'}));
             }
+            if (i == 1) { // a wide record
+                byte[] large = new byte[70_000];
+                new Random(i).nextBytes(large);
+                headers.add(new RecordHeader("large", large));
+            }
             headers.addAll(List.of(added));
             byte[] value = random.nextInt(10) == 0 ? new byte[9_000] : bytes();
             records.add(

@@ -37,7 +37,19 @@ enum Contract {
 
     LARGEST_BODY(LimitScenarios::largestBody, "intact"),
     OVERSIZED_BODY(LimitScenarios::oversizedBody, codes("13", CLIENT_CHECK, "0x83", "413", "InvalidRequest")),
-    OVERSIZED_PROPERTY(LimitScenarios::oversizedProperty, codes("13", "43101", "0x83", "413", "InvalidRequest")),
+    OVERSIZED_PROPERTY(
+            LimitScenarios::oversizedProperty,
+            Map.of(
+                    REMOTING,
+                    rejected("13"),
+                    GRPC,
+                    rejected("43101"),
+                    MQTT,
+                    rejected("0x83"),
+                    HTTP,
+                    "stored",
+                    JAVA,
+                    "stored")),
     EMPTY_BODY(LimitScenarios::emptyBody, "stored"),
     READ_ONLY_TOPIC(LimitScenarios::readOnlyTopic, codes("16", "40300", "0x87", "403", "InvalidRequest")),
     WRONG_MESSAGE_TYPE(LimitScenarios::wrongMessageType, "stored"),
