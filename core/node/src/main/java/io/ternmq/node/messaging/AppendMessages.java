@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores messages atomically in one partition. The result is their {@linkplain StoredMessages#baseOffset base offset}.
+ * From {@link FeatureLevel#V0_2} on, nodes send {@link AppendBatch} instead.
  *
  * @param messages for each: its timestamp, the lengths of its properties and body, and then those
  */
@@ -46,8 +47,7 @@ record AppendMessages(
     private static final int PROPERTIES_BYTES_EXPECTED = 48;
 
     /** Copies the messages only if another node leads the shard. */
-    static void call(
-            ShardHandle shard, Caller caller, ProduceRequest request, long nowMs, Callback<Appended> callback) {
+    static void call(ShardHandle shard, Caller caller, ProducedBatch request, long nowMs, Callback<Appended> callback) {
         LocalShard local = shard.local();
         try {
             Topic topic = shard.catalog().topic(request.topic());
@@ -61,12 +61,11 @@ record AppendMessages(
                 return;
             }
             caller.principal().requireSend(request.topic());
-            if (request instanceof ProducedBatch batch
-                    && shard.catalog().featureLevel().isAtLeast(FeatureLevel.V0_2)) {
-                caller.onSent(batch.count(), batch.sentBytes(), nowMs);
+            if (shard.catalog().featureLevel().isAtLeast(FeatureLevel.V0_2)) {
+                caller.onSent(request.count(), request.sentBytes(), nowMs);
                 var unused = shard.call(
                         caller,
-                        new AppendBatch(batch.topic(), batch.queueId(), batch.copyOfBytes(), batch.link()),
+                        new AppendBatch(request.topic(), request.queueId(), request.copyOfBytes(), request.link()),
                         callback);
                 return;
             }
@@ -78,9 +77,7 @@ record AppendMessages(
             BatchLink link = request.link();
             Callback<Long> unstamped =
                     callback.after(offset -> callback.onSuccess(new Appended(offset, Appended.NO_TIME)));
-            if (rules.usesAppendTime()) {
-                var unused = shard.call(caller, new AppendStampedMessages(append, link), callback);
-            } else if (link == null) {
+            if (link == null) {
                 var unused = shard.call(caller, append, unstamped);
             } else {
                 new AppendLinkedMessages(append, link).call(shard, caller, unstamped);
@@ -123,11 +120,7 @@ record AppendMessages(
     }
 
     void execute(LocalShard shard, Client client, @Nullable BatchLink link, Callback<Long> callback) {
-        store(shard, client, link, callback.after(appended -> callback.onSuccess(appended.baseOffset())));
-    }
-
-    void store(LocalShard shard, Client client, @Nullable BatchLink link, Callback<Appended> callback) {
-        store(shard, client, new Cursor(link), callback);
+        store(shard, client, new Cursor(link), callback.after(appended -> callback.onSuccess(appended.baseOffset())));
     }
 
     static void store(LocalShard shard, Client client, ProduceRequest request, Callback<Appended> callback) {

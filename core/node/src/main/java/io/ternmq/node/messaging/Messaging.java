@@ -15,6 +15,7 @@ import io.ternmq.node.ShardRequest;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.attribute.ShareGroupAttributes;
+import io.ternmq.protocol.batch.ProducedBatch;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.RecordSink;
@@ -152,43 +153,41 @@ public final class Messaging {
     /**
      * Stores messages in the shard that their ordering key maps to, for senders that do not apply TernMQ's partitioner
      * themselves. For an older topic that predates this partitioner, the messages stay in the shard that received them.
+     *
+     * @param orderingKey if empty, only the messages of a compacted topic change shards
+     * @param keys the first message's keys
      */
     public void sendByKey(
             Caller caller,
             LocalShard arrivedAt,
             Profile profile,
             ProduceRequest request,
-            String key,
-            ProduceCallback callback) {
-        KeyRouting layout = chooser.layout(request.topic());
-        if (layout == null || (chooser.isSharded(request.topic()) && !layout.isUnified())) {
-            send(caller, arrivedAt, request, callback);
-        } else { // also to this shard, because only a routed send is redirected when the queueId count changes
-            ShardHandle target =
-                    chooser.isSharded(request.topic()) ? chooser.byOrderingKey(layout, key) : router.metadata();
-            forward(caller, arrivedAt, target, profile, request, callback);
-        }
-    }
-
-    /**
-     * Like {@link #sendByKey}, for messages without an ordering key. Only those of a compacted topic change shards.
-     *
-     * @param keys the first message's keys
-     */
-    public void sendUnordered(
-            Caller caller,
-            LocalShard arrivedAt,
-            Profile profile,
-            ProduceRequest request,
+            String orderingKey,
             List<String> keys,
             ProduceCallback callback) {
-        KeyRouting layout = chooser.isCompacted(request.topic()) ? chooser.layout(request.topic()) : null;
-        ShardHandle target = layout == null ? null : chooser.byCompactedKey(layout, MessageKeys.join(keys));
-        if (target == null || target.number() == arrivedAt.number()) {
+        ShardHandle target = orderingKey.isEmpty()
+                ? shardByCompactedKey(request.topic(), keys, arrivedAt)
+                : shardByOrderingKey(request.topic(), orderingKey);
+        if (target == null) {
             send(caller, arrivedAt, request, callback);
         } else {
             forward(caller, arrivedAt, target, profile, request, callback);
         }
+    }
+
+    /** May return the receiving shard, because only a routed send is redirected when the partition count changes. */
+    private @Nullable ShardHandle shardByOrderingKey(String topic, String key) {
+        KeyRouting layout = chooser.layout(topic);
+        if (layout == null || (chooser.isSharded(topic) && !layout.isUnified())) {
+            return null;
+        }
+        return chooser.isSharded(topic) ? chooser.byOrderingKey(layout, key) : router.metadata();
+    }
+
+    private @Nullable ShardHandle shardByCompactedKey(String topic, List<String> keys, LocalShard arrivedAt) {
+        KeyRouting layout = chooser.isCompacted(topic) ? chooser.layout(topic) : null;
+        ShardHandle target = layout == null ? null : chooser.byCompactedKey(layout, MessageKeys.join(keys));
+        return target == null || target.number() == arrivedAt.number() ? null : target;
     }
 
     private void forward(
@@ -216,7 +215,7 @@ public final class Messaging {
      * Stores the messages atomically in the partition of this shard that the request names. The request's
      * buffers may be reused once this returns.
      */
-    public void append(Caller caller, int shard, ProduceRequest request, Callback<Appended> callback) {
+    public void append(Caller caller, int shard, ProducedBatch request, Callback<Appended> callback) {
         AppendMessages.call(router.shard(shard), caller, request, node.timeMs(), callback);
     }
 

@@ -71,11 +71,9 @@ public final class SendHandler {
         // message to.
         if (isHalf) {
             messaging.send(grpcCall, shard, produce, responder);
-        } else if (orderingKey.isEmpty()) {
-            List<String> keys = messages.get(0).getSystemProperties().getKeysList();
-            messaging.sendUnordered(grpcCall, shard, Profile.GRPC, produce, keys, responder);
         } else {
-            messaging.sendByKey(grpcCall, shard, Profile.GRPC, produce, orderingKey, responder);
+            List<String> keys = messages.get(0).getSystemProperties().getKeysList();
+            messaging.sendByKey(grpcCall, shard, Profile.GRPC, produce, orderingKey, keys, responder);
         }
     }
 

@@ -14,7 +14,7 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.Appended;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Decodes batches and passes them to their shards, within the memory budget. Thread-safe. */
+/** Validates batches and passes them to their shards, within the memory budget. Thread-safe. */
 final class BatchAppender {
     /** The heap estimate of a message until it is stored, without its content. */
     private static final int MESSAGE_BYTES = 256;
