@@ -49,6 +49,7 @@ public final class BatchValidator {
      * @param batch on the heap, from index 0
      * @throws InvalidBatchException unless the buffer holds exactly one valid batch
      */
+    @SuppressWarnings("ByteBufferBackingArray") // the array is kept as scratch space, not for its content
     BatchSummary validate(String topic, ByteBuffer batch, String firstId) {
         checkHeader(batch);
         ByteBuffer records = BatchCompression.records(batch, buffer);
