@@ -61,7 +61,7 @@ enum Deployment {
     boolean serves(Workload workload) {
         boolean hasAllProtocols = setup == Setup.CLUSTER || setup == Setup.SERVER;
         return switch (workload) {
-            case REMOTING, GRPC, MQTT, KAFKA, SHARE_GROUPS, LIBRDKAFKA, USERS -> hasAllProtocols;
+            case REMOTING, GRPC, MQTT, KAFKA, SHARE_GROUPS, LIBRDKAFKA, RECORD_BATCHES, USERS -> hasAllProtocols;
             case COMPACTION -> hasAllProtocols || setup == Setup.FILE;
             case HTTP -> setup != Setup.FILE;
             case OUTBOX -> setup == Setup.DATABASE;

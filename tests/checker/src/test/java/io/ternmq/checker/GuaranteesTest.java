@@ -221,7 +221,8 @@ class GuaranteesTest {
                                 Workload.SCHEDULES),
                         CRASH_POINT,
                         SLOW_DISK,
-                        POWER_LOSS));
+                        POWER_LOSS),
+                once(Deployment.SERVER, List.of(Workload.RECORD_BATCHES), POWER_LOSS));
     }
 
     /** Returns the shortest run in which all the faults occur. */

@@ -2,12 +2,14 @@ package io.ternmq.checker;
 
 import io.ternmq.checker.fault.Fault;
 import io.ternmq.checker.workload.Workload;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The options of {@code bench/check}. */
@@ -19,6 +21,7 @@ final class Options {
             "--rounds",
             "--faults",
             "--workloads",
+            "--with",
             "--load",
             "--minutes",
             "--parallel");
@@ -78,7 +81,15 @@ final class Options {
 
     Scenario scenario(Deployment target, long seed) {
         long rounds = number("--rounds").orElse(target == Deployment.GROWTH ? 1L : 8L);
-        List<Workload> workloads = constants("--workloads", Workload.values());
+        List<Workload> workloads = new ArrayList<>(constants("--workloads", Workload.values()));
+        List<Workload> added = constants("--with", Workload.values());
+        if (workloads.isEmpty() && !added.isEmpty()) {
+            workloads.addAll(Workload.draw(
+                    seed, Stream.of(Workload.values()).filter(target::serves).collect(Collectors.toSet())));
+            workloads.removeIf(drawn -> added.stream().anyMatch(one -> Workload.conflict(List.of(drawn, one))));
+        }
+        workloads.removeAll(added);
+        workloads.addAll(added);
         if (Workload.conflict(workloads)) {
             throw new IllegalArgumentException("--workloads: " + Scenario.text(workloads)
                     + " (expected: compaction without " + Scenario.text(Workload.EXCLUDED_BY_COMPACTION) + ")");

@@ -4,6 +4,7 @@ import io.ternmq.checker.history.History;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Time;
 import io.ternmq.checker.history.Type;
+import io.ternmq.checker.rule.BatchCoverage;
 import io.ternmq.checker.rule.Rule;
 import io.ternmq.checker.rule.Violation;
 import java.time.LocalTime;
@@ -28,10 +29,12 @@ final class Report {
     }
 
     void print(History history, Map<Rule, List<Violation>> violations) {
+        Map<String, Long> fromBatches = BatchCoverage.countsByGroup(history);
         System.out.println(scenario.name() + ": " + history.all(Type.FAULT).size() + " faults, sends "
                 + history.stream(Type.SEND, Type.PREPARE, Type.JOINED_SEND)
                         .collect(Collectors.groupingBy(Operation::outcome, TreeMap::new, Collectors.counting()))
                 + ", " + history.all(Type.DELIVER).size() + " deliveries, "
+                + (fromBatches.isEmpty() ? "" : "read from compressed batches " + fromBatches + ", ")
                 + (Time.nowMicros() - originMicros) / Time.SECOND_MICROS + " s, broken rules " + violations.keySet());
         System.out.println("To repeat it: bench/check " + scenario);
         System.out.println("Workloads: " + Scenario.text(scenario.workloads()));

@@ -9,6 +9,7 @@ import io.ternmq.Message;
 import io.ternmq.MessageSelection;
 import io.ternmq.Partition;
 import io.ternmq.PartlyHandledException;
+import io.ternmq.Reader;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
 import io.ternmq.Retry;
@@ -40,6 +41,9 @@ public final class JavaClient implements AdminClient {
     public static final Duration LEASE = Duration.ofSeconds(10);
 
     private static final int BATCH_COUNT_MAX = 10;
+
+    /** Less than many record batches hold, so that reads also begin and end inside one. */
+    private static final int READ_COUNT_MAX = 17;
 
     /** Lets the next batch build up. */
     private static final Duration BATCH_TIME = Duration.ofMillis(200);
@@ -203,6 +207,16 @@ public final class JavaClient implements AdminClient {
         return mq.consumer(subscriber.group()).concurrency(2).on(subscriber.topic(), filter(subscriber), message -> {
             if (subscriber.handle(delivery(message, Time.nowMicros())) != Outcome.OK) {
                 throw new RetryLaterException(Subscriber.RETRY_DELAY);
+            }
+        });
+    }
+
+    /** Reads the topic from its start with a {@link Reader}. */
+    public void follow(Subscriber subscriber) {
+        Reader reader = mq.reader(subscriber.topic()).open();
+        Loop.forever(subscriber.group(), () -> {
+            for (ReceivedMessage message : reader.read(READ_COUNT_MAX, Duration.ofSeconds(1))) {
+                Outcome unused = subscriber.handle(delivery(message, Time.nowMicros()));
             }
         });
     }

@@ -6,6 +6,7 @@ import io.ternmq.checker.history.Field;
 import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Time;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -14,6 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -55,9 +58,11 @@ public final class KafkaClient implements Client {
     private final boolean isCluster;
     private final Map<String, Object> common;
     private final KafkaProducer<String, String> producer;
+    private final Map<Codec, KafkaProducer<String, String>> batchProducers = new ConcurrentHashMap<>();
     private final KafkaConsumer<String, String> inspector;
 
-    public KafkaClient(List<String> hosts, Optional<Login> login) {
+    /** @param codec for single sends */
+    public KafkaClient(List<String> hosts, Optional<Login> login, Codec codec) {
         isCluster = hosts.size() > 1;
         common = new HashMap<>(Map.of(
                 "bootstrap.servers",
@@ -78,10 +83,7 @@ public final class KafkaClient implements Client {
                 "sasl.jaas.config",
                 "org.apache.kafka.common.security.plain.PlainLoginModule required username='" + who.user()
                         + "' password='" + who.secret() + "';")));
-        producer = new KafkaProducer<>(
-                settings(Map.of("delivery.timeout.ms", 20_000, "max.block.ms", 10_000)),
-                new StringSerializer(),
-                new StringSerializer());
+        producer = producer(codec, Map.of());
         inspector = consumer(Map.of("default.api.timeout.ms", 5_000));
     }
 
@@ -95,18 +97,25 @@ public final class KafkaClient implements Client {
         return all;
     }
 
+    private KafkaProducer<String, String> producer(Codec codec, Map<String, Object> more) {
+        Map<String, Object> all = settings(more);
+        all.putAll(Map.of("delivery.timeout.ms", 20_000, "max.block.ms", 10_000, "compression.type", codec.setting()));
+        return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
+    }
+
     private KafkaConsumer<String, String> consumer(Map<String, Object> more) {
         return new KafkaConsumer<>(settings(more), new StringDeserializer(), new StringDeserializer());
     }
 
     @Override
     public Set<Field> fields() {
-        return EnumSet.of(Field.ID, Field.KEY, Field.TAG, Field.REGION, Field.NOTE, Field.BINARY);
+        return EnumSet.of(
+                Field.ID, Field.KEY, Field.TAG, Field.REGION, Field.NOTE, Field.BINARY, Field.TOMBSTONE, Field.CODEC);
     }
 
     @Override
     public Set<Feature> features() {
-        return EnumSet.of(Feature.MESSAGE_IDS, Feature.IDEMPOTENCE);
+        return EnumSet.of(Feature.BATCHES, Feature.MESSAGE_IDS, Feature.IDEMPOTENCE);
     }
 
     /** The client reports only the last of its attempts. */
@@ -117,8 +126,32 @@ public final class KafkaClient implements Client {
 
     @Override
     public Receipt send(Outgoing message) throws Exception {
+        return receipt(message, producer.send(recordOf(message)).get());
+    }
+
+    /** Sends each partition's messages as a record batch, with the codec that the first message names. */
+    @Override
+    public List<Receipt> sendBatch(List<Outgoing> messages) throws Exception {
+        KafkaProducer<String, String> batching = batchProducers.computeIfAbsent(
+                messages.get(0).get(Field.CODEC).map(Codec::valueOf).orElse(Codec.NONE),
+                codec -> producer(codec, Map.of("linger.ms", 2_000, "batch.size", 64 * 1_024)));
+        // Without metadata, each send would wait for its own timeout.
+        var unused = batching.partitionsFor(messages.get(0).topic());
+        List<Future<RecordMetadata>> sends = messages.stream()
+                .map(message -> batching.send(recordOf(message)))
+                .toList();
+        batching.flush();
+        List<Receipt> receipts = new ArrayList<>();
+        for (int i = 0; i < sends.size(); i++) {
+            receipts.add(receipt(messages.get(i), sends.get(i).get()));
+        }
+        return receipts;
+    }
+
+    private static ProducerRecord<String, String> recordOf(Outgoing message) {
+        String body = message.get(Field.TOMBSTONE).isPresent() ? null : message.body();
         var record =
-                new ProducerRecord<>(message.topic(), message.get(Field.KEY).orElse(null), message.body());
+                new ProducerRecord<>(message.topic(), message.get(Field.KEY).orElse(null), body);
         message.get(Field.ID).ifPresent(id -> record.headers().add("tern-id", id.getBytes(UTF_8)));
         message.get(Field.TAG).ifPresent(tag -> record.headers().add("tern-tag", tag.getBytes(UTF_8)));
         message.properties().forEach((name, value) -> record.headers().add(name, value.getBytes(UTF_8)));
@@ -131,7 +164,10 @@ public final class KafkaClient implements Client {
                             "tern-delay-ms",
                             Long.toString(message.delay().toMillis()).getBytes(UTF_8));
         }
-        RecordMetadata stored = producer.send(record).get();
+        return record;
+    }
+
+    private Receipt receipt(Outgoing message, RecordMetadata stored) {
         return message.get(Field.ID).isEmpty() && message.delay().isZero()
                 ? new Receipt(name(stored.topic(), stored.partition()), stored.offset(), "")
                 : Receipt.EMPTY;

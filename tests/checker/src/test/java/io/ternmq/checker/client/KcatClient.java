@@ -27,9 +27,11 @@ public final class KcatClient implements Client {
 
     private final List<String> common;
     private final Path directory;
+    private final Codec codec;
 
     /** @param directory for temporary files */
-    public KcatClient(List<String> hosts, Optional<Login> login, Path directory) {
+    public KcatClient(List<String> hosts, Optional<Login> login, Path directory, Codec codec) {
+        this.codec = codec;
         this.directory = directory;
         common = new ArrayList<>(List.of("kcat", "-b", KafkaClient.addresses(hosts)));
         login.ifPresent(who -> common.addAll(List.of(
@@ -80,7 +82,7 @@ public final class KcatClient implements Client {
     public void produce(String topic, List<String> lines) throws IOException, InterruptedException {
         Path input = Files.write(Files.createTempFile(directory, "kcat", ".txt"), lines);
         try {
-            run(command("-P", "-t", topic, "-K:", "-l", input.toString()));
+            run(command("-P", "-Xcompression.codec=" + codec.setting(), "-t", topic, "-K:", "-l", input.toString()));
         } finally {
             Files.delete(input);
         }

@@ -111,7 +111,8 @@ public final class MqttClient implements Client {
     public void subscribe(Subscriber subscriber) throws MqttException {
         MqttAsyncClient first = connect(subscriber.group(), subscriber);
         try {
-            first.subscribe(subscriber.topic() + "/#", 1).waitForCompletion(TIMEOUT_MS);
+            first.subscribe(subscriber.topic() + "/" + subscriber.filter().getOrDefault(Field.TAG, "#"), 1)
+                    .waitForCompletion(TIMEOUT_MS);
         } catch (MqttException e) {
             discard(first);
             throw e;

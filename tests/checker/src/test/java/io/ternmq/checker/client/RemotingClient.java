@@ -21,6 +21,8 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
 import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.client.impl.MQClientAPIImpl;
+import org.apache.rocketmq.client.impl.factory.MQClientInstance;
 import org.apache.rocketmq.client.producer.LocalTransactionState;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.SendStatus;
@@ -32,12 +34,16 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.message.MessageRequestMode;
 import org.apache.rocketmq.remoting.RPCHook;
+import org.apache.rocketmq.remoting.protocol.route.BrokerData;
 
 /** RocketMQ's classic Java client. It refreshes its routes and sends heartbeats more often than by default. */
 public final class RemotingClient implements Client {
     private static final int PORT = 10_911;
     private static final int REFRESH_MS = 2_000;
+    private static final int ADMIN_TIMEOUT_MS = 5_000;
+    private static final int LEASE_MS = 10_000;
 
     private final String addresses;
     private final TransactionMQProducer producer;
@@ -137,8 +143,32 @@ public final class RemotingClient implements Client {
 
     @Override
     public void subscribe(Subscriber subscriber) throws MQClientException {
+        start(subscriber, false);
+    }
+
+    /** Switches the group to POP, and starts a consumer. */
+    @SuppressWarnings("deprecation") // the only way to set the mode without RocketMQ's admin tools
+    public void pop(Subscriber subscriber) throws Exception {
+        MQClientInstance client = producer.getDefaultMQProducerImpl().getMqClientFactory();
+        MQClientAPIImpl api = client.getMQClientAPIImpl();
+        for (BrokerData broker : api.getTopicRouteInfoFromNameServer(subscriber.topic(), ADMIN_TIMEOUT_MS)
+                .getBrokerDatas()) {
+            api.setMessageRequestMode(
+                    broker.selectBrokerAddr(),
+                    subscriber.topic(),
+                    subscriber.group(),
+                    MessageRequestMode.POP,
+                    0,
+                    ADMIN_TIMEOUT_MS);
+        }
+        start(subscriber, true);
+    }
+
+    private void start(Subscriber subscriber, boolean pops) throws MQClientException {
         var consumer = new DefaultMQPushConsumer(subscriber.group(), signer);
         configure(consumer);
+        consumer.setClientRebalance(!pops);
+        consumer.setPopInvisibleTime(LEASE_MS);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.setConsumeThreadMin(2);
         // A pull from a killed leader fails after 30 s. The default delay of 3 s on top could exceed the recovery
@@ -154,7 +184,8 @@ public final class RemotingClient implements Client {
                             : ConsumeOrderlyStatus.SUSPEND_CURRENT_QUEUE_A_MOMENT);
         } else {
             consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
-                context.setDelayLevelWhenNextConsume(1);
+                // With POP, level 1 is 30 s. Level 0 starts at 10 s, but grows to minutes.
+                context.setDelayLevelWhenNextConsume(pops && messages.get(0).getReconsumeTimes() == 0 ? 0 : 1);
                 return handle(subscriber, messages.get(0))
                         ? ConsumeConcurrentlyStatus.CONSUME_SUCCESS
                         : ConsumeConcurrentlyStatus.RECONSUME_LATER;

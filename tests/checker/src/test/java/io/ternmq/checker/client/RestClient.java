@@ -123,7 +123,10 @@ public final class RestClient implements AdminClient {
     @Override
     public void subscribe(Subscriber subscriber) {
         String take = "groups/" + subscriber.group() + "/take?wait=1s&topic=" + subscriber.topic() + "&count="
-                + (subscriber.isOrdered() ? 1 : 8) + "&lease=" + LEASE.toSeconds() + "s";
+                + (subscriber.isOrdered() ? 1 : 8) + "&lease=" + LEASE.toSeconds() + "s"
+                + (subscriber.filter().containsKey(Field.TAG)
+                        ? "&tag=" + subscriber.filter().get(Field.TAG)
+                        : "");
         Loop.forever(subscriber.group(), () -> {
             long requestedMicros = Time.nowMicros();
             for (JsonNode item : call("POST", take, "").path("items")) {

@@ -23,6 +23,8 @@ public enum Field {
     PRIORITY,
     /** Present if the body is empty, which deletes the key in a compacted topic. */
     TOMBSTONE,
+    /** The compression of its record batch, which only the sender knows. */
+    CODEC,
     SENT_AT,
     /** The fire time of a schedule's message. */
     SCHEDULED_FOR;

@@ -13,10 +13,14 @@ public enum Trait {
     COMPACTED,
     /** The topic's producers send a key's next message before the previous one is acknowledged. */
     PIPELINED,
+    /** The topic gets Kafka's record batches, and has a group for each way to read them. */
+    RECORD_BATCHES,
     /** The operator extends the topic to new shards, which moves its ordering keys. */
     EXTENSIBLE,
     /** The group handles the messages of an ordering key in order. */
     ORDERED,
+    /** The group's handlers succeed even where a message plans one failure. */
+    WITHOUT_RETRIES,
     /** The group starts at the oldest message. */
     FROM_EARLIEST,
     /** The group is one of Kafka's share groups. */

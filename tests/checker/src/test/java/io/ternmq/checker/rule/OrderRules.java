@@ -11,6 +11,7 @@ import io.ternmq.checker.history.Type;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -21,7 +22,7 @@ final class OrderRules {
     static Stream<Violation> storedOrder(History history) {
         return StorageRules.finalReads(history).flatMap(read -> {
             Map<String, Operation> first = firstCopies(history, read);
-            return consecutiveSends(history, read.topic(), (earlier, later) -> {
+            return consecutiveSends(history, read.topic(), send -> true, (earlier, later) -> {
                 Operation a = first.get(earlier.id());
                 Operation b = first.get(later.id());
                 if (a == null || b == null) {
@@ -47,7 +48,7 @@ final class OrderRules {
                 .filter(read -> read.isOk() && history.hasTrait(read.topic(), Trait.PIPELINED))
                 .flatMap(read -> {
                     Map<String, Operation> first = firstCopies(history, read);
-                    return neighbours(history, read.topic(), (earlier, later) -> {
+                    return neighbours(history, read.topic(), send -> true, (earlier, later) -> {
                         Operation a = first.get(earlier.id());
                         Operation b = first.get(later.id());
                         return a == null
@@ -72,7 +73,10 @@ final class OrderRules {
         return history.subscriptions().stream()
                 .filter(Trait.ORDERED::isIn)
                 .flatMap(group -> consecutiveSends(
-                        history, group.topic(), (earlier, later) -> overtaking(history, group, earlier, later)));
+                        history,
+                        group.topic(),
+                        send -> RoutingRules.matches(group, send),
+                        (earlier, later) -> overtaking(history, group, earlier, later)));
     }
 
     private static Stream<Violation> overtaking(History history, Operation group, Operation earlier, Operation later) {
@@ -90,18 +94,34 @@ final class OrderRules {
 
     /** Checks each pair of acknowledged sends that follow each other with the same key. */
     private static Stream<Violation> consecutiveSends(
-            History history, String topic, BiFunction<Operation, Operation, Stream<Violation>> check) {
+            History history,
+            String topic,
+            Predicate<Operation> selection,
+            BiFunction<Operation, Operation, Stream<Violation>> check) {
         return neighbours(
                 history,
                 topic,
-                (earlier, later) -> earlier.precedes(later) ? check.apply(earlier, later) : Stream.empty());
+                selection,
+                (earlier, later) -> earlier.precedes(later) || areSequenced(history, earlier, later)
+                        ? check.apply(earlier, later)
+                        : Stream.empty());
     }
 
-    /** The same, with the pairs that overlap. */
+    /** An idempotent producer also keeps the order of sends that are in flight together. */
+    private static boolean areSequenced(History history, Operation earlier, Operation later) {
+        return earlier.actor().equals(later.actor())
+                && history.stream(Type.IDEMPOTENT_PRODUCER)
+                        .anyMatch(producer -> producer.actor().equals(later.actor()));
+    }
+
+    /** Like {@link #consecutiveSends}, with all pairs that overlap. */
     private static Stream<Violation> neighbours(
-            History history, String topic, BiFunction<Operation, Operation, Stream<Violation>> check) {
+            History history,
+            String topic,
+            Predicate<Operation> selection,
+            BiFunction<Operation, Operation, Stream<Violation>> check) {
         return history.ofTopic(Type.SEND, topic).stream()
-                .filter(send -> send.isOk() && !send.key().isEmpty())
+                .filter(send -> send.isOk() && !send.key().isEmpty() && selection.test(send))
                 .collect(groupingBy(Operation::key))
                 .values()
                 .stream()

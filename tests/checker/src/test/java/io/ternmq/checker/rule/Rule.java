@@ -70,6 +70,8 @@ public enum Rule {
     RETENTION(false, RetentionRules::expiry),
     /** Every group handles every message at least once, if need be after an operator has resent the dead letter. */
     AT_LEAST_ONCE(false, DeliveryRules::atLeastOnce),
+    /** Each group of a topic with record batches handles a message of a compressed one, or the run proves nothing. */
+    BATCH_COVERAGE(false, BatchCoverage::violations),
     /** A joined send is stored if and only if its transaction committed. */
     OUTBOX(false, DatabaseRules::outbox),
     /** A handler that calls {@code once} applies each message exactly once. */

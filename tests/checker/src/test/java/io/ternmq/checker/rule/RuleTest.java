@@ -274,6 +274,28 @@ class RuleTest {
                         s -> s.retention(20).send("a", OK).pass(80).read("a"),
                         s -> s.retention(20).send("a", OK).pass(120).read("a")),
                 row(
+                        Rule.STORED_ORDER,
+                        "an idempotent producer's batch is reordered",
+                        s -> s.sendPipelined("a", "b").read("b", "a"),
+                        s -> s.add(Type.IDEMPOTENT_PRODUCER, OK)
+                                .sendPipelined("a", "b")
+                                .read("b", "a")),
+                row(
+                        Rule.DELIVERY_ORDER,
+                        "a batch is delivered out of order",
+                        s -> orderedBatch(s).deliver("a", OK).deliver("b", OK),
+                        s -> orderedBatch(s).deliver("b", OK).deliver("a", OK)),
+                row(
+                        Rule.DELIVERY_ORDER,
+                        "the messages around a filtered one are swapped",
+                        s -> orderedWithFilter(s).deliver("a", OK).deliver("c", OK),
+                        s -> orderedWithFilter(s).deliver("c", OK).deliver("a", OK)),
+                row(
+                        Rule.BATCH_COVERAGE,
+                        "a group reads no compressed batch",
+                        s -> readFromBatch(s, "ZSTD"),
+                        s -> readFromBatch(s, "")),
+                row(
                         Rule.PIPELINED_ORDER,
                         "sends in flight are swapped",
                         s -> s.topic(Trait.PIPELINED)
@@ -409,6 +431,24 @@ class RuleTest {
 
     private static Script ordered(Script script) {
         return script.subscribe(Trait.ORDERED).sendKeyed("a", OK).sendKeyed("b", OK);
+    }
+
+    private static Script orderedBatch(Script script) {
+        return script.subscribe(Trait.ORDERED).add(Type.IDEMPOTENT_PRODUCER, OK).sendPipelined("a", "b");
+    }
+
+    private static Script orderedWithFilter(Script script) {
+        return script.subscribeInOrderToTag("paid")
+                .sendKeyedWithTag("a", "paid")
+                .sendKeyedWithTag("b", "shipped")
+                .sendKeyedWithTag("c", "paid");
+    }
+
+    private static Script readFromBatch(Script script, String codec) {
+        return script.topic(Trait.RECORD_BATCHES)
+                .subscribe()
+                .with(Type.SEND, "a", Field.CODEC, codec)
+                .deliver("a", OK);
     }
 
     private static Script sentAt(Script script, String first, String second) {

@@ -157,6 +157,15 @@ final class Script {
         return add(operation(Type.SEND).id(id).key("key"), outcome);
     }
 
+    Script sendKeyedWithTag(String id, String tag) {
+        return add(operation(Type.SEND).id(id).key("key").fields(Map.of(Field.TAG, tag)), Outcome.OK);
+    }
+
+    Script subscribeInOrderToTag(String tag) {
+        String key = Trait.key(List.of(Trait.FROM_EARLIEST, Trait.ORDERED));
+        return add(operation(Type.SUBSCRIBE).key(key).fields(Map.of(Field.TAG, tag)), Outcome.OK);
+    }
+
     Script sendDelayed(String id, int seconds) {
         return add(operation(Type.SEND).id(id).value(seconds * SECOND_MICROS), Outcome.OK);
     }

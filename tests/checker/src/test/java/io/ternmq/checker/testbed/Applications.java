@@ -45,6 +45,8 @@ public final class Applications {
         command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED"));
         // RocketMQ's clients write their logs there.
         command.addAll(List.of("-Duser.home=" + testbed.output(), "-Drocketmq.log.level=WARN"));
+        // A killed process leaves the native libraries that its codecs have unpacked.
+        command.add("-Djava.io.tmpdir=" + testbed.scratch());
         command.addAll(List.of("-cp", version.classPath()));
         command.addAll(program.mainClassAndArguments(
                 machine.equals(first) ? 1 : 2,

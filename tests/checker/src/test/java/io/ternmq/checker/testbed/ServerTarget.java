@@ -3,6 +3,7 @@ package io.ternmq.checker.testbed;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.ternmq.checker.client.AdminClient;
+import io.ternmq.checker.client.Codec;
 import io.ternmq.checker.client.KcatClient;
 import io.ternmq.checker.client.Login;
 import io.ternmq.checker.client.Rest;
@@ -149,7 +150,7 @@ public final class ServerTarget implements Target {
     }
 
     KcatClient kcat() {
-        return new KcatClient(members.stream().map(Machine::address).toList(), login, testbed.scratch());
+        return new KcatClient(members.stream().map(Machine::address).toList(), login, testbed.scratch(), Codec.NONE);
     }
 
     Optional<Path> keyFile() {

@@ -125,7 +125,10 @@ final class Actor {
     }
 
     private Recorder.Call invokeSend(Outgoing message) {
-        return recorder.invoke(sendOf(Payload.of(message.body()), message));
+        Payload payload = message.fields().containsKey(Field.TOMBSTONE)
+                ? new Payload(message.fields().get(Field.ID), Payload.Plan.SUCCEED)
+                : Payload.of(message.body());
+        return recorder.invoke(sendOf(payload, message));
     }
 
     private static void complete(Recorder.Call call, Receipt receipt) {

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toCollection;
 import io.ternmq.checker.client.AdminClient;
 import io.ternmq.checker.client.Client;
 import io.ternmq.checker.client.Client.Feature;
+import io.ternmq.checker.client.Codec;
 import io.ternmq.checker.client.GrpcClient;
 import io.ternmq.checker.client.JavaClient;
 import io.ternmq.checker.client.KafkaClient;
@@ -25,6 +26,7 @@ import io.ternmq.checker.workload.Member.Group;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +49,7 @@ public final class Application {
     private final Optional<Login> login;
     private final JavaClient java;
     private final String incarnation = Long.toString(Time.nowMicros() / 1_000, Character.MAX_RADIX);
+    private final Map<Protocol, Client> clients = new EnumMap<>(Protocol.class);
     private final AtomicInteger actorCount = new AtomicInteger();
 
     /**
@@ -196,13 +199,20 @@ public final class Application {
     }
 
     private KcatClient kcat() {
-        return new KcatClient(settings.hosts(), login, settings.directory());
+        return new KcatClient(settings.hosts(), login, settings.directory(), Codec.inTurn(settings.seed()));
     }
 
-    private void start(Protocol protocol) {
+    private KafkaClient kafka() {
+        return new KafkaClient(settings.hosts(), login, Codec.inTurn(settings.seed()));
+    }
+
+    private Client client(Protocol protocol) {
+        return clients.computeIfAbsent(protocol, this::connect);
+    }
+
+    private Client connect(Protocol protocol) {
         List<String> hosts = settings.hosts();
-        var rest = protocol == Protocol.HTTP ? rest() : null;
-        Client client = Loop.untilResult(protocol.name(), () -> switch (protocol) {
+        return Loop.untilResult(protocol.name(), () -> switch (protocol) {
             case JAVA -> java;
             case REMOTING -> new RemotingClient(hosts, login, transactions);
             case GRPC ->
@@ -211,10 +221,16 @@ public final class Application {
                         login,
                         has(Workload.TRANSACTIONS) ? List.of(Topics.PLAIN, Topics.TRANSACTIONS) : List.of(Topics.PLAIN),
                         transactions);
-            case HTTP -> new RestClient(rest, hosts, 0);
+            case HTTP -> new RestClient(rest(), hosts, 0);
             case MQTT -> new MqttClient(hosts, login);
-            case KAFKA -> new KafkaClient(hosts, login);
+            case KAFKA -> kafka();
         });
+    }
+
+    private void start(Protocol protocol) {
+        List<String> hosts = settings.hosts();
+        var rest = protocol == Protocol.HTTP ? rest() : null;
+        Client client = client(protocol);
         startCommon(protocol, client);
         if (client instanceof KafkaClient kafka && has(Workload.BULK)) {
             repeat(
@@ -338,7 +354,7 @@ public final class Application {
             }
             case SHARE_GROUPS -> startShareGroup();
             case LIBRDKAFKA -> startLibrdkafka();
-
+            case RECORD_BATCHES -> startRecordBatches();
             default -> {}
         }
     }
@@ -374,7 +390,7 @@ public final class Application {
     }
 
     private void startShareGroup() {
-        var kafka = new KafkaClient(settings.hosts(), login);
+        KafkaClient kafka = kafka();
         for (int i = 0; i < 2; i++) {
             kafka.share(new Member(settings.name(), recorder, Topics.shared(), KafkaClient.SHARE_LEASE));
         }
@@ -386,6 +402,41 @@ public final class Application {
         recorder.record(Operation.of(settings.name(), Type.UNTIMED).group(Topics.LIBRDKAFKA));
         subscribe(kcat(), Topics.group(Topics.LIBRDKAFKA, Topics.LIBRDKAFKA, Trait.FROM_EARLIEST));
         repeat("librdkafka", kcat(), 1_500, Senders::pipelined);
+    }
+
+    private void startRecordBatches() {
+        Client kafka = client(Protocol.KAFKA);
+        repeat("events", kafka, 1_200, new RecordBatchWorkload()::events);
+        if (has(Workload.COMPACTION)) {
+            repeat("compacted-batches", kafka, 1_500, new RecordBatchWorkload()::compacted);
+        }
+        if (has(Workload.RETENTION)) {
+            for (String topic : List.of(Topics.EXPIRING, Topics.UNTIL_CONSUMED)) {
+                var batches = new RecordBatchWorkload();
+                repeat(topic + "-batches", kafka, 2_000, actor -> batches.plain(actor, topic));
+            }
+        }
+        Stream.of(BatchConsumer.values())
+                .filter(consumer -> consumer != BatchConsumer.MQTT || !has(Workload.COMPACTION))
+                .forEach(this::startBatchConsumer);
+    }
+
+    private void startBatchConsumer(BatchConsumer consumer) {
+        Group group = consumer.group(settings.workloads());
+        switch (consumer) {
+            case KAFKA_GROUP -> subscribe(client(Protocol.KAFKA), group);
+            case KAFKA_SHARE ->
+                ((KafkaClient) client(Protocol.KAFKA))
+                        .share(new Member(settings.name(), recorder, group, KafkaClient.SHARE_LEASE));
+            case REMOTING_PULL -> subscribe(client(Protocol.REMOTING), group);
+            case REMOTING_POP ->
+                Loop.untilDone(group.name(), () -> ((RemotingClient) client(Protocol.REMOTING)).pop(member(group)));
+            case GRPC -> subscribe(client(Protocol.GRPC), group);
+            case MQTT -> subscribe(client(Protocol.MQTT), group);
+            case HTTP -> subscribe(client(Protocol.HTTP), group);
+            case JAVA_READER -> Loop.untilDone(group.name(), () -> java.follow(member(group)));
+            case JAVA_LEASE, JAVA_ORDERED -> subscribe(java, group);
+        }
     }
 
     private void startAdministrator(String name, AdminClient client) {

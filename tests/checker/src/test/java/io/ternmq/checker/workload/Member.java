@@ -100,7 +100,9 @@ final class Member implements Subscriber {
 
     private Outcome outcome(Payload payload) {
         if (payload.plan() == Payload.Plan.FAIL_ALWAYS
-                || (payload.plan() == Payload.Plan.FAIL_ONCE && refusedOnce.add(payload.id()))) {
+                || (payload.plan() == Payload.Plan.FAIL_ONCE
+                        && !group.traits().contains(Trait.WITHOUT_RETRIES)
+                        && refusedOnce.add(payload.id()))) {
             return Outcome.FAILED;
         }
         boolean isAbandoned =

@@ -42,11 +42,12 @@ final class Topics {
     static final String LANES = "lanes";
     static final String SHARED = "shared";
     static final String LIBRDKAFKA = "librdkafka";
+    static final String EVENTS = "events";
 
     static final String LANE = "canary";
 
     static final int FEW_ATTEMPTS = 3;
-    private static final int MANY_ATTEMPTS = 1_000;
+    static final int MANY_ATTEMPTS = 1_000;
     private static final Duration RETENTION = Duration.ofSeconds(20);
 
     private final Set<Workload> workloads;
@@ -80,7 +81,7 @@ final class Topics {
             case LANES -> Stream.of(LANES);
             case SHARE_GROUPS -> Stream.of(SHARED);
             case LIBRDKAFKA -> Stream.of(LIBRDKAFKA);
-
+            case RECORD_BATCHES -> Stream.of(EVENTS);
             default -> Stream.empty();
         };
     }
@@ -155,6 +156,9 @@ final class Topics {
         protocols.stream()
                 .filter(protocol -> protocol != Protocol.MQTT)
                 .forEach(protocol -> groups.addAll(List.of(plain(protocol), ordered(protocol))));
+        Stream.of(BatchConsumer.values())
+                .filter(consumer -> consumer != BatchConsumer.MQTT && consumer != BatchConsumer.JAVA_READER)
+                .forEach(consumer -> groups.add(consumer.group(workloads)));
         groups.removeIf(group -> !all().contains(group.topic()));
         Admin admin = client.api().admin();
         for (Group group : groups) {
@@ -204,6 +208,7 @@ final class Topics {
             case UNTIL_CONSUMED -> Set.of(Trait.RETAINED_UNTIL_CONSUMED, Trait.EXTENSIBLE);
             case COMPACTED -> Set.of(Trait.COMPACTED);
             case LIBRDKAFKA -> Set.of(Trait.PIPELINED);
+            case EVENTS -> Set.of(Trait.RECORD_BATCHES);
             case REPARTITIONED -> Set.of();
             default ->
                 Stream.of(Protocol.REMOTING, Protocol.MQTT, Protocol.KAFKA)

@@ -43,6 +43,8 @@ public enum Workload {
     USERS,
     SHARE_GROUPS,
     LIBRDKAFKA,
+    /** From Kafka's producer to a consumer of every protocol, whether or not that protocol's workload runs. */
+    RECORD_BATCHES,
 
     OUTBOX;
 
@@ -52,10 +54,14 @@ public enum Workload {
     /** Keeps each candidate with a chance of one half, because constant activity hides some faults (swarm testing). */
     public static Set<Workload> draw(long seed, Set<Workload> candidates) {
         var random = new Random(Long.hashCode(seed * 0xBF58476D1CE4E5B9L));
-        Set<Workload> drawn = EnumSet.allOf(Workload.class);
+        Set<Workload> drawn = EnumSet.complementOf(EnumSet.of(RECORD_BATCHES));
         drawn.removeIf(workload -> random.nextBoolean() || !candidates.contains(workload));
         if (conflict(drawn)) {
             drawn.removeAll(random.nextBoolean() ? EXCLUDED_BY_COMPACTION : Set.of(COMPACTION));
+        }
+        // Drawn last, so that recorded seeds keep their other workloads.
+        if (random.nextBoolean() && candidates.contains(RECORD_BATCHES)) {
+            drawn.add(RECORD_BATCHES);
         }
         return drawn;
     }
