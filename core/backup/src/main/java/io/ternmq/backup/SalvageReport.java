@@ -89,9 +89,12 @@ final class SalvageReport implements LogDump.Visitor {
     private void reach(int queueNo, long offset) {
         long next = nextOffsets.getOrDefault(queueNo, log.startPosition() == 0 ? 0 : offset);
         if (offset > next && partitions.containsKey(queueNo)) {
-            add(partitions.get(queueNo)
-                    + (offset == next + 1 ? ", offset " + next : ", offsets " + next + " to " + (offset - 1)));
+            add(partitions.get(queueNo) + offsets(next, offset - next));
         }
+    }
+
+    private static String offsets(long first, long count) {
+        return count == 1 ? ", offset " + first : ", offsets " + first + " to " + (first + count - 1);
     }
 
     @Override
@@ -103,10 +106,11 @@ final class SalvageReport implements LogDump.Visitor {
         }
         if (record.kind() == MESSAGE_KIND) {
             reach(record.queueNo(), record.queueOffset());
-            nextOffsets.put(record.queueNo(), record.queueOffset() + 1);
+            nextOffsets.put(record.queueNo(), record.queueOffset() + record.count());
         }
         if (!record.valid() && partitions.containsKey(record.queueNo())) {
-            add(partitions.get(record.queueNo()) + ", offset " + record.queueOffset() + ", stored at " + time(timeMs));
+            add(partitions.get(record.queueNo()) + offsets(record.queueOffset(), record.count()) + ", stored at "
+                    + time(timeMs));
         }
         return true;
     }

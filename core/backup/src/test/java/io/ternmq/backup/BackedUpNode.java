@@ -1,5 +1,6 @@
 package io.ternmq.backup;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.admin.AdminAreas;
@@ -13,6 +14,10 @@ import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogSettings;
+import io.ternmq.log.ReadLimits;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.log.TagFilter;
+import io.ternmq.log.TestBatches;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
@@ -23,15 +28,20 @@ import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.admin.local.AdminServices;
 import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.command.AppendCommand;
+import io.ternmq.shard.command.EncodedMessage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -100,6 +110,36 @@ final class BackedUpNode implements AutoCloseable {
 
     void put(String prefix, int count) {
         IntStream.range(0, count).forEach(i -> put(prefix + i));
+    }
+
+    /** Stores a compressed batch in a topic's first partition, and returns its position. */
+    long sendBatch(String topic, int count) {
+        var batch = TestBatches.whole(topic, 0, true, Collections.nCopies(count, new TestBatches.Item("k", "v", "")));
+        var record = EncodedMessage.ofBatch(batch.buffer(), 0, batch.buffer().capacity(), batch.summary());
+        var position = new CompletableFuture<Long>();
+        var command = new AppendCommand(shard.catalog().topic(topic).queueNo(0), record) {
+            @Override
+            protected void onCommitted() {
+                position.complete(record.position());
+            }
+
+            @Override
+            protected void onRejected(ErrorCode reason, String detail) {
+                position.completeExceptionally(new AssertionError(detail));
+            }
+        };
+        assertThat(shard.submit(command)).isTrue();
+        return position.orTimeout(1, TimeUnit.MINUTES).join();
+    }
+
+    int readableCount(String topic) {
+        try (var scratch = new ReadScratch()) {
+            int queueNo = shard.catalog().topic(topic).queueNo(0);
+            var limits = new ReadLimits(1_000, 1 << 20, 1_000);
+            return log.reader()
+                    .read(queueNo, 0, limits, TagFilter.ALL, (buffer, index, length, offset) -> true, scratch)
+                    .count();
+        }
     }
 
     /** Makes changes until retention has moved the log's start beyond the position. */

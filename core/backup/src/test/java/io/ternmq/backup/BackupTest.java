@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.admin.BackupAdmin.BackupSummary;
 import io.ternmq.admin.Page;
+import io.ternmq.admin.TopicAdmin;
 import io.ternmq.backup.BackupCatalog.Checked;
 import io.ternmq.log.DataFormat;
 import io.ternmq.log.LogPin;
@@ -582,6 +583,32 @@ class BackupTest {
             flip(file, at);
         }
         assertThat(losses).isLessThan(24);
+    }
+
+    @Test
+    void batchesAreRestoredAndACorruptOneIsListedAsOneLoss() throws IOException {
+        BackedUpNode node = open("data", KEEP_ALL);
+        node.admin.topics().createWithTotal("events", 1, TopicAdmin.Change.NONE);
+        node.sendBatch("events", 100);
+        long position = node.sendBatch("events", 300);
+        long untilMs = node.put("a");
+        node.put("b");
+        node.sendBatch("events", 50);
+        node.backUp(store, 0);
+        try (BackedUpNode restored = restore(store, untilMs, KEEP_ALL)) {
+            assertThat(restored.readableCount("events")).isEqualTo(400);
+        }
+        BackupPiece piece = BackupManifest.read(store, BackupManifest.ids(store).get(0)).shards().get(0).log().stream()
+                .filter(each -> each.position() + each.bytes() > position)
+                .findFirst()
+                .orElseThrow();
+        flip(folder.resolve("backups").resolve(piece.name()), (int) (position - piece.position()) + 200);
+
+        List<String> missing =
+                Restore.of(store, null, Restore.EVERYTHING).salvaging(true).into(folder.resolve("salvaged"), options());
+
+        assertThat(missing).singleElement().asString().contains("topic events, partition 0, offsets 100 to 399, ");
+        assertThat(open("salvaged", KEEP_ALL).readableCount("events")).isEqualTo(150);
     }
 
     @Test

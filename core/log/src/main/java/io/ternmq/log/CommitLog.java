@@ -376,13 +376,14 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /** Like {@link #appendMoved}, for a batch that is {@linkplain QueueIndex#isBatchWhole whole}. */
-    public void appendMovedBatch(MessageRecord batch, int queueNo, BatchSummary summary, List<BatchRow.Alias> aliases) {
+    public long appendMovedBatch(MessageRecord batch, int queueNo, BatchSummary summary, List<BatchRow.Alias> aliases) {
         checkLimits(
                 limits.messageProblem(batch.length(), 0),
                 CommandLimits.batchBytes(batch.length(), summary, aliases.size()));
         checkpointsTurn = true;
-        entries.appendMoved(batch.buffer(), batch.recordIndex(), batch.length());
+        long position = entries.appendMoved(batch.buffer(), batch.recordIndex(), batch.length());
         entries.addBatchRow(RecordKind.MOVED, queueNo, summary, aliases);
+        return position;
     }
 
     /**

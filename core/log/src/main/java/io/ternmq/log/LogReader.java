@@ -42,6 +42,12 @@ public final class LogReader {
     /** A record's location takes two longs: its position, then its {@link IndexedSize} and checksum. */
     public static final int LONGS_PER_LOCATION = 2;
 
+    /**
+     * The expanded size of the batches that one {@link #locate} may select from. The index has only their messages' mean
+     * size, so a few messages can be as large as their batches.
+     */
+    private static final long LOCATED_BATCHES_BYTES_MAX = 4 << 20;
+
     private final SegmentFiles files;
     private final Indexes indexes;
     private final CorruptionTracker corruptionTracker;
@@ -134,7 +140,7 @@ public final class LogReader {
 
     /**
      * Selects the same messages as {@link #read}, but collects only their locations from the index, so that another
-     * replica can read the records.
+     * replica can read the records. It may select fewer from large batches, or none.
      *
      * @param fromOffset within the queue's range
      * @param endPosition the selection stops at the first matching record that ends after this position
@@ -151,6 +157,8 @@ public final class LogReader {
         long offset = fromOffset;
         int count = 0;
         int bytes = 0;
+        long batchPosition = -1;
+        long batchesBytes = 0;
         for (int scanned = 0; scanned < limits.scanCountMax(); scanned += entries.count() + entries.skippedCount()) {
             int wanted = filter == TagFilter.ALL ? limits.countMax() : limits.scanCountMax() - scanned;
             if (indexes.queues().copy(queueNo, offset, Math.min(wanted, entries.capacity()), entries) == 0) {
@@ -159,7 +167,12 @@ public final class LogReader {
             for (int i = 0; i < entries.count(); i++) {
                 int size = entries.size(i);
                 if (size > 0 && filter.matches(entries.tagHash(i))) {
-                    boolean fits = count == 0 || bytes + (long) size <= limits.bytesMax();
+                    if (entries.isBatched(i) && entries.recordPosition(i) != batchPosition) {
+                        batchPosition = entries.recordPosition(i);
+                        batchesBytes += (long) size * entries.countInRecord(i);
+                    }
+                    boolean fits = batchesBytes <= LOCATED_BATCHES_BYTES_MAX
+                            && (count == 0 || bytes + (long) size <= limits.bytesMax());
                     if (!fits || entries.recordPosition(i) + entries.storedBytes(i) > endPosition) {
                         return new ReadResult(offset, count, bytes, 0, ReadResult.End.LIMIT);
                     }

@@ -197,10 +197,16 @@ final class SpanReader {
                 isBaseUnreadable ? scratch.deltas().basePosition() : position - IndexedSize.indexInRecord(size, crc);
         int bytes = isBaseUnreadable ? scratch.deltas().baseBytesMax() : IndexedSize.storedBytes(size);
         if (!reportAndAwait(begin, bytes, "cannot be read: " + (problem == null ? "" : problem.getMessage()))) {
-            return UNREADABLE;
+            return skipBatchIfUnreadable(UNREADABLE, begin);
         }
         long unused = acquire(position);
-        return readOne(position, size, crc);
+        return skipBatchIfUnreadable(readOne(position, size, crc), begin);
+    }
+
+    /** A failing read may take seconds, so it is not repeated for a batch's other messages. */
+    private int skipBatchIfUnreadable(int result, long recordPosition) {
+        corruptBatchPosition = result == UNREADABLE ? recordPosition : corruptBatchPosition;
+        return result;
     }
 
     /** Returns whether the range is worth reading again. */

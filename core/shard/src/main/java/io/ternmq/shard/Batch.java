@@ -432,7 +432,7 @@ final class Batch implements Decision, StagedChanges.Target {
 
     @Override
     public void moveBatch(MessageRecord batch, BatchSummary summary, int queueNo) {
-        log.appendMovedBatch(batch, queueNo, summary, FormerPosition.aliases(batch));
+        long unused = log.appendMovedBatch(batch, queueNo, summary, FormerPosition.aliases(batch));
         bytes += batch.length();
     }
 

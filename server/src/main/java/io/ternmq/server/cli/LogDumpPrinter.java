@@ -59,6 +59,9 @@ final class LogDumpPrinter implements LogDump.Visitor {
         Map<String, Object> fields = beginRow("message", row, length);
         fields.put("queueNo", row.queueNo());
         fields.put("offset", row.queueOffset());
+        if (row.count() > 1) {
+            fields.put("count", row.count());
+        }
         String problem = messageRecord.wrap(buffer, index, length).validate();
         if (problem == null) {
             fields.put("topic", messageRecord.topic());

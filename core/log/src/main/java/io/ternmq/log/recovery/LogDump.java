@@ -67,9 +67,17 @@ public final class LogDump implements AutoCloseable {
      * @param queueNo the destination queue; -1 for a control record
      * @param queueOffset the offset in that queue; -1 for a control record
      * @param valid whether the record's checksum matches, and that of its batch's shared fields
+     * @param count the number of offsets, which exceeds 1 only for a corrupt stored batch
      */
     public record Row(
-            long position, int kind, int queueNo, long queueOffset, int tagHash, int keyCount, boolean valid) {}
+            long position,
+            int kind,
+            int queueNo,
+            long queueOffset,
+            int tagHash,
+            int keyCount,
+            boolean valid,
+            int count) {}
 
     /**
      * How many times a position is read before it counts as corrupt. A running server may still be writing at that
@@ -171,14 +179,15 @@ public final class LogDump implements AutoCloseable {
         entry.beginRows();
         while (more && entry.nextRow()) {
             BatchRow batch = entry.row().batch();
-            more = batch == null ? visitRow(entry, visitor) : visitBatch(entry, batch, visitor);
+            more = (batch == null || !entry.isRecordValid())
+                    ? visitRow(entry, visitor)
+                    : visitBatch(entry, batch, visitor);
         }
         return more;
     }
 
     private static boolean visitBatch(EntryView entry, BatchRow batch, Visitor visitor) {
-        MessageRecord stored = Objects.requireNonNull(entry.message());
-        DecompressedBatch messages = entry.isRecordValid() ? new DecompressedBatch(stored) : null;
+        var messages = new DecompressedBatch(Objects.requireNonNull(entry.message()));
         var expander = new BatchExpander();
         boolean more = true;
         for (int i = 0; more && i < batch.count(); i++) {
@@ -189,8 +198,9 @@ public final class LogDump implements AutoCloseable {
                     entry.row().queueOffset(0) + i,
                     batch.tagHash(i),
                     0,
-                    messages != null);
-            MessageRecord message = messages == null ? stored : expander.expand(messages, i);
+                    true,
+                    1);
+            MessageRecord message = expander.expand(messages, i);
             more = visitor.message(row, message.buffer(), message.recordIndex(), message.length());
         }
         return more;
@@ -207,7 +217,8 @@ public final class LogDump implements AutoCloseable {
                 routed ? entry.row().queueOffset(0) : -1,
                 routed ? entry.row().tagHash(0) : 0,
                 entry.row().keyCount(),
-                entry.isRecordValid() && (message != null || !isMessage));
+                entry.isRecordValid() && (message != null || !isMessage),
+                entry.row().messageCount());
         if (message != null) {
             return visitor.message(record, message.buffer(), message.recordIndex(), message.length());
         }

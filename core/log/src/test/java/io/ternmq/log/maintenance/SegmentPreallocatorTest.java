@@ -21,7 +21,7 @@ class SegmentPreallocatorTest {
         fixture.open();
 
         assertThat(zerosAfterWriting(0, 1)).isPositive();
-        assertThat(zerosAfterWriting(2 * MIB, 1_000)).isPositive();
+        assertThat(zerosAfterWriting(2 * MIB, 1_000)).isZero();
         assertThat(zerosAfterWriting(4 * MIB, 10)).isPositive();
         assertThat(zerosAfterWriting(4 * MIB, 1_000)).isZero();
         assertThat(zerosAfterWriting(14 * MIB, 50)).isZero();

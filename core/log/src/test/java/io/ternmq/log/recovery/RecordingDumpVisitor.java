@@ -7,7 +7,7 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 
 /** Records what a dump visits. */
-record RecordingDumpVisitor(List<String> seen) implements LogDump.Visitor {
+public record RecordingDumpVisitor(List<String> seen) implements LogDump.Visitor {
     @Override
     public boolean entry(LogDump.Entry entry) {
         return seen.add("entry " + entry.entryIndex());
