@@ -18,6 +18,7 @@ import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.tail.QueueWatch;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
@@ -198,6 +199,8 @@ final class QueueReads<M extends TailedMessage> {
         }
         long end = first >= bound || !unresolved.isEmpty() ? 0 : Math.min(bound, first + ROUND_BYTES);
         runs.removeIf(run -> run.firstPosition >= end && keep(run));
+        // Compressed batches fill the chunk early. In log order, the queues behind its end need not be read.
+        runs.sort(Comparator.comparingLong(run -> run.firstPosition));
         if (end == 0 && first != Long.MAX_VALUE && !isPollScheduled) {
             // Poll again shortly. The queue watch has not yet reported these messages as committed, and its wake-up
             // signal may already have been consumed above.
@@ -354,7 +357,7 @@ final class QueueReads<M extends TailedMessage> {
             while (current < runs.size() && runs.get(current).isComplete) {
                 current++;
             }
-            if (current < runs.size()) {
+            if (current < runs.size() && runs.get(current).firstPosition < chunk.end(end)) {
                 Run run = runs.get(current);
                 int count = (int) Math.max(1, Math.min(COUNT_MAX, index.endBefore(run.queueNo, end) - run.nextOffset));
                 context.messaging()

@@ -7,6 +7,7 @@ import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
+import io.ternmq.log.TestBatches;
 import io.ternmq.log.fault.LogFailedException;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.MessageRecord;
@@ -148,15 +149,29 @@ final class CleanerSimulation {
     }
 
     private void put() {
+        List<TestBatches.Item> items = new ArrayList<>();
         for (int i = random.nextInt(6); i >= 0; i--) {
             String key = "key" + Math.min(random.nextInt(KEYS), random.nextInt(KEYS));
             String value = random.nextInt(6) == 0 ? "" : random.nextInt() + "v".repeat(random.nextInt(600));
-            ShardFixture.Sent sent = shard.send(TOPIC, 0, value, Map.of(PropertyNames.KEYS, key));
-            shard.work();
-            assertThat(sent.stored).isTrue();
-            var message = new Message(sent.message(0).queueOffset(), key, value, sent.storeTimeMs());
+            items.add(new TestBatches.Item(key, value, ""));
+        }
+        if (random.nextBoolean()) {
+            expect(shard.sendBatch(TOPIC, 0, random.nextBoolean(), items), items);
+        } else {
+            for (TestBatches.Item item : items) {
+                expect(shard.send(TOPIC, 0, item.body(), Map.of(PropertyNames.KEYS, item.key())), List.of(item));
+            }
+        }
+    }
+
+    private void expect(ShardFixture.Sent sent, List<TestBatches.Item> items) {
+        shard.work();
+        assertThat(sent.stored).isTrue();
+        long offset = sent.message(0).queueOffset();
+        for (TestBatches.Item item : items) {
+            var message = new Message(offset++, item.key(), item.body(), sent.storeTimeMs());
             present.put(message.offset, message);
-            latest.put(key, message);
+            latest.put(message.key, message);
         }
     }
 

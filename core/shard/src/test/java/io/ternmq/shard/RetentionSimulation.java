@@ -3,11 +3,13 @@ package io.ternmq.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.CommitLog;
+import io.ternmq.log.KeySearch;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
+import io.ternmq.log.TestBatches;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;
@@ -35,7 +37,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
-import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -177,7 +178,8 @@ final class RetentionSimulation {
             case 4, 5 -> putState();
             case 6 -> sendTimed();
             case 7, 8, 9, 10, 11 -> consume(queues.get(random.nextBoolean() ? 3 * QUEUES : queues.indexOf(queue)));
-            case 12, 13, 14, 15, 16, 17, 18, 19 -> send(queue);
+            case 12, 13, 14 -> sendBatch(queue);
+            case 15, 16, 17, 18, 19 -> send(queue);
             case 20, 21, 22, 23, 24, 25 -> send(queues.get(QUEUES)); // short-lived, unless it was changed
             default -> advance();
         }
@@ -217,6 +219,28 @@ final class RetentionSimulation {
             } else {
                 queue.acknowledged.put(-1L - nextValue, new Stored("", "", 0, 0, message.length())); // may be stored
             }
+        }
+    }
+
+    private void sendBatch(Queue queue) {
+        List<TestBatches.Item> items = new ArrayList<>();
+        for (int i = random.nextInt(80); i >= 0; i--) {
+            String key = "key" + nextValue++;
+            items.add(new TestBatches.Item(key, key + "v".repeat(random.nextInt(200)), i % 30 == 29 ? "red" : ""));
+        }
+        ShardFixture.Sent sent = shard.sendBatch(queue.topic, queue.id, random.nextBoolean(), items);
+        EncodedMessage batch = sent.message(0);
+        sentBytes += batch.logBytes();
+        if (!sent.stored) {
+            queue.acknowledged.put(-1L - nextValue, new Stored("", "", 0, 0, batch.length())); // may be stored
+            return;
+        }
+        for (int i = 0; i < items.size(); i++) {
+            int share = (batch.length() + i) / items.size();
+            queue.acknowledged.put(
+                    batch.queueOffset() + i,
+                    new Stored(
+                            items.get(i).body(), items.get(i).key(), batch.position() + i, sent.storeTimeMs(), share));
         }
     }
 
@@ -428,12 +452,8 @@ final class RetentionSimulation {
         if (known == null) {
             return;
         }
-        LongArrayList byKey = new LongArrayList();
-        try {
-            int unused = log.keys().find(KeyHash.of(queue.topic, known.key()), 0, Long.MAX_VALUE, 16, byKey);
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
+        long[] byKey =
+                new KeySearch(log.keys(), log.reader(), scratch).find(queue.topic, known.key(), 0, Long.MAX_VALUE, 16);
         assertThat(byKey).as("positions of %s", known.key()).contains(message.getValue());
         assertThat(FormerPosition.read(
                         log.reader(),

@@ -8,6 +8,7 @@ import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
+import io.ternmq.log.TestBatches;
 import io.ternmq.log.TurnedClock;
 import io.ternmq.log.append.EntryCommitter;
 import io.ternmq.log.fault.LogFailedException;
@@ -298,6 +299,16 @@ final class ShardFixture implements AutoCloseable {
         Topic known = Objects.requireNonNull(shard.catalog().topic(topic), topic);
         Sent sent = new Sent(known.queueNo(queueId), message(topic, queueId, body, properties));
         assertThat(shard.submit(sent)).isTrue();
+        return sent;
+    }
+
+    Sent sendBatch(String topic, int queueId, boolean isCompressed, List<TestBatches.Item> items) {
+        var batch = TestBatches.whole(topic, queueId, isCompressed, items);
+        Sent sent = new Sent(
+                Objects.requireNonNull(shard.catalog().topic(topic), topic).queueNo(queueId),
+                EncodedMessage.ofBatch(batch.buffer(), 0, batch.buffer().capacity(), batch.summary()));
+        assertThat(shard.submit(sent)).isTrue();
+        work();
         return sent;
     }
 

@@ -539,7 +539,7 @@ class TopicRetentionTest {
         assertThat(shard.log().startPosition()).isGreaterThan(end);
     }
 
-    private static LogTail newTail() {
+    static LogTail newTail() {
         return new LogTail(new TopicSelection() {
             @Override
             public boolean include(String topic) {

@@ -79,8 +79,8 @@ public final class Compaction implements Relocator {
     private final WholeBatches wholeBatches = new WholeBatches();
     private @Nullable BatchValidator validator;
 
-    /** The old position of the last batch that was moved whole. The index still has it until the copy is durable. */
-    private long movedBatchPosition = -1;
+    /** The position that the index has for the batch that was just moved whole or dropped as corrupt. */
+    private long finishedBatchPosition = -1;
     /** Whether the scan was begun by {@link #scanRetained}. */
     private boolean movesAll;
     /** Whether the cursor is on a retained message that still has to be moved. */
@@ -163,7 +163,7 @@ public final class Compaction implements Relocator {
 
     private void begin(CompactionScan next) {
         scan = next;
-        movedBatchPosition = -1;
+        finishedBatchPosition = -1;
         moving = false;
         log.wakeBackground();
     }
@@ -259,20 +259,20 @@ public final class Compaction implements Relocator {
                 return;
             }
             bytes += movedBytes;
-            hasCurrent = skipMoved(retained);
+            hasCurrent = skipFinished(retained);
         }
     }
 
-    /** Advances to the next message that has not been moved with its batch, and returns whether there is one. */
-    private boolean skipMoved(RetainedOffsets retained) {
+    /** Advances to the next message that is not in the finished batch, and returns whether there is one. */
+    private boolean skipFinished(RetainedOffsets retained) {
         boolean hasNext = retained.advance();
         while (hasNext
-                && movedBatchPosition >= 0
+                && finishedBatchPosition >= 0
                 && log.queues().copyOne(retained.queueNo(), retained.offset(), entry)
-                && entry.recordPosition(0) == movedBatchPosition) {
+                && entry.recordPosition(0) == finishedBatchPosition) {
             hasNext = retained.advance();
         }
-        movedBatchPosition = -1;
+        finishedBatchPosition = -1;
         return hasNext;
     }
 
@@ -283,7 +283,7 @@ public final class Compaction implements Relocator {
             return -1;
         }
         decision.moveBatch(batch, summary, queueNo);
-        movedBatchPosition = batch.position();
+        finishedBatchPosition = batch.position();
         retryDeadlineMs = 0;
         return Math.max(batch.length(), summary.recordsBytes() / COMPRESSION_RATIO_MAX);
     }
@@ -339,6 +339,8 @@ public final class Compaction implements Relocator {
             retryDeadlineMs = 0;
             return size;
         }
+        // Reading the batch again for each of its other messages would block the shard.
+        finishedBatchPosition = status == ReadStatus.DAMAGED && entry.isBatched(0) ? entry.recordPosition(0) : -1;
         return 0;
     }
 

@@ -211,7 +211,8 @@ final class CompactionScan {
             }
             if (entries.offset(i) >= keptOffset) {
                 int size = copyBytes(queueNo, i);
-                candidates.add(new Candidate(queueNo, entries.offset(i), position, size, null, false));
+                candidates.add(new Candidate(
+                        queueNo, entries.offset(i), position, size + expiredBytes(queueNo, i), null, false));
                 keptBytes += size;
                 continue;
             }
@@ -226,6 +227,13 @@ final class CompactionScan {
             nextQueue++;
             beginQueue();
         }
+    }
+
+    /** Returns the size of the expired messages that are copied along, because they share the first message's batch. */
+    private int expiredBytes(int queueNo, int i) {
+        boolean isFirstOfWholeBatch = wholeBatches.include(log.queues(), queueNo, entries, i)
+                && entries.offset(i) == log.queues().trimmedOffset(queueNo);
+        return isFirstOfWholeBatch ? entries.indexInRecord(i) * Compaction.logBytes(entries, i) : 0;
     }
 
     private int copyBytes(int queueNo, int i) {

@@ -119,7 +119,9 @@ public final class LeasedMessageReader implements RecordSink {
         ReadLimits limits = new ReadLimits(count, bytesMax, count);
         ReadResult result = log.read(queueNo, offsets[next], limits, TagFilter.ALL, this, scratch);
         skipBefore(result.nextOffset(), runEnd);
-        while (next < runEnd) {
+        // Later messages must not overtake one that did not fit, since they may have its ordering key.
+        int overflowEnd = next < runEnd ? offsets.length : runEnd;
+        while (next < overflowEnd) {
             deliveryPlan.overflow().addLong(offsets[next++]);
         }
     }

@@ -11,6 +11,7 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.command.TopicDeletion;
+import io.ternmq.shard.compaction.WholeBatches;
 import io.ternmq.shard.record.QueuesTrimmed;
 import io.ternmq.shard.retention.TopicTally.Kind;
 import io.ternmq.shard.state.ShardState;
@@ -282,7 +283,8 @@ public final class Expiry {
         current.remove(Names.HALF_TOPIC);
         tallies = current;
         if (source == null) {
-            source = new QueueTally.Source(log, new IndexEntries(ENTRIES_PER_COPY), new ReadScratch());
+            source = new QueueTally.Source(
+                    log, new IndexEntries(ENTRIES_PER_COPY), new ReadScratch(), new WholeBatches());
         }
         surveyedStart = log.startPosition();
         surveyedEnd = log.committedPosition();

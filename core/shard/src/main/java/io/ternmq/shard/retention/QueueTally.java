@@ -5,6 +5,7 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.shard.compaction.AgeSearch;
 import io.ternmq.shard.compaction.Compaction;
+import io.ternmq.shard.compaction.WholeBatches;
 import java.util.function.LongPredicate;
 
 /**
@@ -19,8 +20,11 @@ final class QueueTally {
     private long logBytes;
     private long bytes;
 
+    /** Messages grow when they are moved out of their batch. If some may be, the log's next trim causes a recount. */
+    private long recountAfterStart = Long.MAX_VALUE;
+
     /** The log, with the buffers that all tallies share. */
-    record Source(CommitLog log, IndexEntries entries, ReadScratch scratch) {}
+    record Source(CommitLog log, IndexEntries entries, ReadScratch scratch, WholeBatches wholeBatches) {}
 
     QueueTally(int queueNo) {
         this.queueNo = queueNo;
@@ -43,6 +47,11 @@ final class QueueTally {
 
     /** Counts the next batch of messages before the offset, and returns whether all of them are now counted. */
     boolean countTo(long offset, Source source) {
+        long startPosition = source.log().startPosition();
+        if (startPosition > recountAfterStart) {
+            restartAt(first);
+        }
+        source.wholeBatches().forget();
         IndexEntries entries = source.entries();
         int copied = end < offset ? source.log().queues().copy(queueNo, end, entries.capacity(), entries) : 0;
         if (restartIfOvertaken(source)) {
@@ -51,6 +60,11 @@ final class QueueTally {
         for (int i = 0; i < copied; i++) {
             logBytes += Compaction.logBytes(entries, i);
             bytes += entries.retainedBytes(i);
+            if (recountAfterStart > startPosition
+                    && entries.isBatched(i)
+                    && !source.wholeBatches().include(source.log().queues(), queueNo, entries, i)) {
+                recountAfterStart = startPosition;
+            }
         }
         end = copied == 0 ? end : entries.firstOffset() + copied;
         return copied == 0 || end >= offset;
@@ -62,11 +76,16 @@ final class QueueTally {
         if (min <= first) {
             return false;
         }
-        first = min;
-        end = min;
+        restartAt(min);
+        return true;
+    }
+
+    private void restartAt(long offset) {
+        first = offset;
+        end = offset;
         logBytes = 0;
         bytes = 0;
-        return true;
+        recountAfterStart = Long.MAX_VALUE;
     }
 
     /**

@@ -17,6 +17,7 @@ import io.ternmq.shard.command.FormerPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.agrona.collections.MutableLong;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,10 +29,14 @@ public final class LogTail {
     /** The chunk size, measured from the first selected message. */
     private static final int CHUNK_BYTES = 1024 * 1024;
 
+    /** The expanded size of a chunk's messages from stored batches, unless there is only one. */
+    private static final int EXPANDED_BYTES_MAX = 2 * CHUNK_BYTES;
+
+    private static final int ENTRIES_PER_COPY = 256;
     private static final int COUNT_MAX = 4_096;
 
     private final TopicSelection selection;
-    private final IndexEntries entry = new IndexEntries(1);
+    private final IndexEntries entry = new IndexEntries(ENTRIES_PER_COPY);
     private final MessageRecord record = new MessageRecord();
     private final List<Queue> queues = new ArrayList<>();
     private @Nullable CommitLog seenLog;
@@ -88,7 +93,13 @@ public final class LogTail {
         long first = Math.max(from, firstPosition(log, scratch));
         long end = first >= committed ? committed : Math.min(committed, first + CHUNK_BYTES);
         if (first < committed) {
-            for (Queue queue : queues) {
+            List<Queue> unread = queues.stream()
+                    .filter(queue -> log.queues().maxOffset(queue.number) > queue.next)
+                    .toList();
+            while (end > first + 1 && expandsTooFar(log, unread, end, scratch)) {
+                end = (first + end) >>> 1;
+            }
+            for (Queue queue : unread) {
                 read(log, queue, from, end, consumer, scratch);
             }
         }
@@ -125,6 +136,53 @@ public final class LogTail {
         seenCatalog = catalog;
         seenTopics = topicsNow;
         seenSelection = selectionNow;
+    }
+
+    private boolean expandsTooFar(CommitLog log, List<Queue> unread, long end, ReadScratch scratch) {
+        long bytesLeft = EXPANDED_BYTES_MAX;
+        for (int i = 0; i < unread.size() && bytesLeft >= 0; i++) {
+            Queue queue = unread.get(i);
+            bytesLeft -= expandedBytes(log, queue, endBefore(log, queue, end, scratch), bytesLeft, scratch);
+        }
+        return bytesLeft < 0;
+    }
+
+    /** Adds up the unread messages of batches before an offset, until they exceed the limit. */
+    private long expandedBytes(CommitLog log, Queue queue, long until, long bytesMax, ReadScratch scratch) {
+        long bytes = 0;
+        long next = queue.next;
+        while (next < until
+                && bytes <= bytesMax
+                && log.queues().copy(queue.number, next, (int) Math.min(ENTRIES_PER_COPY, until - next), entry) > 0) {
+            next = entry.firstOffset();
+            for (int i = 0; i < entry.count() && next < until && bytes <= bytesMax; ) {
+                int count = (int) Math.min(entry.countInRecord(i) - entry.indexInRecord(i), until - next);
+                if (entry.isBatched(i)) {
+                    // The index has the mean size, which says nothing about a part of the batch.
+                    bytes += count == entry.countInRecord(i)
+                            ? (long) count * entry.size(i)
+                            : measure(log, queue, next, count, scratch);
+                }
+                next += count;
+                i += count;
+            }
+        }
+        return bytes;
+    }
+
+    private static long measure(CommitLog log, Queue queue, long from, int count, ReadScratch scratch) {
+        var bytes = new MutableLong();
+        RecordSink sink = (buffer, index, length, offset) ->
+                offset < from + count && bytes.addAndGet(length) <= EXPANDED_BYTES_MAX;
+        log.reader()
+                .read(
+                        queue.number,
+                        from,
+                        new ReadLimits(count, Integer.MAX_VALUE, count),
+                        TagFilter.ALL,
+                        sink,
+                        scratch);
+        return bytes.get();
     }
 
     /** Returns the position of the first unread message, or {@link Long#MAX_VALUE} if there is none. */
