@@ -116,6 +116,10 @@ class MessageFieldsTest {
                         .extracting(ReceivedMessage::id)
                         .as(name)
                         .containsOnly(first.id(), second.id());
+                ReceivedMessage resent = stored.find(stored.resend(first.id())).orElseThrow();
+                assertThat(resent.partition().id())
+                        .as(name)
+                        .isEqualTo(first.partition().id());
             });
         }
     }

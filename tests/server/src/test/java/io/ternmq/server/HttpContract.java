@@ -93,6 +93,7 @@ final class HttpContract {
                         dynamicTest("a batch by key routes each message as if it were sent alone", this::batchByKey),
                         dynamicTest("a key combines with other filters, and is exported", this::keyWithFilters),
                         dynamicTest("binary fields are sent, found by key, and follow an edit", this::binaryFields),
+                        dynamicTest("a binary key selects the partition", this::binaryKeyRouting),
                         dynamicTest("a flag without a value is honoured", this::bareFlag),
                         dynamicTest("an ordered group gets one key's messages in order", this::orderedGroup),
                         dynamicTest("a lease ends by extension, expiry or a nack", this::leases),
@@ -256,6 +257,14 @@ final class HttpContract {
                 .isTrue();
         assertThat(api.text("GET", "topics/keyed/messages/export?key=a", "").lines())
                 .hasSize(3);
+    }
+
+    private void binaryKeyRouting() throws Exception {
+        topic("binary-routed", 4);
+        String send = "topics/binary-routed/messages?binary-key=AP8";
+        for (int offset = 0; offset < 3; offset++) {
+            assertThat(api.text("POST", send, "{}")).contains("\"offset\":" + offset);
+        }
     }
 
     private void binaryFields() throws Exception {

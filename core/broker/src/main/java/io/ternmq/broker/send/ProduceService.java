@@ -520,7 +520,7 @@ public final class ProduceService {
         if (writer.properties().isOrdered()) {
             key = writer.property(PropertyNames.SHARDING_KEY);
         } else if (writer.properties().isKeyed()) {
-            key = Partitioner.firstKey(writer.property(PropertyNames.KEYS));
+            key = Partitioner.key(writer::property);
         }
         return key != null
                 ? Partitioner.queue(topic, key)

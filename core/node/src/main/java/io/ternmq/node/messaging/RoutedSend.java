@@ -1,5 +1,6 @@
 package io.ternmq.node.messaging;
 
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.node.Caller;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
@@ -77,7 +78,7 @@ final class RoutedSend implements Callback<Sent> {
             storeByKey(layout -> {
                 routeSize = chooser.routeSize(layout);
                 return layout.isCompacted() && send.property(PropertyNames.SHARDING_KEY) == null
-                        ? chooser.byCompactedKey(layout, send.property(PropertyNames.KEYS))
+                        ? chooser.byCompactedKey(layout, MessageKeys.escape(key))
                         : chooser.byOrderingKey(layout, key);
             });
         } else {

@@ -5,6 +5,7 @@ import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.partition.PartitionMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,13 @@ public final class Partitioner {
      */
     public static @Nullable String routingKey(Map<String, String> properties) {
         String orderingKey = properties.get(PropertyNames.SHARDING_KEY);
-        return orderingKey != null ? orderingKey : firstKey(properties.get(PropertyNames.KEYS));
+        return orderingKey != null ? orderingKey : key(properties::get);
+    }
+
+    /** Returns the first key, or else the binary key in its stored form; null if there is neither. */
+    public static @Nullable String key(Function<String, @Nullable String> property) {
+        String first = firstKey(property.apply(PropertyNames.KEYS));
+        return first != null ? first : property.apply(PropertyNames.BINARY_KEY);
     }
 
     /** Returns null if there is no key. */
