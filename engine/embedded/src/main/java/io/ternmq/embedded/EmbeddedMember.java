@@ -122,7 +122,7 @@ final class EmbeddedMember implements GroupMember {
         @Override
         public long bytes() {
             return messages().stream()
-                    .mapToLong(each -> each.message().body().length)
+                    .mapToLong(each -> each.message().contentBytes())
                     .sum();
         }
 

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** A message as read from an engine. Immutable. */
 public final class StoredMessage {
     private static final int KEYS_SHOWN = 100;
+    private static final byte[] NO_BYTES = {};
     private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
 
     private final Partition partition;
@@ -46,6 +47,11 @@ public final class StoredMessage {
     public interface OrderingKeyDecoder {
         /** Returns the empty string for a message without one. */
         String orderingKey();
+
+        /** Returns the encoded properties, without a copy; none if the decoder shares those of another message. */
+        default byte[] properties() {
+            return NO_BYTES;
+        }
     }
 
     public StoredMessage(
@@ -111,6 +117,28 @@ public final class StoredMessage {
 
     public String id() {
         return details().id();
+    }
+
+    /** Estimates the size of the body, keys and headers for memory budgets, without decoding them. */
+    public long contentBytes() {
+        if (decoder instanceof OrderingKeyDecoder encoded) {
+            return (long) body.length + encoded.properties().length;
+        }
+        if (origin() instanceof StoredMessage original) {
+            return original.contentBytes();
+        }
+        Map<String, String> reserved = origin() instanceof StoredFields fields ? fields.reserved() : Map.of();
+        return body.length + length(reserved, Map.of()) + length(properties(), reserved);
+    }
+
+    private static long length(Map<String, String> properties, Map<String, String> counted) {
+        long chars = 0;
+        for (Map.Entry<String, String> property : properties.entrySet()) {
+            if (!counted.containsKey(property.getKey())) {
+                chars += (long) property.getKey().length() + property.getValue().length();
+            }
+        }
+        return chars;
     }
 
     /** Returns the uncompressed body, without a copy. */

@@ -79,7 +79,7 @@ final class LaneRouting {
                 each.row = each.route == Route.UNDECIDED ? row : null;
             } else if (row != null && each.lease == 0) {
                 each.row = waitingBytes > WAITING_BYTES_MAX ? null : row;
-                waitingBytes += row.body().length;
+                waitingBytes += row.heapBytes();
             }
         }
         offers.values().stream()

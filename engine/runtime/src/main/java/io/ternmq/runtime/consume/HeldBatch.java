@@ -13,7 +13,7 @@ final class HeldBatch {
     private final Engine engine;
     private final GroupMember member;
     private final List<HeldMessage> messages;
-    private final long bodyBytes;
+    private final long contentBytes;
     private final AtomicInteger openCount;
 
     HeldBatch(Engine engine, GroupMember member, List<LeasedMessage> leases) {
@@ -23,9 +23,9 @@ final class HeldBatch {
         long bytes = 0;
         for (LeasedMessage lease : leases) {
             messages.add(new HeldMessage(lease, this));
-            bytes += lease.message().body().length;
+            bytes += lease.message().contentBytes();
         }
-        bodyBytes = bytes;
+        contentBytes = bytes;
         openCount = new AtomicInteger(messages.size());
     }
 
@@ -41,8 +41,8 @@ final class HeldBatch {
         return messages;
     }
 
-    long bodyBytes() {
-        return bodyBytes;
+    long contentBytes() {
+        return contentBytes;
     }
 
     /** Marks one message as finished and returns whether it was the last. */

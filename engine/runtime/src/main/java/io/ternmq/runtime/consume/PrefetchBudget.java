@@ -33,7 +33,7 @@ final class PrefetchBudget {
      */
     static final int ADAPTIVE_MAX = 2_048;
 
-    /** Throughput-based prefetch is suspended while this many body bytes are held. */
+    /** Throughput-based prefetch is suspended while this many bytes of bodies, keys and headers are held. */
     static final long BYTES_MAX = 16L << 20;
 
     /** The minimum interval for measuring throughput. */
@@ -64,10 +64,10 @@ final class PrefetchBudget {
         this.measuredNs = nowNs;
     }
 
-    synchronized void add(int messages, long bodyBytes) {
+    synchronized void add(int messages, long contentBytes) {
         receivedCount += messages;
         count.addAndGet(messages);
-        bytes.addAndGet(bodyBytes);
+        bytes.addAndGet(contentBytes);
     }
 
     /** Removes finished messages and returns how many are still held. */
@@ -110,8 +110,8 @@ final class PrefetchBudget {
         return held - countMax;
     }
 
-    void removeBytes(long bodyBytes) {
-        bytes.addAndGet(-bodyBytes);
+    void removeBytes(long contentBytes) {
+        bytes.addAndGet(-contentBytes);
     }
 
     boolean hasBytesLeft() {

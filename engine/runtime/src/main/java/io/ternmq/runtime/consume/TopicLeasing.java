@@ -222,7 +222,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
         } else {
             HeldBatch batch = new HeldBatch(engine, member, leases);
             hold.add(batch);
-            ended(open, leases.size(), batch.bodyBytes());
+            ended(open, leases.size(), batch.contentBytes());
             dispatch(batch.messages());
             checkPaceLater();
         }
@@ -322,8 +322,8 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
     }
 
     @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
-    private synchronized void ended(CompletableFuture<List<LeasedMessage>> open, int count, long bodyBytes) {
-        budget.add(count, bodyBytes);
+    private synchronized void ended(CompletableFuture<List<LeasedMessage>> open, int count, long contentBytes) {
+        budget.add(count, contentBytes);
         drainsBacklog = count > GroupMember.RECEIVE_MAX;
         receives.remove(open);
         receiveAtCount = Math.max(0, dueAtCount());
@@ -386,7 +386,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
             HeldBatch batch = messages.get(i).batch();
             if (batch.release()) {
                 hold.remove(batch);
-                budget.removeBytes(batch.bodyBytes());
+                budget.removeBytes(batch.contentBytes());
             }
         }
     }
