@@ -117,7 +117,9 @@ class DatabaseRepartitionTest {
             Producer producer = mq.producer().timeout(PATIENCE).open();
             mq.admin().putTopic("recalled", 2);
             SendReceipt cancelled = producer.send(message("recalled", 0, 0).delay(Duration.ofHours(1)));
-            producer.send(message("recalled", 0, 1).delay(Duration.ofHours(1)));
+            producer.send(message("recalled", 0, 1)
+                    .property("large", "x".repeat(40_000))
+                    .delay(Duration.ofHours(1)));
             mq.admin().putTopic("recalled", 5);
             connection.setAutoCommit(false);
             try (Connection pausing = database.connect();

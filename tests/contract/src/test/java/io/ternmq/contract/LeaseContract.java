@@ -95,7 +95,12 @@ abstract class LeaseContract extends TopicContract {
     @Test
     void aBlockedKeyIsListedAndContinuesAfterASkip() {
         for (String body : List.of("poison", "second", "third")) {
-            mq.send(Message.to(topic).orderingGroup("k").body(body));
+            // escaped as JSON, this is so large that a database reads it with a separate query
+            String padding = "\"".repeat(body.equals("second") ? 17_000 : 1);
+            mq.send(Message.to(topic)
+                    .orderingGroup("k")
+                    .property("padding", padding)
+                    .body(body));
         }
         List<String> handled = new CopyOnWriteArrayList<>();
         mq.consumer(group)

@@ -10,7 +10,6 @@ import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
 import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
 import io.ternmq.jdbc.consume.StoredProgress;
 import io.ternmq.protocol.partition.ParkedKey;
-import io.ternmq.protocol.partition.Unfinished;
 import io.ternmq.runtime.message.EpochMillis;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,6 +17,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -150,7 +150,7 @@ record DatabaseOffsetAdmin(AdminContext context) implements OffsetAdmin {
     private List<BlockedKeyView> blockedKeys(PartitionLag lag) {
         LogRange range = lag.range();
         Function<StoredProgress.Pending, LogRows.Location> location = one -> new LogRows.Location(range, one.offset());
-        Map<LogRows.Location, String> keys = context.rows()
+        Map<LogRows.Location, LogRows.HashedKey> keys = context.rows()
                 .orderingKeys(lag.pending().stream()
                         .filter(one -> one.offset() >= range.begin())
                         .map(location)
@@ -160,13 +160,19 @@ record DatabaseOffsetAdmin(AdminContext context) implements OffsetAdmin {
         List<BlockedKeyView> blocked = new ArrayList<>();
         lag.pending().stream()
                 .filter(one -> keys.containsKey(location.apply(one)))
-                .collect(Collectors.groupingBy(one -> keys.getOrDefault(location.apply(one), "")))
+                .collect(Collectors.groupingBy(one -> Objects.requireNonNull(keys.get(location.apply(one)))))
                 .forEach((key, messages) -> {
                     StoredProgress.Pending first = messages.get(0);
-                    long waiting = messages.size() - 1 + parked.getOrDefault(Unfinished.hash(key), 0L);
+                    long waiting = messages.size() - 1 + parked.getOrDefault(key.hash(), 0L);
                     if (first.attempts() > 0 && waiting > 0) {
                         blocked.add(new BlockedKeyView(
-                                key, range.topic(), range.number(), first.offset(), first.attempts(), waiting, null));
+                                key.shown(),
+                                range.topic(),
+                                range.number(),
+                                first.offset(),
+                                first.attempts(),
+                                waiting,
+                                null));
                     }
                 });
         return blocked;

@@ -5,6 +5,7 @@ import io.ternmq.admin.common.SearchRules;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.sql.Statements;
+import io.ternmq.protocol.partition.Unfinished;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,6 +25,7 @@ record LogRows(AdminSql sql) {
 
     private static final int LOCATIONS_PER_STATEMENT = 128;
     private static final long PROPERTIES_CHARS_MAX = 8 << 20;
+    private static final int KEY_CHARS_SHOWN = 32_768;
 
     record Location(LogRange range, long offset) {
         private List<Long> key() {
@@ -202,11 +204,30 @@ record LogRows(AdminSql sql) {
     }
 
     /** Returns the ordering key of each message that still exists; empty if it has none. */
-    Map<Location, String> orderingKeys(Collection<Location> locations) {
-        return read(
+    Map<Location, HashedKey> orderingKeys(Collection<Location> locations) {
+        Map<Location, Optional<HashedKey>> inline = read(
                 locations,
-                "props",
-                row -> MessageRow.of(0, "", 0, 0, row.getString(3), NO_BODY).orderingGroup());
+                MessageRows.INLINE_PROPS,
+                row -> Optional.ofNullable(row.getString(3)).map(HashedKey::of));
+        Map<Location, HashedKey> keys = new HashMap<>();
+        inline.forEach((location, key) -> {
+            if (key.isPresent()) {
+                keys.put(location, key.get());
+            } else {
+                keys.putAll(read(List.of(location), "props", row -> HashedKey.of(row.getString(3))));
+            }
+        });
+        return keys;
+    }
+
+    /** An ordering key's hash and its text, which is truncated because a key may be as large as a message. */
+    record HashedKey(long hash, String shown) {
+        private static HashedKey of(String props) {
+            String key = MessageRow.of(0, "", 0, 0, props, NO_BODY).orderingGroup();
+            return new HashedKey(
+                    Unfinished.hash(key),
+                    key.length() > KEY_CHARS_SHOWN ? key.substring(0, KEY_CHARS_SHOWN) + "…" : key);
+        }
     }
 
     /** Evaluates SQL expressions for each message. The row reader gets their values from the third column on. */

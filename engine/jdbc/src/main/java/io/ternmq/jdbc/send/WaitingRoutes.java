@@ -4,6 +4,7 @@ import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.QueueSelector;
 import io.ternmq.QueueSelectors;
+import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.message.PropertiesJson;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.SqlTransaction;
@@ -16,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the partitions of waiting messages again if their topic's partition count differs from their
@@ -25,7 +27,8 @@ record WaitingRoutes(Dialect dialect) {
 
     private static final QueueSelector BY_KEY = QueueSelectors.byKey();
 
-    private record Row(long seq, RouteMark mark, Partition target) {}
+    /** @param target null if the properties are large */
+    private record Row(long seq, RouteMark mark, @Nullable Partition target) {}
 
     /**
      * Routes the topic's marked messages that are due in this range, unless another process is moving messages.
@@ -55,10 +58,14 @@ record WaitingRoutes(Dialect dialect) {
             return Set.of();
         }
         String select = "SELECT w.seq, " + RouteMark.OF_ROW
-                + ", w.props FROM tern_waiting w JOIN tern_part p ON p.id = w.part WHERE " + RouteMark.IS_SET
+                + ", " + MessageRows.INLINE_PROPS + " FROM tern_waiting w JOIN tern_part p ON p.id = w.part WHERE "
+                + RouteMark.IS_SET
                 + " AND w.due >= ? AND w.due <= ? AND p.topic = ? ORDER BY w.due, w.seq";
-        Statements.RowReader<Row> routed =
-                row -> new Row(row.getLong(1), new RouteMark(row.getInt(2)), route(row.getString(3), partitions));
+        Statements.RowReader<Row> routed = row -> {
+            String props = row.getString(3);
+            return new Row(
+                    row.getLong(1), new RouteMark(row.getInt(2)), props == null ? null : route(props, partitions));
+        };
         String lock = "SELECT seq FROM tern_waiting WHERE seq = ? FOR UPDATE SKIP LOCKED";
         Set<Long> cancelling = new HashSet<>();
         boolean hasCopied = false;
@@ -70,18 +77,24 @@ record WaitingRoutes(Dialect dialect) {
                 cancelling.add(row.seq);
                 continue;
             }
+            Partition target = row.target != null ? row.target : route(lockedProps(connection, row.seq), partitions);
             dialect.update(
                     connection,
                     "INSERT INTO tern_waiting (part, asked, due, id, sent_at, props, body)"
                             + " SELECT ?, ?, due, id, sent_at, " + RouteMark.PLAIN_PROPS
                             + ", body FROM tern_waiting WHERE seq = ?",
-                    ids.getOrDefault(row.target, 0),
+                    ids.getOrDefault(target, 0),
                     row.mark.withRouteSize(partitions.size()).column(),
                     row.seq);
             dialect.update(connection, "DELETE FROM tern_waiting WHERE seq = ?", row.seq);
             hasCopied = true;
         }
         return cancelling;
+    }
+
+    private String lockedProps(Connection connection, long seq) throws SQLException {
+        return dialect.first(connection, "SELECT props FROM tern_waiting WHERE seq = ?", row -> row.getString(1), seq)
+                .orElseThrow();
     }
 
     private static Partition route(String props, List<Partition> partitions) {
