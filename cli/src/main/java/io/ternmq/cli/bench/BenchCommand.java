@@ -96,6 +96,8 @@ final class BenchCommand extends QueueCommand {
                 Map.of(
                         "io.threads",
                         "1",
+                        "compression.type",
+                        "none",
                         "compression.threshold",
                         unlimited,
                         "connection.requests-max",

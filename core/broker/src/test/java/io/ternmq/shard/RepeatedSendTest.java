@@ -1,12 +1,19 @@
 package io.ternmq.shard;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.batch.BatchCompression;
+import io.ternmq.protocol.batch.BatchLayout;
+import io.ternmq.protocol.batch.ClientBatchWriter;
 import io.ternmq.protocol.member.Connection;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -151,5 +158,72 @@ class RepeatedSendTest {
 
         @Override
         public void close() {}
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true, true", "true, false, true", "false, true, true", "true, true, false", "true, false, false"
+    })
+    void aRegroupedRetryIsStoredOnceInEitherFormat(boolean isFirstWhole, boolean isRetryWhole, boolean hasNewLeader) {
+        Sender first = connected();
+        assertThat(send(first, isFirstWhole, 1, 2, 3).offsets)
+                .as("one for each record")
+                .hasSize(isFirstWhole ? 1 : 3);
+        if (hasNewLeader) {
+            shard.restart();
+        } else {
+            ((OpenConnection) first.connection).isOpen = false;
+        }
+
+        assertThat(send(connected(), isRetryWhole, 4, 3, 2, 5).offsets).containsExactly(3L, 2L, 1L, 4L);
+        assertThat(shard.read("orders")).hasSize(5);
+    }
+
+    @Test
+    void aDamagedBatchIsRejectedOrStaysReadable() {
+        byte[] valid = batch(1, 2);
+        Sender sender = connected();
+        int stored = 0;
+        for (int i = 0; i < valid.length; i++) {
+            assertThat(sender.sendBatch("orders", Arrays.copyOf(valid, i)).refused)
+                    .as("cut at %d", i)
+                    .isNotNull();
+            byte[] changed = valid.clone();
+            changed[i] = 2;
+            ByteBuffer records = ByteBuffer.wrap(
+                    changed,
+                    0,
+                    BatchLayout.LEADER_EPOCH + ByteBuffer.wrap(valid).getInt(BatchLayout.LENGTH));
+            records.putInt(BatchLayout.CRC, BatchLayout.crc(records));
+            if (sender.sendBatch("t" + i, changed).refused == null) {
+                assertThat(shard.read("t" + i)).hasSize(2);
+                stored++;
+            }
+        }
+        assertThat(stored).isBetween(1, valid.length - 1);
+    }
+
+    private static Sender.Heard send(Sender sender, boolean isWhole, int... numbers) {
+        return isWhole
+                ? sender.sendBatch("orders", batch(numbers))
+                : sender.send(
+                        "orders",
+                        "one",
+                        IntStream.of(numbers).mapToObj(n -> id(generatedId(n))).toList());
+    }
+
+    private static String generatedId(int number) {
+        return "%032X".formatted(number * 1_000);
+    }
+
+    private static byte[] batch(int... numbers) {
+        var writer = new ClientBatchWriter();
+        for (int number : numbers) {
+            byte[] properties = ("UNIQ_KEY\u0001" + generatedId(number) + "\u0002TAGS\u0001paid\u0002").getBytes(UTF_8);
+            assertThat(writer.tryAdd("one".getBytes(UTF_8), 0, 3, properties, 0, properties.length))
+                    .isTrue();
+        }
+        byte[] batch = new byte[writer.length(writer.records())];
+        writer.write(writer.records(), BatchCompression.NONE, 0, ByteBuffer.wrap(batch));
+        return batch;
     }
 }

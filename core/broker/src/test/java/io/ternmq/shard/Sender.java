@@ -97,6 +97,13 @@ final class Sender implements Client {
         return send(new TestDraft(retryTopic, body, reconsumeTimes, clockMs, List.of(properties)));
     }
 
+    /** Sends the output of a {@code ClientBatchWriter}. */
+    Heard sendBatch(String topic, byte[] batch) {
+        var draft = new TestDraft(topic, "", 0, clockMs, List.of());
+        draft.batch = batch;
+        return send(draft);
+    }
+
     private Heard send(ProduceRequest produceRequest) {
         Heard heard = new Heard();
         produceService.send(this, produceRequest, heard);
@@ -114,6 +121,7 @@ final class Sender implements Client {
         private final long bornMs;
         private final List<Map<String, String>> messages;
         private int next;
+        private byte @Nullable [] batch;
 
         TestDraft(String topic, String body, int reconsumeTimes, long bornMs, List<Map<String, String>> messages) {
             this.topic = topic;
@@ -163,7 +171,14 @@ final class Sender implements Client {
 
         @Override
         public ProduceRequest retain() {
-            return new TestDraft(topic, new String(body, StandardCharsets.UTF_8), reconsumeTimes, bornMs, messages);
+            return batch != null
+                    ? this
+                    : new TestDraft(topic, new String(body, StandardCharsets.UTF_8), reconsumeTimes, bornMs, messages);
+        }
+
+        @Override
+        public byte @Nullable [] clientBatch() {
+            return batch;
         }
     }
 

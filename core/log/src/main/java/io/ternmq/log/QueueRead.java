@@ -147,7 +147,7 @@ final class QueueRead {
     private boolean deliverBatched(IndexEntries entries, int i) {
         if (entries.recordPosition(i) != batchPosition) {
             batchPosition = entries.recordPosition(i);
-            boolean isOffered = wholeBatches != null && wholeBatches.include(entries, i);
+            boolean isOffered = wholeBatches != null && isWanted(entries, i) && wholeBatches.include(entries, i);
             if (isOffered
                     ? isFull(bytes, count, entries.storedBytes(i))
                     : count > 0 && spans.decompressedBytes() >= DECOMPRESSED_BYTES_MAX) {
@@ -179,6 +179,12 @@ final class QueueRead {
             end = position + entries.storedBytes(i);
         }
         boolean unused = spans.read(batchPosition, (int) (end - batchPosition));
+    }
+
+    private boolean isWanted(IndexEntries entries, int i) {
+        int batchCount = entries.countInRecord(i);
+        int covered = Math.min(batchCount - entries.indexInRecord(i), limits.countMax() - count);
+        return sink.wantsBatch(covered, batchCount, entries.storedBytes(i), entries.size(i));
     }
 
     private int offerBatch(IndexEntries entries, int i) {

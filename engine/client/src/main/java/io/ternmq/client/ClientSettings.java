@@ -1,6 +1,7 @@
 package io.ternmq.client;
 
 import io.ternmq.admin.text.DurationText;
+import io.ternmq.client.message.BatchCodecs;
 import io.ternmq.client.wire.ConnectionLimits;
 import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.engine.Quantities;
@@ -15,6 +16,7 @@ import java.util.function.Function;
  * The options of {@code TernMQ.at(…).set(name, value)}. See {@code docs/client.md}.
  *
  * @param compressionThreshold bodies of at least this many bytes are compressed
+ * @param compression the codec for batches
  * @param producerGroup the group for non-transactional sends
  * @param limits per connection
  * @param zone empty for none
@@ -22,6 +24,7 @@ import java.util.function.Function;
 record ClientSettings(
         Duration requestTimeout,
         int compressionThreshold,
+        int compression,
         String producerGroup,
         int ioThreads,
         ConnectionLimits limits,
@@ -35,6 +38,7 @@ record ClientSettings(
 
     private static final String REQUEST_TIMEOUT = "request.timeout";
     private static final String COMPRESSION_THRESHOLD = "compression.threshold";
+    private static final String COMPRESSION_TYPE = "compression.type";
     private static final String PRODUCER_GROUP = "producer.group";
     private static final String IO_THREADS = "io.threads";
     private static final String CONNECT_TIMEOUT = "connect.timeout";
@@ -51,6 +55,7 @@ record ClientSettings(
                 Duration.ofMillis(reader.milliseconds(
                         REQUEST_TIMEOUT, ConnectionSettings.REQUEST_TIMEOUT_DEFAULT.toMillis(), TIMEOUT_MS_MAX)),
                 (int) reader.number(COMPRESSION_THRESHOLD, COMPRESSION_THRESHOLD_DEFAULT, Integer.MAX_VALUE),
+                BatchCodecs.parse(COMPRESSION_TYPE, reader.text(COMPRESSION_TYPE, BatchCodecs.defaultName())),
                 reader.text(PRODUCER_GROUP, "TERN_PRODUCER"),
                 (int) reader.number(
                         IO_THREADS,

@@ -129,6 +129,7 @@ final class ServerEngine implements Engine {
         this.sendClient = new SendClient(
                 new SendContext(settings.producerGroup(), timeoutMs, routes),
                 new Bodies(settings.compressionThreshold()),
+                settings.compression(),
                 clock,
                 callbacks::executeAll);
         this.endTransactionClient = new EndTransactionClient(routes, timeoutMs, registration::renewProducers);

@@ -152,7 +152,7 @@ public final class StoredMessage {
 
     /** Returns the ordering key, or the empty string. It is cheaper than {@link #headers}. */
     public String orderingKey() {
-        return details == null && decoder instanceof OrderingKeyDecoder keys
+        return decoder instanceof OrderingKeyDecoder keys
                 ? keys.orderingKey()
                 : headers().orderingGroup().orElse("");
     }

@@ -4,13 +4,12 @@ import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.OffsetAdmin.BlockedKeyView;
 import io.ternmq.admin.OffsetAdmin.Given;
 import io.ternmq.admin.common.TraceRules;
-import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.OrderingKey;
 import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.shard.lease.LeaseSnapshot;
 import io.ternmq.shard.lease.Leases;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +45,7 @@ final class InFlight {
                         lease.offset(),
                         shard.scratch(),
                         record -> new BlockedKeyView(
-                                Objects.requireNonNullElse(record.property(PropertyNames.SHARDING_KEY), ""),
+                                OrderingKey.of(record),
                                 lease.topic(),
                                 lease.queueId(),
                                 lease.offset(),

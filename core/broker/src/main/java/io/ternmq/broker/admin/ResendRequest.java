@@ -38,7 +38,8 @@ record ResendRequest(
         int queueId)
         implements AtomicProduceRequest {
 
-    private static final int KEPT_FLAGS = SysFlag.COMPRESSED | SysFlag.MULTI_TAGS | SysFlag.COMPRESSION_MASK;
+    private static final int KEPT_FLAGS =
+            SysFlag.COMPRESSED | SysFlag.MULTI_TAGS | SysFlag.COMPRESSION_MASK | SysFlag.ORDERED_BY_KEY;
 
     ResendRequest(String topic, Map<String, String> properties, byte[] body, int flag, int sysFlag, long bornMs) {
         this(topic, properties, body, flag, sysFlag, bornMs, AppendRule.NONE, ANY_QUEUE);
@@ -65,7 +66,14 @@ record ResendRequest(
         return newBody == null
                 ? new ResendRequest(topic, all, body, flag, sysFlag, bornMs, alongside, queueId)
                 : new ResendRequest(
-                        topic, all, newBody, flag, sysFlag & SysFlag.MULTI_TAGS, bornMs, alongside, queueId);
+                        topic,
+                        all,
+                        newBody,
+                        flag,
+                        sysFlag & (SysFlag.MULTI_TAGS | SysFlag.ORDERED_BY_KEY),
+                        bornMs,
+                        alongside,
+                        queueId);
     }
 
     ResendRequest with(AppendRule rule) {

@@ -33,6 +33,11 @@ final class FirstStoreTimeSink implements RecordSink {
     }
 
     @Override
+    public boolean wantsBatch(int count, int batchCount, int batchBytes, int meanMessageBytes) {
+        return records.wantsBatch(count, batchCount, batchBytes, meanMessageBytes);
+    }
+
+    @Override
     public int acceptBatch(MessageRecord batch, long offset, int countLeft) {
         if (storedMs == 0) {
             storedMs = batch.storeTimestamp();

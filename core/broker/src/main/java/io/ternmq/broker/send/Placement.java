@@ -17,6 +17,7 @@ import io.ternmq.shard.command.DeduplicationRule;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.copy.ForwardQueues;
 import io.ternmq.shard.dedup.ProducerBatchRule;
+import io.ternmq.shard.dedup.RetriedBatchRule;
 import io.ternmq.shard.dedup.RetriedSends;
 import io.ternmq.shard.delay.DelayLevels;
 import io.ternmq.shard.delay.DelayRule;
@@ -168,7 +169,15 @@ final class Placement {
         EncodedMessage[] records = {
             EncodedMessage.ofBatch(record.buffer(), record.index(), record.length(), batch.summary())
         };
-        return producerBatch(request, records, new MessageId[0], null, batch);
+        if (batch.isAppend()) {
+            return producerBatch(request, records, new MessageId[0], null, batch);
+        }
+        RetriedSends retriedSends = shard.retriedSends();
+        AppendRule rule = retriedSends == null
+                ? AppendRule.NONE
+                : new RetriedBatchRule(retriedSends, request.client().member(), batch);
+        findKeys(request, records);
+        return new SendCommand(request, listener, rule, request.queueNo(), null, records);
     }
 
     private static void findKeys(Request request, EncodedMessage... messages) {

@@ -10,6 +10,9 @@ import io.ternmq.log.append.CommandLimits;
 import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.batch.BatchSummary;
+import io.ternmq.protocol.batch.BatchTrailer;
+import io.ternmq.protocol.batch.BatchValidator;
+import io.ternmq.protocol.batch.InvalidBatchException;
 import io.ternmq.protocol.batch.ProducedBatch;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageRecordLayout;
@@ -136,17 +139,30 @@ public final class ProduceService {
                 TopicConfig config =
                         newTopic(produceRequest.topic(), produceRequest.template(), produceRequest.templateQueues());
                 createTopicAndSend(config, client, produceRequest, answer);
-            } else if (produceRequest instanceof ProducedBatch batch && staysWhole(batch, topic)) {
-                sendWhole(client, batch, topic, answer);
-            } else if (produceRequest.count() == 1 && !produceRequest.isAppend()) {
-                sendOne(client, produceRequest, topic, answer);
             } else {
-                sendBatch(client, produceRequest, topic, answer);
+                sendTo(topic, client, validated(produceRequest), answer);
             }
         } catch (RejectedException e) {
             answer.onRejected(e);
-        } catch (MalformedMessageException e) {
+        } catch (MalformedMessageException | InvalidBatchException e) {
             answer.onRejected(new RejectedException(ErrorCode.BAD_MESSAGE, String.valueOf(e.getMessage())));
+        }
+    }
+
+    private ProduceRequest validated(ProduceRequest request) {
+        byte[] batch = request.clientBatch();
+        return batch == null
+                ? request
+                : new ProducedBatch(request, batch, BatchValidator.ofThread(), shard.retriedSends() != null);
+    }
+
+    private void sendTo(Topic topic, Client client, ProduceRequest produceRequest, ProduceCallback answer) {
+        if (produceRequest instanceof ProducedBatch batch && staysWhole(batch, topic)) {
+            sendWhole(client, batch, topic, answer);
+        } else if (produceRequest.count() == 1 && !produceRequest.isAppend()) {
+            sendOne(client, produceRequest, topic, answer);
+        } else {
+            sendBatch(client, produceRequest, topic, answer);
         }
     }
 
@@ -323,6 +339,7 @@ public final class ProduceService {
         long nowMs = shard.timeMs();
         return level.isAtLeast(FeatureLevel.V0_2)
                 && batch.isStorableWhole(shard.limits().recordBytesMax())
+                && (batch.isAppend() || topic.sendRules().sizeProblem(summary.largestBytes()) == null)
                 && batch.queueId() >= 0
                 && batch.queueId() < topic.partitionCount()
                 && topic.deduplicationMs() == 0
@@ -335,12 +352,13 @@ public final class ProduceService {
 
     private void sendWhole(Client client, ProducedBatch batch, Topic topic, ProduceCallback answer) {
         long nowMs = shard.timeMs();
+        BatchTrailer trailer = batch.trailer();
         var request = new Request(
                 client,
                 answer,
                 topic,
                 batch.queueId(),
-                MessageType.NORMAL,
+                trailer != null && trailer.isOrdered(0) ? MessageType.FIFO : MessageType.NORMAL,
                 nowMs,
                 routes.check(topic, batch.routeSize()));
         submit(batch, placement.whole(request, writers.get(), batch), nowMs);
@@ -357,12 +375,16 @@ public final class ProduceService {
         UnsafeBuffer records = new UnsafeBuffer(0, 0);
         answer.allocate(records, (int) expectedBytes);
         boolean usesIdRanges = shard.featureLevel().isAtLeast(FeatureLevel.V0_1);
+        boolean ordersByKey = produceRequest.isAppend() && shard.featureLevel().isAtLeast(FeatureLevel.V0_2);
         Request request = null;
         PlaceTimers timers = null;
         int end = 0;
         writer.begin(produceRequest, topic.name());
         for (int i = 0; i < count; i++) {
             writer.load(produceRequest, topic.sendRules(), nowMs);
+            if (ordersByKey) {
+                writer.orderByKey();
+            }
             int length = writer.measureSimilar();
             boolean isSimilar = length > 0;
             TimerKey timer = null;

@@ -116,7 +116,15 @@ final class RecordWriter {
         begin(batch, sentTo.name());
         batch.whole(fields.clear());
         apply(sentTo.sendRules(), true, nowMs);
+        if (batch.isAppend()) {
+            orderByKey();
+        }
         scan();
+    }
+
+    /** Makes the loaded message's key its ordering key, for consumers only. */
+    void orderByKey() {
+        fields.sysFlag(fields.sysFlag() | SysFlag.ORDERED_BY_KEY);
     }
 
     /**

@@ -3,6 +3,8 @@ package io.ternmq.broker.send;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.protocol.attribute.MessageType;
+import io.ternmq.protocol.batch.BatchExpander;
+import io.ternmq.protocol.batch.DecompressedBatch;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
@@ -20,6 +22,7 @@ import io.ternmq.shard.command.DuplicateDetectingRule;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.OtherShardOriginal;
 import io.ternmq.shard.dedup.ProducerBatchRule;
+import io.ternmq.shard.dedup.RetriedBatchRule;
 import io.ternmq.shard.record.DeduplicationEntry;
 import io.ternmq.shard.record.MessageId;
 import io.ternmq.shard.timer.RecallHandle;
@@ -27,6 +30,7 @@ import io.ternmq.shard.timer.TimerKey;
 import java.util.List;
 import java.util.Map;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Appends messages to one queue and completes the sender's callback. */
@@ -34,7 +38,8 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
     private final Request request;
     private final StoredListener listener;
     private final @Nullable TimerKey timer;
-    private final @Nullable DuplicateDetectingRule once;
+    private @Nullable DuplicateDetectingRule once;
+    private @Nullable RetriedBatchRule whole;
     private final @Nullable ProducerBatchRule batch;
     private final @Nullable DeduplicationRule window;
     private int uniqueKeyIndex;
@@ -78,6 +83,7 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
         this.request = request;
         this.listener = listener;
         this.timer = timer;
+        this.whole = rule instanceof RetriedBatchRule given ? given : null;
         this.once = rule instanceof DuplicateDetectingRule given ? given : null;
         this.batch = rule instanceof ProducerBatchRule given ? given : null;
         this.window = (batch == null ? rule : batch.inner()) instanceof DeduplicationRule given ? given : null;
@@ -113,6 +119,32 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
 
     Request request() {
         return request;
+    }
+
+    /** A retry may be grouped differently than its original, so each of its messages needs its own decision. */
+    @Override
+    protected void prepare() {
+        if (whole != null && whole.mayRepeatSends()) {
+            DuplicateDetectingRule singly = whole.forSingleMessages();
+            once = singly;
+            whole = null;
+            replace(singly, split(message(0)));
+        }
+    }
+
+    private EncodedMessage[] split(EncodedMessage record) {
+        var decompressed = new DecompressedBatch(record.wrap(new MessageRecord()));
+        var expander = new BatchExpander();
+        var properties = new SentProperties();
+        var singles = new EncodedMessage[decompressed.count()];
+        for (int i = 0; i < singles.length; i++) {
+            MessageRecord single = expander.expand(decompressed, i);
+            var copy = new UnsafeBuffer(new byte[single.length()]);
+            copy.putBytes(0, single.buffer(), 0, single.length());
+            properties.scan(request.topic().name(), copy, single.propertiesIndex(), single.propertiesLength());
+            singles[i] = new EncodedMessage(copy, 0, single.length(), properties.tagHash(), properties.keyHashes());
+        }
+        return singles;
     }
 
     @Override

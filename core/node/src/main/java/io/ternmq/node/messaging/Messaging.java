@@ -35,6 +35,7 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.Appended;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
@@ -115,6 +116,11 @@ public final class Messaging {
 
     public int shardCount() {
         return router.count();
+    }
+
+    /** Returns whether the shard stores batches whole. Every later leader then accepts them too. */
+    public boolean storesBatches(LocalShard shard) {
+        return shard.broker().shard().featureLevel().isAtLeast(FeatureLevel.V0_2);
     }
 
     public String brokerName(int shard) {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
 import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.lz4.LZ4FrameInputStream;
@@ -23,10 +24,40 @@ public final class BatchCompression {
     public static final int LZ4 = 3;
     public static final int ZSTD = 4;
 
+    /** The remoting field that lists the codecs that its sender can decompress. Bit {@code n} stands for codec {@code n}. */
+    public static final String FIELD = "codecs";
+
     private static final int BYTES_MAX = ProducedBatch.RECORDS_BYTES_MAX;
     private static final int GROWN_BYTES_MIN = 64 << 10;
 
     private BatchCompression() {}
+
+    /** Returns the codecs whose libraries are on the class path, as in {@link #FIELD}. */
+    public static int available() {
+        return Libraries.CODECS;
+    }
+
+    public static boolean includes(int codecs, int codec) {
+        return (codecs & (1 << codec)) != 0;
+    }
+
+    /** Returns the bit of a codec, or 0 if the class that it needs cannot be loaded. */
+    public static int bitIfPresent(int codec, Supplier<Class<?>> library) {
+        try {
+            Class<?> unused = library.get();
+            return 1 << codec;
+        } catch (LinkageError absent) {
+            return 0;
+        }
+    }
+
+    private static final class Libraries {
+        static final int CODECS = (1 << NONE)
+                | (1 << GZIP)
+                | bitIfPresent(SNAPPY, () -> SnappyDecompressor.class)
+                | bitIfPresent(LZ4, () -> LZ4FrameInputStream.class)
+                | bitIfPresent(ZSTD, () -> ZstdInputStream.class);
+    }
 
     public static int of(ByteBuffer batch) {
         return batch.getShort(BatchLayout.ATTRIBUTES) & BatchLayout.COMPRESSION_MASK;
@@ -62,7 +93,7 @@ public final class BatchCompression {
     }
 
     /** Like {@link #records(ByteBuffer, byte[])}, for records of a known size. */
-    static ByteBuffer records(ByteBuffer batch, int recordsBytes) {
+    public static ByteBuffer records(ByteBuffer batch, int recordsBytes) {
         return records(batch, new byte[of(batch) == NONE ? 0 : Math.max(0, Math.min(recordsBytes, BYTES_MAX))]);
     }
 

@@ -26,7 +26,7 @@ public final class BatchExpander {
         RecordCursor record = current.cursor;
         record.seek(batch.starts[index]);
         record.next(index);
-        properties.encode(record, current.ids.of(index), fields);
+        properties.encodeAt(index, record, current.ids, fields);
         fields.bornTimestamp(batch.baseTimestamp + record.timestampDelta)
                 .preparedTransactionOffset(batch.firstPosition == 0 ? 0 : batch.firstPosition + index);
         int length = encoder.encodedLength(fields);
@@ -46,7 +46,7 @@ public final class BatchExpander {
                 .bornHost(batch.bornHost)
                 .storeHost(batch.storeHost)
                 .region(true);
-        source = new Source(batch, new RecordCursor(batch.records), new BatchIds(batch.firstId));
+        source = new Source(batch, new RecordCursor(batch.records), new BatchIds(batch.firstId, batch.trailer));
         return source;
     }
 

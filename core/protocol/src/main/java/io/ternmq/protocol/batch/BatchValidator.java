@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.zip.CRC32;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayList;
 
@@ -38,6 +39,7 @@ public final class BatchValidator {
 
     private final PropertiesEncoder properties = new PropertiesEncoder();
     private final MessageFields message = new MessageFields();
+    private final ClientHeaderNames headerNames = new ClientHeaderNames();
     private byte[] buffer = {};
 
     /** Returns the instance of the current event loop, whose buffer all adapters share. */
@@ -47,10 +49,11 @@ public final class BatchValidator {
 
     /**
      * @param batch on the heap, from index 0
+     * @param bodyCrcs receives the checksum that each message would have as a single record, unless it is empty
      * @throws InvalidBatchException unless the buffer holds exactly one valid batch
      */
     @SuppressWarnings("ByteBufferBackingArray") // the array is kept as scratch space, not for its content
-    BatchSummary validate(String topic, ByteBuffer batch, String firstId) {
+    BatchSummary validate(String topic, ByteBuffer batch, BatchIds ids, int... bodyCrcs) {
         checkHeader(batch);
         ByteBuffer records = BatchCompression.records(batch, buffer);
         if (BatchCompression.of(batch) != BatchCompression.NONE && records.capacity() <= KEPT_BUFFER_BYTES_MAX) {
@@ -67,7 +70,7 @@ public final class BatchValidator {
             throw new InvalidBatchException(Reason.TOO_LARGE, "records", count, "at most " + StoredBatch.COUNT_MAX);
         }
         try {
-            return new Pass(topic, records, count, firstId).run(batch.getLong(BatchLayout.BASE_TIMESTAMP));
+            return new Pass(topic, records, count, ids).run(batch.getLong(BatchLayout.BASE_TIMESTAMP), bodyCrcs);
         } finally {
             message.clear();
         }
@@ -75,7 +78,10 @@ public final class BatchValidator {
 
     /** Summarizes a {@link StoredBatch} again. */
     public BatchSummary summarize(MessageRecord stored) {
-        return validate(stored.topic(), StoredBatch.copyOfBatch(stored), StoredBatch.firstId(stored));
+        return validate(
+                stored.topic(),
+                StoredBatch.copyOfBatch(stored),
+                new BatchIds(StoredBatch.firstId(stored), StoredBatch.trailer(stored)));
     }
 
     private static void checkHeader(ByteBuffer batch) {
@@ -123,22 +129,28 @@ public final class BatchValidator {
         private boolean isKeyed = true;
         private boolean needsSingleRecords;
 
-        Pass(String topic, ByteBuffer records, int count, String firstId) {
+        Pass(String topic, ByteBuffer records, int count, BatchIds ids) {
             this.topic = topic;
             this.topicSeed = KeyHash.topicSeed(topic);
             this.record = new RecordCursor(records);
             this.recordsBytes = records.limit();
             this.count = count;
-            this.ids = new BatchIds(firstId);
+            this.ids = ids;
         }
 
-        BatchSummary run(long baseTimestampMs) {
+        BatchSummary run(long baseTimestampMs, int[] bodyCrcs) {
+            var crc = new CRC32();
             List<RecordFault> faults = new ArrayList<>();
             int i = 0;
             for (; i < count && record.hasNext() && faults.size() < FAULTS_MAX; i++) {
                 try {
                     record.next(i);
                     add(i, baseTimestampMs + record.timestampDelta);
+                    if (bodyCrcs.length > 0) {
+                        crc.reset();
+                        crc.update(record.bytes, record.valueIndex, record.valueLength);
+                        bodyCrcs[i] = (int) crc.getValue() & Integer.MAX_VALUE;
+                    }
                 } catch (MalformedMessageException e) {
                     faults.add(new RecordFault(i, String.valueOf(e.getMessage())));
                 }
@@ -168,6 +180,10 @@ public final class BatchValidator {
             if (ids.beginsRange(i)) {
                 addId(new String(ids.of(i), US_ASCII));
             }
+            if (ids.trailer != null) {
+                addOfClient(i, ids.trailer);
+                return;
+            }
             if (record.fieldsBytes > PropertiesEncoder.SMALL_FIELDS_BYTES
                     || !record.hasPlainKey()
                     || ExtensionHeaders.mayBeIn(record)) {
@@ -177,6 +193,20 @@ public final class BatchValidator {
             largestBytes = Math.max(largestBytes, record.valueLength + FIELDS_GROWTH * record.fieldsBytes);
             isKeyed &= addKey(record.view, record.keyIndex, record.keyLength);
             addTag(i, 0);
+        }
+
+        private void addOfClient(int i, BatchTrailer trailer) {
+            largestBytes =
+                    Math.max(largestBytes, record.valueLength + ClientRecords.check(record, trailer, i, headerNames));
+            isKeyed &=
+                    ClientRecords.hasKey(record, trailer, i) && addKey(record.view, record.keyIndex, record.keyLength);
+            int tagHash = 0;
+            for (int h = 0; h < record.headerCount; h++) {
+                if (ClientHeaderNames.isTag(record, h)) {
+                    tagHash = TagHash.of(record.view, record.headerValueIndex(h), record.headerValueLength(h));
+                }
+            }
+            addTag(i, tagHash);
         }
 
         private void addByProperties(int i) {

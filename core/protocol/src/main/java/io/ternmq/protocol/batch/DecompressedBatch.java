@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageRecord;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** A decompressed copy of a {@link StoredBatch}, whose messages a {@link BatchExpander} reads in any order. Immutable. */
 public final class DecompressedBatch {
@@ -14,6 +15,7 @@ public final class DecompressedBatch {
     final int[] starts;
     final long baseTimestamp;
     final String firstId;
+    final @Nullable BatchTrailer trailer;
     final byte[] topic;
     final int queueId;
     final int sysFlag;
@@ -37,6 +39,7 @@ public final class DecompressedBatch {
         }
         baseTimestamp = batch.getLong(BatchLayout.BASE_TIMESTAMP);
         firstId = StoredBatch.firstId(stored);
+        trailer = StoredBatch.trailer(stored);
         topic = stored.topic().getBytes(UTF_8);
         queueId = stored.queueId();
         sysFlag = stored.sysFlag();
@@ -57,6 +60,9 @@ public final class DecompressedBatch {
     }
 
     public int heapBytes() {
-        return OBJECT_BYTES + records.capacity() + starts.length * Integer.BYTES;
+        return OBJECT_BYTES
+                + records.capacity()
+                + starts.length * Integer.BYTES
+                + (trailer == null ? 0 : trailer.heapBytes());
     }
 }

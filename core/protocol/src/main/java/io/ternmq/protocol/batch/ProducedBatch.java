@@ -1,5 +1,6 @@
 package io.ternmq.protocol.batch;
 
+import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.UniqueKeys;
@@ -7,6 +8,7 @@ import io.ternmq.protocol.send.BatchLink;
 import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.protocol.send.ProducerSequence;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,9 @@ public final class ProducedBatch implements ProduceRequest {
     private final ByteBuffer batch;
     private final String firstId;
     private final BatchSummary summary;
+    private final @Nullable BatchTrailer trailer;
+    private final int routeSize;
+    private final int[] bodyCrcs;
     private @Nullable BatchLink link;
     private @Nullable Consumer<MessageFields> singles;
     private int decoded;
@@ -36,7 +41,53 @@ public final class ProducedBatch implements ProduceRequest {
         this.queue = queue;
         this.batch = batch;
         this.firstId = UniqueKeys.of(UniqueKeys.newPrefix(nowMs), 0);
-        this.summary = validator.validate(topic, batch, firstId);
+        this.trailer = null;
+        this.routeSize = 0;
+        this.bodyCrcs = new int[0];
+        this.summary = validator.validate(topic, batch, new BatchIds(firstId, null));
+    }
+
+    /**
+     * Validates a request's {@linkplain ProduceRequest#clientBatch batch of TernMQ's client}.
+     *
+     * @param needsBodyCrcs whether {@link #bodyCrc} will be called
+     * @throws InvalidBatchException if the batch is invalid
+     * @throws MalformedMessageException if its trailer is
+     */
+    public ProducedBatch(ProduceRequest request, byte[] body, BatchValidator validator, boolean needsBodyCrcs) {
+        int end = body.length < BatchLayout.RECORDS
+                ? 0
+                : BatchLayout.LEADER_EPOCH + ByteBuffer.wrap(body).getInt(BatchLayout.LENGTH);
+        if (end < BatchLayout.RECORDS || end > body.length) {
+            throw InvalidBatchException.malformed("records", body.length + " bytes", "one batch and its trailer");
+        }
+        this.topic = request.topic();
+        this.queue = request.queueId();
+        this.routeSize = request.routeSize();
+        this.batch = ByteBuffer.wrap(body, 0, end);
+        if (!BatchCompression.includes(BatchCompression.available(), BatchCompression.of(batch))) {
+            throw InvalidBatchException.malformed(
+                    "compression", BatchCompression.of(batch), "a codec that the server has announced");
+        }
+        this.trailer = new BatchTrailer(Arrays.copyOfRange(body, end, body.length), batch.getInt(BatchLayout.COUNT));
+        this.firstId = trailer.firstId();
+        this.bodyCrcs = new int[needsBodyCrcs ? trailer.count() : 0];
+        this.summary = validator.validate(topic, batch, new BatchIds(firstId, trailer), bodyCrcs);
+    }
+
+    /** Returns null for the batch of a Kafka producer. */
+    public @Nullable BatchTrailer trailer() {
+        return trailer;
+    }
+
+    /** Returns the checksum that a message would have as a single record. */
+    public int bodyCrc(int i) {
+        return bodyCrcs[i];
+    }
+
+    @Override
+    public int routeSize() {
+        return routeSize;
     }
 
     /** Reads the header of a batch that may be invalid. Returns null if it names no idempotent producer. */
@@ -62,7 +113,7 @@ public final class ProducedBatch implements ProduceRequest {
 
     /** Returns whether consumers may get the batch as it is, and whether it and each of its messages fit into a record. */
     public boolean isStorableWhole(int recordBytesMax) {
-        int bodyBytes = StoredBatch.bodyBytes(batch, summary);
+        int bodyBytes = StoredBatch.bodyBytes(batch, trailer, summary);
         return !summary.needsSingleRecords()
                 && (batch.getShort(BatchLayout.ATTRIBUTES) & ~BatchLayout.COMPRESSION_MASK) == 0
                 && bodyBytes <= MessageRecordLayout.BODY_BYTES_MAX
@@ -71,7 +122,7 @@ public final class ProducedBatch implements ProduceRequest {
 
     /** Like {@link #next}, for the {@link StoredBatch} that holds all messages. */
     public void whole(MessageFields record) {
-        StoredBatch.describe(batch, summary, firstId, record);
+        StoredBatch.describe(batch, trailer, summary, firstId, record);
     }
 
     @Override
@@ -86,7 +137,7 @@ public final class ProducedBatch implements ProduceRequest {
 
     @Override
     public boolean isAppend() {
-        return true;
+        return trailer == null;
     }
 
     @Override
@@ -131,12 +182,12 @@ public final class ProducedBatch implements ProduceRequest {
 
     private Consumer<MessageFields> decoder() {
         var record = new RecordCursor(BatchCompression.records(batch, summary.recordsBytes()));
-        var ids = new BatchIds(firstId);
+        var ids = new BatchIds(firstId, trailer);
         var properties = new PropertiesEncoder();
         decoded = 0;
         return message -> {
             record.next(decoded);
-            properties.encode(record, ids.of(decoded++), message);
+            properties.encodeAt(decoded++, record, ids, message);
             message.bornTimestamp(batch.getLong(BatchLayout.BASE_TIMESTAMP) + record.timestampDelta);
         };
     }

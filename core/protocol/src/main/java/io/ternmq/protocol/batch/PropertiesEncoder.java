@@ -26,6 +26,7 @@ final class PropertiesEncoder {
 
     private final byte[] plain = new byte[3 * SMALL_FIELDS_BYTES];
     private final UnsafeBuffer plainView = new UnsafeBuffer(plain);
+    private final ClientRecords clientRecords = new ClientRecords();
     private int length;
 
     /** The names of the last headers that were all ordinary properties. A producer's records mostly repeat them. */
@@ -104,5 +105,14 @@ final class PropertiesEncoder {
         System.arraycopy(value, index, plain, length, count);
         length += count;
         plain[length++] = MessageProperties.ENTRY_SEPARATOR;
+    }
+
+    /** Like {@link #encode(RecordCursor, byte[], MessageFields)}, for a batch that may have a trailer. */
+    void encodeAt(int index, RecordCursor record, BatchIds ids, MessageFields message) {
+        if (ids.trailer == null) {
+            encode(record, ids.of(index), message);
+        } else {
+            clientRecords.encode(record, ids.trailer, index, ids.of(index), message);
+        }
     }
 }

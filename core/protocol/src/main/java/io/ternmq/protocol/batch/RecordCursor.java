@@ -45,6 +45,14 @@ final class RecordCursor {
         this.batchEnd = end + records.limit();
     }
 
+    /** Returns a cursor for reading single fields, from the index to the array's end. */
+    static RecordCursor ofFields(byte[] bytes, int index) {
+        var cursor = new RecordCursor(ByteBuffer.wrap(bytes));
+        cursor.at = index;
+        cursor.end = bytes.length;
+        return cursor;
+    }
+
     boolean hasNext() {
         return end < batchEnd;
     }
@@ -144,7 +152,7 @@ final class RecordCursor {
     }
 
     /** Reads a signed number in zigzag encoding. Consumers reject one with more bytes than its type needs. */
-    private long varint(int bits) {
+    long varint(int bits) {
         long value = 0;
         for (int shift = 0; shift < bits && at < end; shift += VARINT_BITS) {
             byte next = bytes[at++];
@@ -156,7 +164,7 @@ final class RecordCursor {
         throw new MalformedMessageException("varint", "unterminated", "a number");
     }
 
-    private int length(String name, int min) {
+    int length(String name, int min) {
         long length = varint(Integer.SIZE);
         if (length < min || length > end - at) {
             throw new MalformedMessageException(name, length, min + ".." + (end - at));
@@ -165,7 +173,7 @@ final class RecordCursor {
     }
 
     /** Returns the index of the bytes that it skips. */
-    private int skip(int length) {
+    int skip(int length) {
         int start = at;
         at += Math.max(0, length);
         return start;

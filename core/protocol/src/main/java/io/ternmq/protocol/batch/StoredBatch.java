@@ -12,13 +12,15 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A producer's batch in the log: a {@linkplain MessageRecordLayout record} with its own magic number, whose fields apply
  * to all messages. Offset, position and id are those of the first message; message {@code i} adds {@code i} to each.
  * <pre>
- *   body   the batch as it arrived, with its base offset · padding · size of the decompressed records 4
+ *   body   the batch as it arrived, with its base offset · trailer or padding · size of the decompressed records 4
  * </pre>
+ * Only a batch of TernMQ's client has a {@link BatchTrailer}, which lists the ids.
  * The padding gives the body at least one byte for each message, so that their positions lie within the record. In
  * place of the body's checksum, the record has the CRC-32C of all bytes after that field.
  */
@@ -34,13 +36,21 @@ public final class StoredBatch {
 
     private StoredBatch() {}
 
-    static int bodyBytes(ByteBuffer batch, BatchSummary summary) {
-        return Math.max(batch.limit(), summary.count()) + Integer.BYTES;
+    static int bodyBytes(ByteBuffer batch, @Nullable BatchTrailer trailer, BatchSummary summary) {
+        return Math.max(batch.limit() + (trailer == null ? 0 : trailer.bytes.length), summary.count()) + Integer.BYTES;
     }
 
-    static void describe(ByteBuffer batch, BatchSummary summary, String firstId, MessageFields record) {
-        var body = new UnsafeBuffer(new byte[bodyBytes(batch, summary)]);
+    static void describe(
+            ByteBuffer batch,
+            @Nullable BatchTrailer trailer,
+            BatchSummary summary,
+            String firstId,
+            MessageFields record) {
+        var body = new UnsafeBuffer(new byte[bodyBytes(batch, trailer, summary)]);
         body.putBytes(0, batch, 0, batch.limit());
+        if (trailer != null) {
+            body.putBytes(batch.limit(), trailer.bytes);
+        }
         body.putInt(body.capacity() - Integer.BYTES, summary.recordsBytes(), BIG_ENDIAN);
         record.asBatch()
                 .bornTimestamp(summary.maxTimestampMs())
@@ -85,7 +95,10 @@ public final class StoredBatch {
 
     /** Estimates the mean size of the messages as single records. */
     public static int meanMessageBytes(MessageRecord record) {
-        return record.length() - record.bodyLength() + ADDED_PROPERTIES_BYTES + recordsBytes(record) / count(record);
+        return record.length()
+                - record.bodyLength()
+                + ADDED_PROPERTIES_BYTES
+                + (recordsBytes(record) + trailerBytes(record)) / count(record);
     }
 
     /** Returns the size of the decompressed records. */
@@ -99,5 +112,22 @@ public final class StoredBatch {
 
     static String firstId(MessageRecord record) {
         return Objects.requireNonNull(record.property(PropertyNames.UNIQUE_KEY));
+    }
+
+    /** Returns null for the batch of a Kafka producer. */
+    public static @Nullable BatchTrailer trailer(MessageRecord record) {
+        int length = trailerBytes(record);
+        if (length == 0) {
+            return null;
+        }
+        byte[] bytes = new byte[length];
+        record.buffer().getBytes(record.bodyIndex() + batchBytes(record), bytes);
+        return new BatchTrailer(bytes, count(record));
+    }
+
+    /** Padding consists of zeros, and a trailer begins with its version. */
+    private static int trailerBytes(MessageRecord record) {
+        int length = record.bodyLength() - Integer.BYTES - batchBytes(record);
+        return length > 0 && record.buffer().getByte(record.bodyIndex() + batchBytes(record)) != 0 ? length : 0;
     }
 }

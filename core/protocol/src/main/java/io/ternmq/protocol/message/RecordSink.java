@@ -20,6 +20,11 @@ public interface RecordSink {
         return false;
     }
 
+    /** Returns whether to offer a batch of which the read covers {@code count} messages. Declining spares reading it. */
+    default boolean wantsBatch(int count, int batchCount, int batchBytes, int meanMessageBytes) {
+        return true;
+    }
+
     /**
      * Offers a {@link io.ternmq.protocol.batch.StoredBatch}, still compressed, of which no message has been deleted.
      *

@@ -23,5 +23,8 @@ public final class SysFlag {
     /** TernMQ's own: the born timestamp is the time of storing, as with Kafka's {@code LogAppendTime}. */
     public static final int APPEND_TIME = 1 << 24;
 
+    /** TernMQ's own: a Kafka producer has sent the message, so its key is its {@link OrderingKey}. */
+    public static final int ORDERED_BY_KEY = 1 << 25;
+
     private SysFlag() {}
 }

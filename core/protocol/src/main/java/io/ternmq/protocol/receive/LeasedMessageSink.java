@@ -32,6 +32,16 @@ public interface LeasedMessageSink {
         return false;
     }
 
+    /** Returns whether {@link #tryCopyBatch} may succeed. */
+    default boolean takesBatches() {
+        return false;
+    }
+
+    /** Like {@link #tryCopy}, for consecutive messages of a {@link io.ternmq.protocol.batch.StoredBatch}. */
+    default boolean tryCopyBatch(MessageRecord batch, Entry first, int count) {
+        return false;
+    }
+
     /**
      * A leased message.
      *

@@ -114,4 +114,12 @@ public interface ProduceRequest {
     default boolean allowsWide() {
         return true;
     }
+
+    /**
+     * Returns a copy of the body if it is the output of a {@link io.ternmq.protocol.batch.ClientBatchWriter}. It is not
+     * validated yet, and replaces {@link #count} and {@link #next}.
+     */
+    default byte @Nullable [] clientBatch() {
+        return null;
+    }
 }

@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class AppendCommand extends Command {
     private final int queueNo;
-    private final EncodedMessage[] messages;
+    private EncodedMessage[] messages;
     private final int recordBytes;
-    private final long logBytes;
-    private final int largestBytes;
-    private final int mostKeys;
-    private final AppendRule rule;
+    private long logBytes;
+    private int largestBytes;
+    private int mostKeys;
+    private AppendRule rule;
     private long storeTimeMs;
 
     /** Takes ownership of the array. */
@@ -29,20 +29,32 @@ public abstract class AppendCommand extends Command {
         this.rule = rule;
         this.queueNo = queueNo;
         this.messages = messages;
-        int recordBytes = 0;
-        long logBytes = 0;
-        int largestBytes = 0;
-        int mostKeys = 0;
+        this.recordBytes = measure();
+    }
+
+    /** Returns the size of the records. */
+    private int measure() {
+        int bytes = 0;
+        logBytes = 0;
+        largestBytes = 0;
+        mostKeys = 0;
         for (EncodedMessage message : messages) {
-            recordBytes = Math.addExact(recordBytes, message.length());
+            bytes = Math.addExact(bytes, message.length());
             logBytes += message.logBytes();
             largestBytes = Math.max(largestBytes, message.length());
             mostKeys = Math.max(mostKeys, message.keyHashes().length);
         }
-        this.recordBytes = recordBytes;
-        this.logBytes = logBytes;
-        this.largestBytes = largestBytes;
-        this.mostKeys = mostKeys;
+        return bytes;
+    }
+
+    /** Runs on the shard thread before each decision, and may call {@link #replace}. */
+    protected void prepare() {}
+
+    /** Appends other records instead. {@link #heldBytes} stays, because it has been charged already. */
+    protected final void replace(AppendRule newRule, EncodedMessage... newMessages) {
+        rule = newRule;
+        messages = newMessages;
+        int unused = measure();
     }
 
     /**
@@ -62,6 +74,7 @@ public abstract class AppendCommand extends Command {
 
     @Override
     public final void decide(Decision decision) {
+        prepare();
         boolean isCompacted = decision.state().topics().isCompacted(queueNo);
         long bytes = isCompacted ? compactedBytes() : logBytes;
         String problem = problem(decision.limits(), isCompacted ? mostKeys + 1 : mostKeys, bytes);

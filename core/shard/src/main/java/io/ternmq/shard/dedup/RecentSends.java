@@ -1,13 +1,17 @@
 package io.ternmq.shard.dedup;
 
+import io.ternmq.protocol.batch.BatchTrailer;
+import io.ternmq.protocol.batch.StoredBatch;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.UniqueKeyLocator;
+import io.ternmq.protocol.message.UniqueKeys;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +75,7 @@ public final class RecentSends {
     private final MessageRecord record = new MessageRecord();
     private final UniqueKeyLocator keys = new UniqueKeyLocator();
     private long count;
+    private boolean hasBatches;
 
     /** Sends before this number have expired. */
     private long oldest = 1;
@@ -100,6 +105,13 @@ public final class RecentSends {
     /** Adds a message that was replicated from another node or replayed at startup. */
     public void add(DirectBuffer buffer, int index, int length, long position) {
         record.wrap(buffer, index, length);
+        if (record.isBatch()) {
+            BatchTrailer trailer = StoredBatch.trailer(record);
+            if (trailer != null) {
+                addBatch(idHashes(trailer), position, OTHER_NODE, record.bornTimestamp(), record.storeTimestamp());
+            }
+            return;
+        }
         int properties = record.propertiesIndex();
         if (keys.locate(buffer, properties, index + length - properties)) { // the properties are the last field
             add(
@@ -128,6 +140,18 @@ public final class RecentSends {
         page.earlierBy[i] = distance > 0 ? distance : Integer.MAX_VALUE;
         page.lastStoredMs = storedMs;
         newest[bucket] = (int) count;
+    }
+
+    /** The messages of a batch are hashed without their bodies, so that a follower need not decompress it. */
+    void addBatch(long[] idHashes, long position, int sender, long bornMs, long storedMs) {
+        hasBatches = true;
+        for (int i = 0; i < idHashes.length; i++) {
+            add(idHashes[i], position + i, sender, bornMs, storedMs);
+        }
+    }
+
+    boolean hasBatches() {
+        return hasBatches;
     }
 
     private void beginPage(long nowMs) {
@@ -183,6 +207,10 @@ public final class RecentSends {
         return (int) (hash ^ (hash >>> Integer.SIZE)) & mask;
     }
 
+    long hashAt(int slot) {
+        return page(slot).hashes[slot & pageMask];
+    }
+
     long position(int slot) {
         return page(slot).positions[slot & pageMask];
     }
@@ -218,7 +246,23 @@ public final class RecentSends {
      */
     static long hash(DirectBuffer buffer, int index, int keyIndex, int keyLength) {
         int crc = buffer.getInt(index + MessageRecordLayout.BODY_CRC, ByteOrder.BIG_ENDIAN);
-        long hash = KeyHash.of(0, buffer, keyIndex, keyLength) ^ (crc * BODY_MIX);
+        long hash = toggleBody(KeyHash.of(0, buffer, keyIndex, keyLength), crc);
         return hash == NO_HASH ? 1 : hash;
+    }
+
+    /** Adds a body's checksum to the hash of an id, or removes it again. */
+    static long toggleBody(long hash, int bodyCrc) {
+        return hash ^ (bodyCrc * BODY_MIX);
+    }
+
+    static long[] idHashes(BatchTrailer trailer) {
+        byte[] id = new byte[UniqueKeys.LENGTH];
+        var view = new UnsafeBuffer(id);
+        long[] hashes = new long[trailer.count()];
+        for (int i = 0; i < hashes.length; i++) {
+            trailer.writeId(i, id);
+            hashes[i] = KeyHash.of(0, view, 0, id.length);
+        }
+        return hashes;
     }
 }

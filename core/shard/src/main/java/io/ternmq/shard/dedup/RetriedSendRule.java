@@ -1,6 +1,7 @@
 package io.ternmq.shard.dedup;
 
 import io.ternmq.protocol.member.Connection;
+import io.ternmq.shard.command.AppendCommand;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
@@ -37,7 +38,9 @@ final class RetriedSendRule implements DuplicateDetectingRule {
 
     @Override
     public boolean admits(Command command, Decision decision) {
-        if (!hasWaited && retriedSends.isTooEarly(hashes[0], sender)) {
+        if (!hasWaited
+                && command instanceof AppendCommand append
+                && retriedSends.isTooEarly(append.message(0), hashes[0], sender)) {
             hasWaited = true;
             decision.continueLater(command);
             return false;

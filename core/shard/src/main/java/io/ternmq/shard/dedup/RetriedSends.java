@@ -88,8 +88,8 @@ public final class RetriedSends {
      * message becomes readable in the next iteration. By then the broker is also more likely to have noticed if the
      * original's connection has closed.
      */
-    boolean isTooEarly(long hash, @Nullable Connection sender) {
-        int slot = recent.find(hash, RecentSends.NONE);
+    boolean isTooEarly(EncodedMessage message, long hash, @Nullable Connection sender) {
+        int slot = find(message, hash, RecentSends.NONE);
         return slot != RecentSends.NONE
                 && recent.position(slot) >= log.committedPosition()
                 && (isLate || sender == null || recent.sender(slot) != senders.number(sender));
@@ -98,7 +98,7 @@ public final class RetriedSends {
     /** Returns the original if this send is a retry, otherwise null. */
     @Nullable
     DeduplicationEntry findOriginal(EncodedMessage message, long hash, @Nullable Connection sender, long nowMs) {
-        int slot = recent.find(hash, RecentSends.NONE);
+        int slot = find(message, hash, RecentSends.NONE);
         if (slot == RecentSends.NONE) {
             return null;
         }
@@ -114,7 +114,7 @@ public final class RetriedSends {
                 recent.markAcknowledged(slot, -senders.number(sender), bornMs);
                 return same.original();
             }
-            slot = recent.find(hash, slot);
+            slot = find(message, hash, slot);
         }
         return null;
     }
@@ -131,6 +131,29 @@ public final class RetriedSends {
 
     void stored(long hash, EncodedMessage message, @Nullable Connection sender, long nowMs) {
         recent.add(hash, message.position(), senders.number(sender), bornMs(message), nowMs);
+    }
+
+    void storedBatch(long[] idHashes, EncodedMessage batch, @Nullable Connection sender, long nowMs) {
+        recent.addBatch(idHashes, batch.position(), senders.number(sender), bornMs(batch), nowMs);
+    }
+
+    boolean contains(long hash) {
+        return recent.find(hash, RecentSends.NONE) != RecentSends.NONE;
+    }
+
+    /**
+     * Like {@link RecentSends#find}, and continues with the messages of batches. Those are older, because a batch that
+     * repeats a send is split.
+     */
+    private int find(EncodedMessage message, long hash, int after) {
+        boolean isInBatches = after != RecentSends.NONE && recent.hashAt(after) != hash;
+        int slot = isInBatches ? RecentSends.NONE : recent.find(hash, after);
+        if (slot != RecentSends.NONE || !recent.hasBatches()) {
+            return slot;
+        }
+        long idHash = RecentSends.toggleBody(
+                hash, message.buffer().getInt(message.index() + MessageRecordLayout.BODY_CRC, ByteOrder.BIG_ENDIAN));
+        return idHash == hash ? RecentSends.NONE : recent.find(idHash, isInBatches ? after : RecentSends.NONE);
     }
 
     private static long bornMs(EncodedMessage message) {

@@ -5,6 +5,8 @@ import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
+import io.ternmq.protocol.batch.BatchSlice;
+import io.ternmq.protocol.batch.StoredBatch;
 import io.ternmq.protocol.filter.RecordFilter;
 import io.ternmq.protocol.message.DeltaRecord;
 import io.ternmq.protocol.message.MessageRecord;
@@ -103,6 +105,35 @@ public final class LeasedMessageReader implements RecordSink {
             deliveryPlan.sent().addLong(offsets[next++]);
         }
         return isCopied;
+    }
+
+    @Override
+    public boolean takesBatches() {
+        return sink.takesBatches() && !readsRetries && !isOfRetryTopic && wanted.matcher() == null;
+    }
+
+    @Override
+    public boolean wantsBatch(int count, int batchCount, int batchBytes, int meanMessageBytes) {
+        return BatchSlice.pays(count, batchCount, batchBytes, meanMessageBytes);
+    }
+
+    @Override
+    public int acceptBatch(MessageRecord batch, long offset, int countLeft) {
+        skipBefore(offset, runEnd);
+        int count = (int) Math.min(runEnd - next, StoredBatch.endOffset(batch) - offset);
+        for (int i = next; i < next + count; i++) {
+            if (deliveryPlan.leased().attempts()[i] != 1) {
+                return 0; // only a single record can carry its attempts
+            }
+        }
+        if (count == 0 || !sink.tryCopyBatch(batch, entry(0, StoredBatch.meanMessageBytes(batch), 0), count)) {
+            return 0;
+        }
+        oldestMs = Math.min(oldestMs, batch.storeTimestamp());
+        for (int i = 0; i < count; i++) {
+            deliveryPlan.sent().addLong(offsets[next++]);
+        }
+        return count;
     }
 
     private int endOfRun() {

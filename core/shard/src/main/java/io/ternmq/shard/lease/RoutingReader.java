@@ -7,6 +7,7 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.OrderingKey;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.partition.Unfinished;
 import java.util.Arrays;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the properties that determine who receives a message and when: the ordering key, the canary lane and, for a
- * retry, the original topic. The ordering key is the sharding key; messages without a sharding key share the empty
+ * retry, the original topic. Messages without an {@link OrderingKey} share the empty
  * key. Keys are compared by 64-bit hash; a collision only delays messages and never reorders them. Shard thread only.
  */
 final class RoutingReader {
@@ -94,7 +95,7 @@ final class RoutingReader {
     }
 
     private static long keyOf(MessageRecord record) {
-        return Unfinished.hash(find(record, PropertyNames.SHARDING_KEY));
+        return Unfinished.hash(OrderingKey.of(record));
     }
 
     private static @Nullable String find(MessageRecord record, String name) {

@@ -4,6 +4,7 @@ import io.ternmq.Filter;
 import io.ternmq.Partition;
 import io.ternmq.TernMQException;
 import io.ternmq.UnsupportedException;
+import io.ternmq.client.message.BatchCodecs;
 import io.ternmq.client.message.ExactTagFilter;
 import io.ternmq.client.message.RecordReader;
 import io.ternmq.client.wire.Call;
@@ -11,6 +12,7 @@ import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.GroupMember.LeaseRequest;
 import io.ternmq.engine.LeasedMessage;
+import io.ternmq.protocol.batch.BatchCompression;
 import io.ternmq.protocol.message.RecordBatchLayout;
 import io.ternmq.protocol.message.WideRecords;
 import io.ternmq.protocol.remoting.RankedQueue;
@@ -203,6 +205,7 @@ final class TopicPoller {
                 .field("maxMsgNums", count(serverConnection, request))
                 .field("bulk", true) // this field and the next are TernMQ extensions, which other servers ignore
                 .field(RecordBatchLayout.FIELD, new RecordReader(topic, broker).acceptsBatches())
+                .field(BatchCompression.FIELD, BatchCodecs.readable())
                 .field("invisibleTime", request.invisible().toMillis())
                 .field("pollTime", pollMs)
                 .field("bname", broker)

@@ -2,8 +2,8 @@ package io.ternmq.client.message;
 
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.OffsetMessageId;
+import io.ternmq.protocol.message.OrderingKey;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.PropertyScanner;
 import io.ternmq.protocol.message.ReservedProperties;
@@ -27,14 +27,19 @@ record EncodedDetails(
         byte[] properties,
         boolean isPacked,
         HostAddress storeHost,
-        int flag)
+        int flag,
+        int sysFlag)
         implements Supplier<StoredMessage.Details>, StoredMessage.OrderingKeyDecoder {
 
     @Override
     public String orderingKey() {
-        return Objects.requireNonNullElse(
-                MessageProperties.find(new UnsafeBuffer(properties), 0, properties.length, PropertyNames.SHARDING_KEY),
-                "");
+        return OrderingKey.of(sysFlag, new UnsafeBuffer(properties), 0, properties.length);
+    }
+
+    /** Returns the details of another message of the same batch. */
+    EncodedDetails with(long otherPosition, byte[] otherProperties) {
+        return new EncodedDetails(
+                broker, topic, queueId, otherPosition, otherProperties, false, storeHost, flag, sysFlag);
     }
 
     @Override

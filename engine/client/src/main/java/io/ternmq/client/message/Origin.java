@@ -40,6 +40,9 @@ public record Origin(
         if (message.decoder() instanceof RecordBatchReader.SharedDetails shared) {
             return shared.base().topic();
         }
+        if (message.decoder() instanceof RecordBatchReader.IdDetails onlyId) {
+            return onlyId.base().topic();
+        }
         return message.decoder() instanceof EncodedDetails encoded
                 ? encoded.topic()
                 : ((Origin) message.origin()).topic();

@@ -3,8 +3,10 @@ package io.ternmq.client.message;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
 import io.netty.buffer.ByteBuf;
+import io.ternmq.Partition;
 import io.ternmq.UnavailableException;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.batch.BatchSlice;
 import io.ternmq.protocol.message.DeltaRecord;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
@@ -28,6 +30,7 @@ final class RecordBatchReader {
     private final MessageRecord record = new MessageRecord();
     private final DeltaRecord delta = new DeltaRecord();
     private final List<StoredMessage> messages = new ArrayList<>();
+    private @Nullable BatchSlice slice;
     private int at;
     private long sentMs;
     private long storedMs;
@@ -69,15 +72,22 @@ final class RecordBatchReader {
                     : ByteBuffer.allocate(Long.BYTES).putLong(lastEight).array();
             System.arraycopy(end, end.length - ownBytes, properties, prefixBytes, ownBytes);
             System.arraycopy(shared, shared.length - suffixBytes, properties, prefixBytes + ownBytes, suffixBytes);
-            return new EncodedDetails(
-                    base.broker(),
-                    base.topic(),
-                    base.queueId(),
-                    position,
-                    properties,
-                    false,
-                    base.storeHost(),
-                    base.flag());
+            return base.with(position, properties);
+        }
+    }
+
+    /** The details of a message of a stored batch whose only property is its id, like that of {@code base}. */
+    record IdDetails(EncodedDetails base, long position, long idNumber)
+            implements Supplier<StoredMessage.Details>, StoredMessage.OrderingKeyDecoder {
+        @Override
+        public StoredMessage.Details get() {
+            return base.with(position, BatchSlice.withIdNumber(base.properties(), idNumber))
+                    .get();
+        }
+
+        @Override
+        public String orderingKey() {
+            return "";
         }
     }
 
@@ -91,6 +101,11 @@ final class RecordBatchReader {
     List<StoredMessage> read() {
         while (at < view.capacity()) {
             int length = RecordReader.wrap(topic, record, view, at);
+            if (record.isBatch()) {
+                readSlice();
+                at += length + BatchSlice.RANGE_BYTES;
+                continue;
+            }
             StoredMessage base = records.message(record);
             messages.add(base);
             at += length;
@@ -99,6 +114,41 @@ final class RecordBatchReader {
             }
         }
         return messages;
+    }
+
+    private void readSlice() {
+        if (slice == null) {
+            slice = new BatchSlice(BatchCodecs::decompress);
+        }
+        try {
+            slice.wrap(record);
+            readMessages(slice);
+        } catch (RuntimeException unreadable) { // the codecs throw various unchecked exceptions
+            throw new UnavailableException(
+                    "a batch of " + topic + " cannot be read: " + unreadable.getMessage(), unreadable);
+        }
+    }
+
+    /** Copies each message's fields, so that a message that the application keeps does not retain its batch. */
+    private void readMessages(BatchSlice batch) {
+        EncodedDetails shared = records.detailsOfBatch(record);
+        Partition partition = records.partition(topic, shared.queueId());
+        long baseOffset = record.queueOffset();
+        long storeMs = record.storeTimestamp();
+        EncodedDetails onlyId = null;
+        while (batch.next()) {
+            long position = shared.position() + batch.index();
+            Supplier<StoredMessage.Details> details;
+            if (batch.hasOnlyId()) {
+                onlyId = onlyId == null ? shared.with(position, batch.properties()) : onlyId;
+                details = new IdDetails(onlyId, position, batch.idNumber());
+            } else {
+                details = shared.with(position, batch.properties());
+            }
+            readTimes(batch.bornTimestamp(), storeMs);
+            messages.add(new StoredMessage(
+                    partition, baseOffset + batch.index(), batch.body(), 1, sentAt, storedAt, details));
+        }
     }
 
     private boolean isAtDelta() {

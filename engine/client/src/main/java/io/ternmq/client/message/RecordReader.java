@@ -130,7 +130,8 @@ public final class RecordReader {
                 properties,
                 isCompressed && body == stored,
                 record.storeHost(),
-                record.flag());
+                record.flag(),
+                sysFlag);
         readTimes(record);
         return new StoredMessage(
                 partition(originalTopic(record), queueId),
@@ -140,6 +141,20 @@ public final class RecordReader {
                 sentAt,
                 storedAt,
                 details);
+    }
+
+    /** Returns what the messages of a stored batch share. */
+    EncodedDetails detailsOfBatch(MessageRecord batch) {
+        return new EncodedDetails(
+                broker,
+                recordTopic.read(batch.buffer(), batch.topicIndex(), batch.topicLength()),
+                batch.queueId(),
+                batch.position(),
+                new byte[0],
+                false,
+                batch.storeHost(),
+                0,
+                batch.sysFlag());
     }
 
     private void readTimes(MessageRecord record) {
@@ -167,7 +182,7 @@ public final class RecordReader {
      * Returns the partition, reusing the previous object if it matches. The messages of one partition are adjacent in
      * a response.
      */
-    private Partition partition(String originalTopic, int queueId) {
+    Partition partition(String originalTopic, int queueId) {
         if (partition.id() != queueId || !partition.topic().equals(originalTopic)) {
             partition = new Partition(originalTopic, broker, queueId);
         }

@@ -2,6 +2,7 @@ package io.ternmq.client.offset;
 
 import io.netty.buffer.ByteBuf;
 import io.ternmq.UnavailableException;
+import io.ternmq.client.message.BatchCodecs;
 import io.ternmq.client.message.ExactTagFilter;
 import io.ternmq.client.message.RecordReader;
 import io.ternmq.client.route.RouteCache;
@@ -12,6 +13,7 @@ import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReaderState;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.batch.BatchCompression;
 import io.ternmq.protocol.message.RecordBatchLayout;
 import io.ternmq.protocol.message.WideRecords;
 import io.ternmq.protocol.partition.EpochHistory;
@@ -181,6 +183,7 @@ public final class PullClient {
                 .field("maxMsgNums", request.countMax())
                 .field("maxMsgBytes", BYTES_MAX)
                 .field(RecordBatchLayout.FIELD, records.acceptsBatches())
+                .field(BatchCompression.FIELD, BatchCodecs.readable())
                 .field("sysFlag", flags)
                 .field("commitOffset", 0)
                 .field("suspendTimeoutMillis", waitMs)

@@ -5,11 +5,10 @@ import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
 import io.ternmq.client.wire.Request;
 import io.ternmq.client.wire.RequestWriter;
+import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.protocol.remoting.BadFieldException;
 import io.ternmq.protocol.remoting.RemotingFrame;
-import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.protocol.remoting.SendRequest;
 import io.ternmq.protocol.remoting.StoredOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class AtomicBatchSend extends Request {
 
     private final SendContext context;
+    private final BatchRequests requests;
+    private final ServerConnection connection;
     private final List<WireMessage> messages;
     private final WireMessage first;
     private final int bytes;
@@ -28,9 +29,12 @@ final class AtomicBatchSend extends Request {
     private final CompletableFuture<List<SendReceipt>> result = new CompletableFuture<>();
 
     /** @param hasBornTimes whether each message keeps its own timestamp, rather than get that of the first */
-    AtomicBatchSend(SendContext context, List<WireMessage> messages, boolean hasBornTimes) {
+    AtomicBatchSend(
+            BatchRequests requests, ServerConnection connection, List<WireMessage> messages, boolean hasBornTimes) {
         this.hasBornTimes = hasBornTimes;
-        this.context = context;
+        this.context = requests.context();
+        this.requests = requests;
+        this.connection = connection;
         this.messages = messages;
         this.first = messages.get(0);
         this.bytes = messages.stream().mapToInt(WireMessage::batchedBytes).sum();
@@ -71,9 +75,7 @@ final class AtomicBatchSend extends Request {
 
     @Override
     protected void write(RequestWriter out) {
-        RequestWriter request = SendFields.writeBatch(out, RequestCode.SEND_BATCH_MESSAGE, context, first);
-        (hasBornTimes ? request.field(SendRequest.BORN_TIMES, "true") : request)
-                .end(new BatchBodyWriter(messages, hasBornTimes));
+        requests.write(out, connection, first, new BatchBodyWriter(messages, hasBornTimes));
     }
 
     @Override
@@ -81,6 +83,7 @@ final class AtomicBatchSend extends Request {
         if (response == null) {
             return;
         }
+        BatchRequests.onResponse(connection, response);
         if (response.code() == ResponseCode.SUCCESS) {
             try {
                 result.complete(receipts(StoredOffset.of(response, messages.size())));

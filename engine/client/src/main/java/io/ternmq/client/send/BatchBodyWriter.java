@@ -2,6 +2,7 @@ package io.ternmq.client.send;
 
 import io.netty.buffer.ByteBuf;
 import io.ternmq.client.wire.RequestWriter;
+import io.ternmq.protocol.batch.ClientBatchWriter;
 import io.ternmq.protocol.message.BatchBody;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ final class BatchBodyWriter implements RequestWriter.Body {
     private final boolean hasBornTimes;
     private @Nullable Chunk chunk;
     private int length;
+    private int count;
 
     BatchBodyWriter(List<WireMessage> messages) {
         this(messages, false);
@@ -41,6 +43,7 @@ final class BatchBodyWriter implements RequestWriter.Body {
     /** @param hasBornTimes whether to write each message's timestamp; no message may then be added */
     BatchBodyWriter(List<WireMessage> messages, boolean hasBornTimes) {
         this.hasBornTimes = hasBornTimes;
+        this.count = messages.size();
         for (WireMessage message : messages) {
             parts.add(message);
             length += message.batchedBytes();
@@ -50,6 +53,7 @@ final class BatchBodyWriter implements RequestWriter.Body {
     void add(WireMessage message) {
         int bytes = message.batchedBytes();
         length += bytes;
+        count++;
         if (chunk == null || bytes > CHUNK_BYTES - chunk.length) {
             chunk = bytes <= PACKED_BYTES_MAX && parts.size() >= UNPACKED_COUNT ? new Chunk() : null;
             parts.add(chunk != null ? chunk : message);
@@ -57,6 +61,31 @@ final class BatchBodyWriter implements RequestWriter.Body {
         if (chunk != null) {
             chunk.add(message);
         }
+    }
+
+    int count() {
+        return count;
+    }
+
+    boolean hasBornTimes() {
+        return hasBornTimes;
+    }
+
+    /** Returns false if a record batch cannot hold one of the messages. */
+    boolean tryCopyTo(ClientBatchWriter batch) {
+        batch.begin();
+        for (Object part : parts) {
+            if (!(part instanceof Chunk packed ? packed.tryCopyTo(batch) : tryCopy((WireMessage) part, batch))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean tryCopy(WireMessage message, ClientBatchWriter batch) {
+        return message.flag() == 0
+                && batch.tryAdd(
+                        message.body(), 0, message.body().length, message.properties(), 0, message.properties().length);
     }
 
     @Override
@@ -99,6 +128,22 @@ final class BatchBodyWriter implements RequestWriter.Body {
             putShort(length + Short.BYTES, message.batchedBytes());
             append(length + WireMessage.BATCHED_FIXED_BYTES - 2 * Short.BYTES, message.body());
             append(length, message.properties());
+        }
+
+        boolean tryCopyTo(ClientBatchWriter batch) {
+            for (int at = 0; at < length; ) {
+                int body = at + WireMessage.BATCHED_FIXED_BYTES - Short.BYTES;
+                int properties = body + lengthOf(body) + Short.BYTES;
+                if (!batch.tryAdd(bytes, body, lengthOf(body), bytes, properties, lengthOf(properties))) {
+                    return false;
+                }
+                at = properties + lengthOf(properties);
+            }
+            return true;
+        }
+
+        private int lengthOf(int field) {
+            return (bytes[field - 2] << Byte.SIZE) | Byte.toUnsignedInt(bytes[field - 1]);
         }
 
         private void append(int index, byte[] field) {

@@ -139,8 +139,7 @@ final class BatchSend extends Request implements RequestBatcher {
         if (listeners.size() == 1) {
             SendFields.writeSingle(out, RequestCode.SEND_MESSAGE_V2, accumulator.context(), first);
         } else {
-            SendFields.writeBatch(out, RequestCode.SEND_BATCH_MESSAGE, accumulator.context(), first)
-                    .end(body);
+            accumulator.requests().write(out, connection, first, body);
         }
     }
 
@@ -148,6 +147,9 @@ final class BatchSend extends Request implements RequestBatcher {
     protected void onResponse(@Nullable RemotingFrame response) {
         if (response == null) {
             return;
+        }
+        if (listeners.size() > 1) {
+            BatchRequests.onResponse(connection, response);
         }
         if (hasKeyless) {
             accumulator.keylessTopics().onResponse(first.partition().topic(), response.code() == ResponseCode.SUCCESS);

@@ -24,7 +24,7 @@ final class SendAccumulator {
 
     private static final int FLUSH_BYTES = 512 * 1024;
 
-    private final SendContext context;
+    private final BatchRequests requests;
     private final EpochClock clock;
     private final Consumer<List<Runnable>> callbacks;
     private final Map<Partition, BatchSend> open = new HashMap<>();
@@ -33,9 +33,9 @@ final class SendAccumulator {
     private int unflushedBytes;
 
     /** @param callbacks runs the tasks that a batch's listeners return */
-    SendAccumulator(SendContext context, EpochClock clock, Consumer<List<Runnable>> callbacks) {
+    SendAccumulator(BatchRequests requests, EpochClock clock, Consumer<List<Runnable>> callbacks) {
         this.clock = clock;
-        this.context = context;
+        this.requests = requests;
         this.callbacks = callbacks;
     }
 
@@ -92,7 +92,11 @@ final class SendAccumulator {
     }
 
     SendContext context() {
-        return context;
+        return requests.context();
+    }
+
+    BatchRequests requests() {
+        return requests;
     }
 
     void runCallbacks(List<Runnable> tasks) {

@@ -10,6 +10,7 @@ import io.ternmq.client.wire.Request;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.SendListener;
+import io.ternmq.protocol.batch.BatchCompression;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import java.util.ArrayList;
@@ -33,12 +34,13 @@ public final class SendClient {
     private final SendAccumulator accumulator;
 
     public SendClient(SendContext context, Bodies bodies, EpochClock clock) {
-        this(context, bodies, clock, tasks -> tasks.forEach(Runnable::run));
+        this(context, bodies, BatchCompression.NONE, clock, tasks -> tasks.forEach(Runnable::run));
     }
 
     /** @param callbacks runs the tasks that {@link SendListener#onStored} returns, in order */
-    public SendClient(SendContext context, Bodies bodies, EpochClock clock, Consumer<List<Runnable>> callbacks) {
-        this.accumulator = new SendAccumulator(context, clock, callbacks);
+    public SendClient(
+            SendContext context, Bodies bodies, int codec, EpochClock clock, Consumer<List<Runnable>> callbacks) {
+        this.accumulator = new SendAccumulator(new BatchRequests(context, codec), clock, callbacks);
         this.context = context;
         this.bodies = bodies;
         this.clock = clock;
@@ -107,7 +109,7 @@ public final class SendClient {
     public CompletableFuture<RawSendResult> send(WireMessage encoded) {
         try {
             RawSend send = new RawSend(context, encoded);
-            submitAlone(encoded.partition(), send, send.result());
+            submitAlone(connection(encoded.partition()), encoded.partition(), send, send.result());
             return send.result();
         } catch (TernMQException rejected) {
             return CompletableFuture.failedFuture(rejected);
@@ -126,13 +128,14 @@ public final class SendClient {
                 rejectDelayed(message, "a batch");
                 drafts.add(encodeUncompressed(partition, message));
             }
-            AtomicBatchSend batch =
-                    new AtomicBatchSend(context, drafts, messages.get(0).original() != null);
+            ServerConnection connection = connection(partition);
+            AtomicBatchSend batch = new AtomicBatchSend(
+                    accumulator.requests(), connection, drafts, messages.get(0).original() != null);
             if (batch.bytes() > MessageRecordLayout.BODY_BYTES_MAX) {
                 throw new InvalidRequestException("batch: " + batch.bytes() + " bytes (expected: at most "
                         + MessageRecordLayout.BODY_BYTES_MAX + ")");
             }
-            submitAlone(partition, batch, batch.result());
+            submitAlone(connection, partition, batch, batch.result());
             return batch.result();
         } catch (TernMQException rejected) {
             return CompletableFuture.failedFuture(rejected);
@@ -168,8 +171,8 @@ public final class SendClient {
         }
     }
 
-    private void submitAlone(Partition partition, Request request, CompletableFuture<?> result) {
-        ServerConnection connection = connection(partition);
+    private void submitAlone(
+            ServerConnection connection, Partition partition, Request request, CompletableFuture<?> result) {
         topicCreationGate.submit(
                 partition.topic(), () -> accumulator.submitAlone(connection, partition, request), result);
     }

@@ -3,7 +3,7 @@ package io.ternmq.client.wire;
 import io.netty.util.NettyRuntime;
 
 /** Detects whether native libraries can be loaded without a JVM warning on the application's console. */
-final class NativeAccess {
+public final class NativeAccess {
 
     /**
      * From this Java version on, the JVM warns about loading native libraries, unless it was started with
@@ -13,7 +13,7 @@ final class NativeAccess {
 
     private NativeAccess() {}
 
-    static boolean isQuiet() {
+    public static boolean isQuiet() {
         if (Runtime.version().feature() < WARNS_SINCE) {
             return true;
         }

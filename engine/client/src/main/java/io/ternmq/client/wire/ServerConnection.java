@@ -89,6 +89,7 @@ public final class ServerConnection {
     private volatile boolean closed;
     private volatile boolean isFlushRequested;
     private boolean ending;
+    private int batchCodecs;
     private @Nullable Channel channel;
     private boolean connecting;
     private long backOffMs;
@@ -112,6 +113,15 @@ public final class ServerConnection {
 
     public HostPort address() {
         return address;
+    }
+
+    /** Returns the codecs of the record batches that the server accepts; 0 until it has said so. Event loop only. */
+    public int batchCodecs() {
+        return batchCodecs;
+    }
+
+    public void setBatchCodecs(int codecs) {
+        batchCodecs = codecs;
     }
 
     /**
@@ -477,6 +487,7 @@ public final class ServerConnection {
         broken = true;
         stalledSinceMs = NOT_STALLED;
         dispatchResponses();
+        batchCodecs = 0; // the next server at this address may be an older one
         writer.release();
         inFlightRequests.drainIf(
                 any -> true, request -> fail(request, WireErrors.noResponse(request, address, closeReason, cause)));

@@ -1,6 +1,9 @@
 package io.ternmq.remoting.context;
 
 import io.netty.buffer.ByteBuf;
+import io.ternmq.protocol.batch.BatchCompression;
+import io.ternmq.protocol.batch.BatchSlice;
+import io.ternmq.protocol.batch.StoredBatch;
 import io.ternmq.protocol.message.DeltaRecord;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.RecordBatchWriter;
@@ -17,6 +20,9 @@ public final class RecordBuffer implements RecordSink {
     /** Maximum size of one response, unless the first record alone is larger. */
     public static final int BYTES_MAX = 512 * 1024;
 
+    /** Limits what the batches of a pull expand to in the client, unless the first alone is larger. */
+    private static final int DECOMPRESSED_BYTES_MAX = 2 * BYTES_MAX;
+
     private static final int INITIAL_BYTES_MIN = 1024;
     private static final double USED_SHARE_MIN = 0.4;
 
@@ -29,6 +35,8 @@ public final class RecordBuffer implements RecordSink {
     private int end;
     private int lastIndex;
     private int savedBytes;
+    private int codecs;
+    private long decompressedBytes;
 
     /** The bytes that conversions have added. Up to a limit, they do not displace records that the caller expects to fit. */
     private int addedBytes;
@@ -68,6 +76,46 @@ public final class RecordBuffer implements RecordSink {
             addedBytes += Math.max(0, converted.capacity() - length);
             append(converted, 0, converted.capacity());
         }
+        return true;
+    }
+
+    /** Passes on the stored batches with these {@linkplain BatchCompression#FIELD codecs} unexpanded. */
+    public void setCodecs(int codecs) {
+        this.codecs = codecs;
+    }
+
+    @Override
+    public boolean takesBatches() {
+        return batches != null && codecs != 0;
+    }
+
+    @Override
+    public boolean wantsBatch(int count, int batchCount, int batchBytes, int meanMessageBytes) {
+        return BatchSlice.pays(count, batchCount, batchBytes, meanMessageBytes);
+    }
+
+    @Override
+    public int acceptBatch(MessageRecord batch, long offset, int countLeft) {
+        if (decompressedBytes > 0 && decompressedBytes + StoredBatch.recordsBytes(batch) > DECOMPRESSED_BYTES_MAX) {
+            return FULL;
+        }
+        int count = (int) Math.min(countLeft, StoredBatch.endOffset(batch) - offset);
+        return tryCopyBatch(batch, offset, count) ? count : 0;
+    }
+
+    /** Adds a {@link BatchSlice}, if it fits and the client has its codec. */
+    public boolean tryCopyBatch(MessageRecord batch, long offset, int count) {
+        int length = batch.length() + BatchSlice.RANGE_BYTES;
+        if (batches == null || !BatchCompression.includes(codecs, StoredBatch.compression(batch)) || !fits(length)) {
+            return false;
+        }
+        if (end + length > view.capacity()) {
+            grow(length);
+        }
+        batches.end();
+        BatchSlice.write(batch, offset, count, view, end);
+        end += length;
+        decompressedBytes += StoredBatch.recordsBytes(batch);
         return true;
     }
 

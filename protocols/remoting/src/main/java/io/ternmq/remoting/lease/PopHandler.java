@@ -2,6 +2,7 @@ package io.ternmq.remoting.lease;
 
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.Receive;
+import io.ternmq.protocol.batch.BatchCompression;
 import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.message.RecordBatchLayout;
 import io.ternmq.protocol.remoting.BadFieldException;
@@ -69,7 +70,13 @@ public final class PopHandler implements RemotingHandler {
                         exchange.connection(),
                         exchange.shard(),
                         isBulk ? pop.bulk(count, isBatched) : pop,
-                        new PopResponseBuilder(exchange, pop, brokerName, isBulk, isBatched));
+                        new PopResponseBuilder(
+                                exchange,
+                                pop,
+                                brokerName,
+                                isBulk,
+                                isBatched,
+                                isBulk ? request.getInt(BatchCompression.FIELD, 0) : 0));
     }
 
     private static boolean respondWithRanking(Exchange exchange, Receive pop) {

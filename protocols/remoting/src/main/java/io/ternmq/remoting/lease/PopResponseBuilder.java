@@ -31,6 +31,7 @@ final class PopResponseBuilder implements ReceiveCollector {
     private final RetryRecordRewriter retryRewriter;
     private final boolean isBulk;
     private final boolean isBatched;
+    private final int codecs;
     private @Nullable RecordBuffer records;
     private @Nullable PopOffsetFields offsetFields;
     private long popTimeMs;
@@ -38,7 +39,9 @@ final class PopResponseBuilder implements ReceiveCollector {
     /** The total size of the full records. Rate limits and statistics use this size. */
     private long recordBytes;
 
-    PopResponseBuilder(Exchange exchange, Receive pop, String brokerName, boolean isBulk, boolean isBatched) {
+    PopResponseBuilder(
+            Exchange exchange, Receive pop, String brokerName, boolean isBulk, boolean isBatched, int codecs) {
+        this.codecs = codecs;
         this.isBatched = isBatched;
         this.isBulk = isBulk;
         this.exchange = exchange;
@@ -59,6 +62,7 @@ final class PopResponseBuilder implements ReceiveCollector {
         int bytesMax = Math.max(bytesExpected, RecordBuffer.BYTES_MAX);
         RecordBuffer buffer =
                 new RecordBuffer(exchange, bytesExpected, isBatched ? new RecordBatchWriter() : null, bytesMax);
+        buffer.setCodecs(codecs);
         recordBytes = 0;
         PopOffsetFields fields = new PopOffsetFields(!isBulk);
         records = buffer;
@@ -95,6 +99,21 @@ final class PopResponseBuilder implements ReceiveCollector {
             if (isCopied) {
                 recordBytes += lease.length();
                 fields.add(lease);
+            }
+            return isCopied;
+        }
+
+        @Override
+        public boolean takesBatches() {
+            return buffer.takesBatches();
+        }
+
+        @Override
+        public boolean tryCopyBatch(MessageRecord batch, Entry first, int count) {
+            boolean isCopied = buffer.tryCopyBatch(batch, first.offset(), count);
+            if (isCopied) {
+                recordBytes += (long) count * first.length();
+                fields.add(first); // a bulk response lists only the first offset of each queue
             }
             return isCopied;
         }

@@ -19,13 +19,15 @@ final class PullResponseBuilder
     private final long offset;
     private final boolean isOwnClient;
     private final boolean isBatched;
+    private final int codecs;
     private final @Nullable String zone;
     private @Nullable RecordBuffer records;
     private long @Nullable [] locations;
     private int nextBrokerId;
     private @Nullable String nextAddress;
 
-    PullResponseBuilder(Exchange exchange, long offset, boolean isOwnClient, @Nullable String zone) {
+    PullResponseBuilder(Exchange exchange, long offset, boolean isOwnClient, int codecs, @Nullable String zone) {
+        this.codecs = codecs;
         this.zone = zone;
         this.isOwnClient = isOwnClient;
         // No batches via the external address, because the gateway must rewrite each full record.
@@ -59,6 +61,7 @@ final class PullResponseBuilder
     public RecordBuffer begin(int bytesExpected, boolean isQuick) {
         discard();
         RecordBuffer buffer = new RecordBuffer(exchange, bytesExpected, isBatched ? new RecordBatchWriter() : null);
+        buffer.setCodecs(codecs);
         records = buffer;
         return buffer;
     }

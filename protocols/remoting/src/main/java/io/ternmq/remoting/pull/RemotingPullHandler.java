@@ -3,6 +3,7 @@ package io.ternmq.remoting.pull;
 import io.ternmq.node.messaging.GroupMembers;
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.Read;
+import io.ternmq.protocol.batch.BatchCompression;
 import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.message.RecordBatchLayout;
 import io.ternmq.protocol.partition.EpochHistory;
@@ -30,6 +31,7 @@ public final class RemotingPullHandler implements RemotingHandler {
         PullRequest pull = PullRequest.read(request, names);
         boolean isOwnClient = "true".equals(request.get(RecordBatchLayout.FIELD));
         int epoch = isOwnClient ? request.getInt(EpochHistory.FIELD, EpochHistory.NO_EPOCH) : EpochHistory.NO_EPOCH;
+        int codecs = isOwnClient ? request.getInt(BatchCompression.FIELD, 0) : 0;
         String zone = request.get(PullRedirect.ZONE);
         subscriptions.find(
                 exchange,
@@ -39,7 +41,7 @@ public final class RemotingPullHandler implements RemotingHandler {
                                 exchange.connection(),
                                 exchange.shard(),
                                 toRead(pull, subscription).epoch(epoch),
-                                new PullResponseBuilder(exchange, pull.queueOffset(), isOwnClient, zone)));
+                                new PullResponseBuilder(exchange, pull.queueOffset(), isOwnClient, codecs, zone)));
     }
 
     private static Read toRead(PullRequest pull, TopicSubscription subscription) {

@@ -1,5 +1,6 @@
 package io.ternmq.remoting.send;
 
+import io.ternmq.protocol.batch.ClientBatchWriter;
 import io.ternmq.protocol.message.BatchBody;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageRecordLayout;
@@ -32,6 +33,7 @@ final class RemotingProduceRequest implements ProduceRequest {
     private @Nullable RemotingFrame frame;
     private int count;
     private boolean hasBornTimes;
+    private boolean isRecordBatch;
 
     RemotingProduceRequest(NameCache names) {
         this.names = names;
@@ -45,6 +47,7 @@ final class RemotingProduceRequest implements ProduceRequest {
         FrameBody.wrap(body, request.body());
         count = send.isBatch() ? UNCOUNTED : 1;
         hasBornTimes = send.isBatch() && request.get(SendRequest.BORN_TIMES) != null;
+        isRecordBatch = send.isBatch() && request.get(ClientBatchWriter.FIELD) != null;
         return this;
     }
 
@@ -158,5 +161,15 @@ final class RemotingProduceRequest implements ProduceRequest {
         if (frame != null) {
             frame.release();
         }
+    }
+
+    @Override
+    public byte @Nullable [] clientBatch() {
+        if (!isRecordBatch) {
+            return null;
+        }
+        byte[] copy = new byte[body.capacity()];
+        body.getBytes(0, copy);
+        return copy;
     }
 }

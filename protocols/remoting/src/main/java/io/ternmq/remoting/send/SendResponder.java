@@ -1,6 +1,7 @@
 package io.ternmq.remoting.send;
 
 import io.netty.buffer.ByteBuf;
+import io.ternmq.protocol.batch.BatchCompression;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.remoting.FrameBody;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
@@ -50,6 +51,8 @@ final class SendResponder implements ProduceCallback {
         if (listsIds) {
             int idBytes = ids.write(stored);
             response.field("msgId", ids.buffer(), 0, idBytes);
+        } else if (exchange.messaging().storesBatches(exchange.shard())) {
+            response.field(BatchCompression.FIELD, BatchCompression.available());
         }
         response.field("queueId", stored.queueId(0))
                 .field("queueOffset", stored.offset(0))

@@ -12,8 +12,8 @@ import io.ternmq.server.ServerFixture;
 import io.ternmq.server.cli.CommandRun;
 import io.ternmq.server.registry.RegistryFixture;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
@@ -123,8 +123,10 @@ class GoMqFeaturesTest {
                     .isZero();
             mq.send(Message.to("prices").key("tea").body("3"));
             mq.send(Message.to("prices").key("tea").body("4"));
+            byte[] incompressible = new byte[64_000];
+            new Random(1).nextBytes(incompressible);
             await().untilAsserted(() -> {
-                mq.send(Collections.nCopies(16, Message.to("filler").body("x".repeat(4_000))));
+                mq.send(Message.to("filler").body(incompressible));
                 assertThat(stored(mq, "prices")).containsExactly("4");
             });
         }

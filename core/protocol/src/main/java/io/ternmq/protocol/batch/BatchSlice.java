@@ -1,0 +1,119 @@
+package io.ternmq.protocol.batch;
+
+import io.ternmq.protocol.message.MessageFields;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.SysFlag;
+import io.ternmq.protocol.message.UniqueKeys;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Consecutive messages of a {@link StoredBatch} in a response to TernMQ's client, and a cursor over them. Reusable; not
+ * thread-safe.
+ * <pre>
+ *   slice   the stored record · the number of its first message in the slice 2 · message count 2
+ * </pre>
+ */
+public final class BatchSlice {
+    public static final int RANGE_BYTES = 2 * Character.BYTES;
+
+    /** A consumer decompresses at most this many times the messages that it gets. */
+    private static final int EXCESS_FACTOR_MAX = 4;
+
+    private final PropertiesEncoder encoder = new PropertiesEncoder();
+    private final MessageFields fields = new MessageFields();
+    private final Decompressor decompressor;
+    private RecordCursor record = new RecordCursor(ByteBuffer.allocate(0));
+    private BatchIds ids = new BatchIds("0".repeat(UniqueKeys.LENGTH), null);
+    private long baseTimestamp;
+    private boolean isAppendTime;
+    private int index;
+    private int end;
+
+    /** See {@link BatchCompression#records(ByteBuffer, int)}. */
+    public interface Decompressor {
+        ByteBuffer records(ByteBuffer batch, int recordsBytes);
+    }
+
+    public BatchSlice(Decompressor decompressor) {
+        this.decompressor = decompressor;
+    }
+
+    /** Returns whether a slice of {@code count} messages is cheaper than single records. It is then also smaller. */
+    public static boolean pays(int count, int batchCount, int batchBytes, int meanMessageBytes) {
+        return count * EXCESS_FACTOR_MAX >= batchCount && batchBytes + RANGE_BYTES <= (long) count * meanMessageBytes;
+    }
+
+    public static void write(MessageRecord stored, long offset, int count, MutableDirectBuffer out, int at) {
+        out.putBytes(at, stored.buffer(), stored.recordIndex(), stored.length());
+        out.putChar(at + stored.length(), (char) (offset - stored.queueOffset()), ByteOrder.BIG_ENDIAN);
+        out.putChar(at + stored.length() + Character.BYTES, (char) count, ByteOrder.BIG_ENDIAN);
+    }
+
+    /** Moves before the first message of the slice that begins with the record. */
+    public void wrap(MessageRecord stored) {
+        int at = stored.recordIndex() + stored.length();
+        stored.buffer().boundsCheck(at, RANGE_BYTES);
+        int first = stored.buffer().getChar(at, ByteOrder.BIG_ENDIAN);
+        end = first + stored.buffer().getChar(at + Character.BYTES, ByteOrder.BIG_ENDIAN);
+        ByteBuffer batch = StoredBatch.copyOfBatch(stored);
+        record = new RecordCursor(decompressor.records(batch, StoredBatch.recordsBytes(stored)));
+        ids = new BatchIds(StoredBatch.firstId(stored), StoredBatch.trailer(stored));
+        isAppendTime = (stored.sysFlag() & SysFlag.APPEND_TIME) != 0;
+        baseTimestamp = isAppendTime ? stored.storeTimestamp() : batch.getLong(BatchLayout.BASE_TIMESTAMP);
+        for (int i = 0; i < first; i++) {
+            record.skipRecord();
+        }
+        index = first - 1;
+    }
+
+    public boolean next() {
+        if (index + 1 >= end) {
+            return false;
+        }
+        record.next(++index);
+        return true;
+    }
+
+    /** Returns the message's number in the whole batch. */
+    public int index() {
+        return index;
+    }
+
+    public long bornTimestamp() {
+        return isAppendTime ? baseTimestamp : baseTimestamp + record.timestampDelta;
+    }
+
+    public byte[] body() {
+        return Arrays.copyOfRange(record.bytes, record.valueIndex, record.valueIndex + Math.max(0, record.valueLength));
+    }
+
+    public byte[] properties() {
+        encoder.encodeAt(index, record, ids, fields);
+        byte[] copy = new byte[fields.propertiesBytes().capacity()];
+        fields.propertiesBytes().getBytes(0, copy);
+        return copy;
+    }
+
+    /** Returns whether the id is the only property. Such messages of a batch differ only in {@link #idNumber}. */
+    public boolean hasOnlyId() {
+        return record.keyLength < 0
+                && record.headerCount == 0
+                && record.valueLength >= 0
+                && (ids.trailer == null || ids.trailer.flags(index) == 0);
+    }
+
+    public long idNumber() {
+        return ids.number(index);
+    }
+
+    /** Derives the properties of a message that {@link #hasOnlyId} from those of another one in its batch. */
+    public static byte[] withIdNumber(byte[] properties, long idNumber) {
+        byte[] copy = properties.clone();
+        BatchIds.writeNumber(idNumber, copy, PropertyNames.UNIQUE_KEY.length() + 1);
+        return copy;
+    }
+}
