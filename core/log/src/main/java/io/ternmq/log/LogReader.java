@@ -281,7 +281,7 @@ public final class LogReader {
     public <T> @Nullable T readBatch(IndexEntries entries, int i, ReadScratch scratch, Function<MessageRecord, T> use) {
         SpanReader span = spans(scratch);
         try {
-            int index = span.readBatch(entries.recordPosition(i), entries.indexedSize(i));
+            int index = span.readBatch(entries.recordPosition(i), entries.indexedSize(i), entries.crc(i));
             return index < 0 ? null : use.apply(span.storedBatch(index, entries.indexedSize(i)));
         } finally {
             scratch.shrink();

@@ -188,7 +188,7 @@ final class QueueRead {
     }
 
     private int offerBatch(IndexEntries entries, int i) {
-        int index = spans.readBatch(batchPosition, entries.indexedSize(i));
+        int index = spans.readBatch(batchPosition, entries.indexedSize(i), entries.crc(i));
         int taken = index < 0
                 ? 0
                 : sink.acceptBatch(

@@ -150,7 +150,7 @@ final class SpanReader {
     int readBatched(long position, int size, int crc) {
         int number = IndexedSize.indexInRecord(size, crc);
         if (!isDecompressed(position - number)) {
-            int index = readBatch(position - number, size);
+            int index = readBatch(position - number, size, crc);
             if (index < 0) {
                 return index;
             }
@@ -163,7 +163,7 @@ final class SpanReader {
     }
 
     /** Like {@link #readBatched}, for the {@link #storedBatch} itself. */
-    int readBatch(long position, int size) {
+    int readBatch(long position, int size, int crc) {
         if (position == corruptBatchPosition) {
             return CORRUPT;
         }
@@ -173,7 +173,7 @@ final class SpanReader {
                 return UNREADABLE;
             }
         }
-        int index = indexOf(position, size, 0);
+        int index = indexOf(position, size, crc);
         corruptBatchPosition = index == CORRUPT ? position : -1;
         return index;
     }
@@ -277,7 +277,9 @@ final class SpanReader {
             return GONE;
         }
         int bytes = IndexedSize.storedBytes(size);
-        if (missing || !reportAndAwait(position, bytes, "the record does not match its checksum, size or position")) {
+        int count = IndexedSize.countInRecord(size, crc);
+        String record = count == 1 ? "the record" : "the batch of " + count + " messages";
+        if (missing || !reportAndAwait(position, bytes, record + " does not match its checksum, size or position")) {
             return CORRUPT;
         }
         long unused = acquire(spanBegin);

@@ -49,7 +49,7 @@ public final class IndexedSize {
         return isBatched(size) ? crc & 0xFFFF : 0;
     }
 
-    static int countInRecord(int size, int crc) {
+    public static int countInRecord(int size, int crc) {
         return isBatched(size) ? crc >>> Short.SIZE : 1;
     }
 

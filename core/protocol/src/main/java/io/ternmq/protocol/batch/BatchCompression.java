@@ -77,7 +77,7 @@ public final class BatchCompression {
                 case GZIP -> read(new GZIPInputStream(stream(data)), buffer);
                 case SNAPPY -> Snappy.decompress(data, buffer);
                 case LZ4 -> read(Lz4.open(stream(data)), buffer);
-                case ZSTD -> Zstd.decompress(data, buffer);
+                case ZSTD -> Zstd.decompress(CompressedFrames.withSmallWindow(data), buffer);
                 default ->
                     throw new InvalidBatchException(
                             Reason.UNSUPPORTED_COMPRESSION, "compression", of(batch), "gzip, snappy, lz4 or zstd");

@@ -116,6 +116,7 @@ public final class ProducedBatch implements ProduceRequest {
         int bodyBytes = StoredBatch.bodyBytes(batch, trailer, summary);
         return !summary.needsSingleRecords()
                 && (batch.getShort(BatchLayout.ATTRIBUTES) & ~BatchLayout.COMPRESSION_MASK) == 0
+                && CompressedFrames.isPortable(batch, summary.recordsBytes())
                 && bodyBytes <= MessageRecordLayout.BODY_BYTES_MAX
                 && Math.max(bodyBytes, summary.largestBytes()) + OVERHEAD_BYTES <= recordBytesMax;
     }

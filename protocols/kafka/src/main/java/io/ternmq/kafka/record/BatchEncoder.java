@@ -178,10 +178,8 @@ public final class BatchEncoder {
         BinaryFields fields = BinaryFields.of(properties);
         List<BinaryFields.Header> headers = new ArrayList<>(fields.headers());
         headers.removeIf(header -> header.name().equals(ExtensionHeaders.DELAY_MS));
-        String tag = properties.get(PropertyNames.TAGS);
-        if (tag != null && headers.stream().noneMatch(header -> header.name().equals(ExtensionHeaders.TAG))) {
-            headers.add(new BinaryFields.Header(ExtensionHeaders.TAG, utf8(tag)));
-        }
+        addIfAbsent(headers, PropertyNames.REDRIVEN_FROM, properties.get(PropertyNames.REDRIVEN_FROM));
+        addIfAbsent(headers, ExtensionHeaders.TAG, properties.get(PropertyNames.TAGS));
         if (isStillCompressed) {
             headers.add(new BinaryFields.Header(ExtensionHeaders.COMPRESSED, utf8("true")));
         }
@@ -192,6 +190,12 @@ public final class BatchEncoder {
         isBodyNull = fields.isBodyNull()
                 || (isCompacted && key != null && !properties.containsKey(PropertyNames.EMPTY_BODY));
         encodedHeaders = encode(headers);
+    }
+
+    private static void addIfAbsent(List<BinaryFields.Header> headers, String name, @Nullable String value) {
+        if (value != null && headers.stream().noneMatch(header -> header.name().equals(name))) {
+            headers.add(new BinaryFields.Header(name, utf8(value)));
+        }
     }
 
     /** Describes a message that has no headers, and no key or one that is stored as it is. Returns false for others. */

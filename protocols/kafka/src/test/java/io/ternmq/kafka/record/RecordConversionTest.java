@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.airlift.compress.zstd.ZstdOutputStream;
 import io.ternmq.protocol.batch.BatchExpander;
 import io.ternmq.protocol.batch.BatchLayout;
 import io.ternmq.protocol.batch.BatchValidator;
@@ -17,11 +18,17 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordEncoder;
 import io.ternmq.protocol.message.MessageRecordPlaceholders;
 import io.ternmq.protocol.message.RecordBatchWriter;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import net.jpountz.lz4.LZ4FrameOutputStream;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.apache.kafka.common.compress.Compression;
@@ -107,6 +114,57 @@ class RecordConversionTest {
                 .isInstanceOfSatisfying(
                         InvalidBatchException.class,
                         e -> assertThat(e.reason()).isEqualTo(InvalidBatchException.Reason.CHECKSUM));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"gzip", "lz4", "zstd"})
+    void onlyABatchOfOneFrameIsStoredWhole(String codec) {
+        var record = new SimpleRecord(0, new byte[300_000]);
+        ByteBuffer second =
+                MemoryRecords.withRecords(Compression.NONE, record, record).buffer();
+        ByteBuffer first = batch(codec, record);
+        ByteBuffer frame = compress(codec, second.position(batch("none", record).limit()));
+        ByteBuffer two = ByteBuffer.allocate(first.limit() + frame.limit())
+                .put(first.duplicate())
+                .put(frame)
+                .flip();
+        two.putInt(BatchLayout.LENGTH, two.limit() - BatchLayout.LEADER_EPOCH)
+                .putInt(BatchLayout.COUNT, 2)
+                .putInt(BatchLayout.LAST_OFFSET_DELTA, 1);
+        two.putInt(BatchLayout.CRC, BatchLayout.crc(two));
+
+        assertThat(isStorableWhole(first)).isTrue();
+        assertThat(isStorableWhole(two)).isFalse();
+        assertThat(convert(two)).isEqualTo(batch("none", record, record));
+    }
+
+    @Test
+    void zstdFrameWithTheWindowOfLevel22IsAccepted() {
+        var record = new SimpleRecord(0, new byte[300_000]);
+        // The real level would take most of a gigabyte to compress.
+        ByteBuffer batch = batch("zstd", record).put(BatchLayout.RECORDS + 5, (byte) (17 << 3));
+        batch.putInt(BatchLayout.CRC, BatchLayout.crc(batch));
+
+        assertThat(convert(batch)).isEqualTo(batch("none", record));
+        assertThat(isStorableWhole(batch)).isTrue();
+    }
+
+    private static boolean isStorableWhole(ByteBuffer batch) {
+        return new ProducedBatch("orders", 0, batch, VALIDATOR, 0).isStorableWhole(Integer.MAX_VALUE);
+    }
+
+    private static ByteBuffer compress(String codec, ByteBuffer records) {
+        var frame = new ByteArrayOutputStream();
+        try (OutputStream out = switch (codec) {
+            case "gzip" -> new GZIPOutputStream(frame);
+            case "lz4" -> new LZ4FrameOutputStream(frame);
+            default -> new ZstdOutputStream(frame);
+        }) {
+            out.write(records.array(), records.arrayOffset() + records.position(), records.remaining());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return ByteBuffer.wrap(frame.toByteArray());
     }
 
     @Test
