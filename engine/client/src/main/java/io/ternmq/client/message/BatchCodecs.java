@@ -5,6 +5,7 @@ import io.ternmq.client.wire.NativeAccess;
 import io.ternmq.protocol.batch.BatchCompression;
 import io.ternmq.protocol.batch.BatchLayout;
 import io.ternmq.protocol.batch.ProducedBatch;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -12,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.zip.GZIPOutputStream;
 import net.jpountz.lz4.LZ4Factory;
+import net.jpountz.lz4.LZ4FrameInputStream;
 import net.jpountz.lz4.LZ4FrameOutputStream;
 import net.jpountz.xxhash.XXHashFactory;
 import org.slf4j.Logger;
@@ -100,19 +102,39 @@ public final class BatchCodecs {
                         unloadable);
             }
         }
-        return BatchCompression.records(batch, recordsBytes);
+        return BatchCompression.of(batch) == BatchCompression.LZ4
+                ? Lz4.decompress(batch, recordsBytes)
+                : BatchCompression.records(batch, recordsBytes);
     }
 
     /** A separate class, so that the optional library is loaded only when needed. */
     private static final class Lz4 {
         private static final long UNKNOWN_SIZE = -1;
 
+        /** The library uses its Java code wherever its native code cannot be loaded. */
+        private static final LZ4Factory FACTORY =
+                NativeAccess.isQuiet() ? LZ4Factory.fastestInstance() : LZ4Factory.safeInstance();
+
+        static ByteBuffer decompress(ByteBuffer batch, int recordsBytes) {
+            var data = new ByteArrayInputStream(
+                    batch.array(), batch.arrayOffset() + BatchLayout.RECORDS, batch.limit() - BatchLayout.RECORDS);
+            byte[] out = new byte[Math.min(recordsBytes, ProducedBatch.RECORDS_BYTES_MAX)];
+            try (var in = new LZ4FrameInputStream(
+                    data,
+                    FACTORY.safeDecompressor(),
+                    XXHashFactory.safeInstance().hash32())) {
+                return ByteBuffer.wrap(out, 0, in.readNBytes(out, 0, out.length));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
         static OutputStream open(OutputStream out) throws IOException {
             return new LZ4FrameOutputStream(
                     out,
                     LZ4FrameOutputStream.BLOCKSIZE.SIZE_64KB,
                     UNKNOWN_SIZE,
-                    LZ4Factory.safeInstance().fastCompressor(),
+                    FACTORY.fastCompressor(),
                     XXHashFactory.safeInstance().hash32(),
                     LZ4FrameOutputStream.FLG.Bits.BLOCK_INDEPENDENCE);
         }
