@@ -24,7 +24,9 @@ final class TernClient implements LoadClient {
     }
 
     static TernClient start(Options options, String topic) {
-        TernMQ mq = TernMQ.open("tern://" + options.text("connect", "127.0.0.1:9876"));
+        TernMQ mq = TernMQ.at("tern://" + options.text("connect", "127.0.0.1:9876"))
+                .set("compression.type", "none")
+                .open();
         int queues = options.count("queues", 4);
         if (queues > 0) {
             mq.admin().putTopic(topic, queues);

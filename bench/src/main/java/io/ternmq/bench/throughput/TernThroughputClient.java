@@ -23,7 +23,8 @@ final class TernThroughputClient implements ThroughputClient {
     private final Semaphore permits;
 
     TernThroughputClient(String address, int inFlightMax) {
-        this.mq = TernMQ.open(address);
+        // The bodies are all zeros, and Kafka's client does not compress them either.
+        this.mq = TernMQ.at(address).set("compression.type", "none").open();
         this.producer = mq.producer().timeout(Duration.ofSeconds(TIMEOUT_S)).open();
         this.permits = new Semaphore(inFlightMax);
     }
