@@ -9,11 +9,15 @@ import io.ternmq.protocol.batch.BatchCompression;
 import io.ternmq.protocol.batch.BatchLayout;
 import io.ternmq.protocol.batch.ClientBatchWriter;
 import io.ternmq.protocol.member.Connection;
+import io.ternmq.protocol.request.ErrorCode;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -200,6 +204,39 @@ class RepeatedSendTest {
             }
         }
         assertThat(stored).isBetween(1, valid.length - 1);
+    }
+
+    @Test
+    void compressedBatchesFillTheMailboxWithTheSizeThatARetryExpandsTo() throws IOException {
+        Sender sender = connected();
+        sender.send("orders", "one", id("a"));
+        Sender.Heard accepted = sender.submitBatch("orders", compressedMebibyte(0));
+        Sender.Heard last = accepted;
+        for (int i = 1; i <= 32; i++) {
+            last = sender.submitBatch("orders", compressedMebibyte(i));
+        }
+
+        assertThat(last.refused).isNotNull();
+        assertThat(last.refused.errorCode()).isEqualTo(ErrorCode.BUSY);
+        assertThat(sender.await(accepted).offsets).containsExactly(1L);
+        assertThat(sender.sendBatch("orders", compressedMebibyte(32)).refused).isNull();
+    }
+
+    private static byte[] compressedMebibyte(int number) throws IOException {
+        var writer = new ClientBatchWriter();
+        byte[] properties = ("UNIQ_KEY\u0001" + generatedId(number) + "\u0002").getBytes(UTF_8);
+        assertThat(writer.tryAdd(new byte[1 << 20], 0, 1 << 20, properties, 0, properties.length))
+                .isTrue();
+        byte[] records = new byte[writer.records().limit()];
+        writer.records().get(records);
+        var compressed = new ByteArrayOutputStream();
+        try (var out = new GZIPOutputStream(compressed)) {
+            out.write(records);
+        }
+        ByteBuffer data = ByteBuffer.wrap(compressed.toByteArray());
+        byte[] batch = new byte[writer.length(data)];
+        writer.write(data, BatchCompression.GZIP, 0, ByteBuffer.wrap(batch));
+        return batch;
     }
 
     private static Sender.Heard send(Sender sender, boolean isWhole, int... numbers) {

@@ -99,14 +99,27 @@ final class Sender implements Client {
 
     /** Sends the output of a {@code ClientBatchWriter}. */
     Heard sendBatch(String topic, byte[] batch) {
+        return await(submitBatch(topic, batch));
+    }
+
+    /** Like {@link #sendBatch}, without letting the shard work. */
+    Heard submitBatch(String topic, byte[] batch) {
         var draft = new TestDraft(topic, "", 0, clockMs, List.of());
         draft.batch = batch;
-        return send(draft);
+        return start(draft);
     }
 
     private Heard send(ProduceRequest produceRequest) {
+        return await(start(produceRequest));
+    }
+
+    private Heard start(ProduceRequest produceRequest) {
         Heard heard = new Heard();
         produceService.send(this, produceRequest, heard);
+        return heard;
+    }
+
+    Heard await(Heard heard) {
         while (heard.answers == 0) { // once more where the topic had to be made first
             fixture.work();
             committed.flush();

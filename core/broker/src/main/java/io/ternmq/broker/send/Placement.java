@@ -2,6 +2,8 @@ package io.ternmq.broker.send;
 
 import io.ternmq.broker.send.SendCommand.Request;
 import io.ternmq.protocol.batch.ProducedBatch;
+import io.ternmq.protocol.batch.StoredBatch;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
@@ -177,7 +179,12 @@ final class Placement {
                 ? AppendRule.NONE
                 : new RetriedBatchRule(retriedSends, request.client().member(), batch);
         findKeys(request, records);
-        return new SendCommand(request, listener, rule, request.queueNo(), null, records);
+        var command = new SendCommand(request, listener, rule, request.queueNo(), null, records);
+        if (retriedSends != null) { // the shard splits a retry into uncompressed records
+            long splitBytes = (long) batch.count() * StoredBatch.meanMessageBytes(record.wrap(new MessageRecord()));
+            command.reserve((int) Math.min(splitBytes, shard.limits().commandBytesMax()));
+        }
+        return command;
     }
 
     private static void findKeys(Request request, EncodedMessage... messages) {

@@ -490,7 +490,7 @@ public final class ProduceService {
         } else if (!client.submit(command)) {
             throw RejectedException.busy();
         }
-        client.onSent(command.messageCount(), command.heldBytes(), nowMs);
+        client.onSent(command.messageCount(), command.recordBytes(), nowMs);
     }
 
     private static void check(ProduceRequest produceRequest, Topic topic, SentProperties properties) {

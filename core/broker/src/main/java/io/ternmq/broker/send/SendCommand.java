@@ -174,7 +174,7 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
         if (unknownDetail != null) {
             request.callback().onUnknown(unknownDetail);
         } else if (rejection == null) {
-            listener.stored(request.topic().name(), request.kind(), messageCount(), heldBytes(), request.sentMs());
+            listener.stored(request.topic().name(), request.kind(), messageCount(), recordBytes(), request.sentMs());
             request.callback().onSuccess(this);
         } else {
             request.callback().onRejected(rejection);

@@ -13,6 +13,7 @@ public abstract class AppendCommand extends Command {
     private final int queueNo;
     private EncodedMessage[] messages;
     private final int recordBytes;
+    private int reservedBytes;
     private long logBytes;
     private int largestBytes;
     private int mostKeys;
@@ -103,8 +104,18 @@ public abstract class AppendCommand extends Command {
                 .sum();
     }
 
+    /** Charges the mailbox for larger records that may {@link #replace} these. Call it only before submitting. */
+    public final void reserve(int bytes) {
+        reservedBytes = bytes;
+    }
+
     @Override
     public final int heldBytes() {
+        return Math.max(recordBytes, reservedBytes);
+    }
+
+    /** Returns the size of the records as they were submitted. */
+    public final int recordBytes() {
         return recordBytes;
     }
 
