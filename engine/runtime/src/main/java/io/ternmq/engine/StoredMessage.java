@@ -152,8 +152,11 @@ public final class StoredMessage {
 
     /** Returns the ordering key, or the empty string. It is cheaper than {@link #headers}. */
     public String orderingKey() {
-        return decoder instanceof OrderingKeyDecoder keys
-                ? keys.orderingKey()
+        if (decoder instanceof OrderingKeyDecoder keys) {
+            return keys.orderingKey();
+        }
+        return origin() instanceof StoredMessage original
+                ? original.orderingKey()
                 : headers().orderingGroup().orElse("");
     }
 
