@@ -121,7 +121,10 @@ record MessageContent(
         long hash = mix(mix(crc.getValue(), id), body.length);
         for (Map<String, String> map : List.of(reserved, ordered)) {
             for (Map.Entry<String, String> property : map.entrySet()) {
-                hash = mix(mix(hash, property.getKey()), property.getValue());
+                // A listed delayed message lacks this one, and must still be recognized after its delivery.
+                if (!property.getKey().equals(PropertyNames.ORDERED_BY_KEY)) {
+                    hash = mix(mix(hash, property.getKey()), property.getValue());
+                }
             }
         }
         return hash;

@@ -1,6 +1,7 @@
 package io.ternmq.protocol.message;
 
 import io.ternmq.admin.MessageKeys;
+import java.util.Map;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
 
@@ -14,13 +15,23 @@ public final class OrderingKey {
 
     public static String of(int sysFlag, DirectBuffer properties, int index, int length) {
         if ((sysFlag & SysFlag.ORDERED_BY_KEY) == 0) {
-            return Objects.requireNonNullElse(
-                    MessageProperties.find(properties, index, length, PropertyNames.SHARDING_KEY), "");
+            String explicit = MessageProperties.find(properties, index, length, PropertyNames.SHARDING_KEY);
+            if (explicit != null
+                    || MessageProperties.find(properties, index, length, PropertyNames.ORDERED_BY_KEY) == null) {
+                return Objects.requireNonNullElse(explicit, "");
+            }
         }
         String text = MessageProperties.find(properties, index, length, PropertyNames.KEYS);
         return text != null
                 ? MessageKeys.unescape(text)
                 : Objects.requireNonNullElse(
                         MessageProperties.find(properties, index, length, PropertyNames.BINARY_KEY), "");
+    }
+
+    /** Adds to a received message's system properties what a copy needs to keep its ordering key. */
+    public static void keepIn(Map<String, String> reserved, int sysFlag) {
+        if ((sysFlag & SysFlag.ORDERED_BY_KEY) != 0) {
+            reserved.put(PropertyNames.ORDERED_BY_KEY, "true");
+        }
     }
 }

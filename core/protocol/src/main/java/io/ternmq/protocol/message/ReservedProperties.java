@@ -20,6 +20,7 @@ public final class ReservedProperties {
             PropertyNames.BINARY_HEADERS,
             PropertyNames.NULL_BODY,
             PropertyNames.EMPTY_BODY,
+            PropertyNames.ORDERED_BY_KEY,
             TRACE_CONTEXT,
             BORN_HOST,
             "BUYER_ID",

@@ -56,6 +56,7 @@ record EncodedDetails(
                 ofUser.put(name, scanner.value());
             }
         }
+        OrderingKey.keepIn(reserved, sysFlag);
         return new StoredMessage.Details(
                 Objects.requireNonNullElseGet(
                         reserved.get(PropertyNames.UNIQUE_KEY),

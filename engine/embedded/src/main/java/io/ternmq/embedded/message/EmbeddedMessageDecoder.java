@@ -6,6 +6,7 @@ import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.BodyDecompression;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
+import io.ternmq.protocol.message.OrderingKey;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
 import java.time.Instant;
@@ -32,6 +33,7 @@ public final class EmbeddedMessageDecoder {
         record.forEachProperty(all::put);
         Map<String, String> userProperties = new LinkedHashMap<>(all);
         userProperties.keySet().removeIf(ReservedProperties::contains);
+        OrderingKey.keepIn(all, record.sysFlag());
         String topic = all.getOrDefault(PropertyNames.RETRY_TOPIC, record.topic());
         String id = all.get(PropertyNames.UNIQUE_KEY);
         return new StoredMessage(

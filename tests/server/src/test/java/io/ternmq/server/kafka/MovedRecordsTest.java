@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.DeadLetterQueue;
 import io.ternmq.DelayedQueue;
+import io.ternmq.Filter;
 import io.ternmq.Lease;
 import io.ternmq.Message;
 import io.ternmq.MessageSelection;
@@ -13,6 +14,8 @@ import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
 import io.ternmq.TernMQ;
 import io.ternmq.admin.TopicAdmin;
+import io.ternmq.engine.ReadRequest;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.junit.TestClock;
@@ -26,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -121,6 +125,26 @@ class MovedRecordsTest {
         copy(between, to.url(), topic);
 
         assertThat(read(to, topic)).containsExactlyElementsOf(sent);
+        assertThat(orderingKeys(to, topic)).hasSizeGreaterThan(1).isEqualTo(orderingKeys(from, topic));
+    }
+
+    private static Set<String> orderingKeys(KafkaSetup server, String topic) throws Exception {
+        Set<String> keys = new HashSet<>();
+        try (TernMQ mq = PatientClient.open(server.url())) {
+            var engine = EngineMQ.engineOf(mq);
+            for (var partition : engine.readable(topic).get()) {
+                long offset = 0;
+                ReadResponse page;
+                do {
+                    page = engine.read(new ReadRequest(
+                                    ReadRequest.TOOLS_GROUP, partition, offset, Filter.all(), 100, Duration.ZERO))
+                            .get();
+                    page.messages().forEach(message -> keys.add(message.orderingKey()));
+                    offset = page.nextOffset();
+                } while (!page.messages().isEmpty());
+            }
+        }
+        return keys;
     }
 
     @ParameterizedTest
