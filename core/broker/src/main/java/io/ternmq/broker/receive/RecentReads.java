@@ -19,7 +19,11 @@ final class RecentReads {
     private final PageCache pageCache;
 
     @SuppressWarnings("ThreadLocalUsage") // one per event loop
-    private final ThreadLocal<Loop> loops = ThreadLocal.withInitial(Loop::new);
+    private final ThreadLocal<Buffers> buffers =
+            ThreadLocal.withInitial(() -> new Buffers(new ReadScratch(), new IndexEntries(1)));
+
+    /** Must not refer to the shard, because an event loop outlives each leadership. */
+    private record Buffers(ReadScratch scratch, IndexEntries first) {}
 
     RecentReads(QueueIndex queues, PageCache pageCache) {
         this.queues = queues;
@@ -27,13 +31,18 @@ final class RecentReads {
     }
 
     Loop current() {
-        return loops.get();
+        return new Loop(buffers.get());
     }
 
     /** The read buffers of one event loop. */
     final class Loop {
-        private final ReadScratch scratch = new ReadScratch();
-        private final IndexEntries first = new IndexEntries(1);
+        private final ReadScratch scratch;
+        private final IndexEntries first;
+
+        private Loop(Buffers own) {
+            scratch = own.scratch;
+            first = own.first;
+        }
 
         ReadScratch scratch() {
             return scratch;

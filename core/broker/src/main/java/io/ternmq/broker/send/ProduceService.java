@@ -71,7 +71,7 @@ public final class ProduceService {
     private final RoundRobin rotation = new RoundRobin();
     // encoder state, one per sending thread
     @SuppressWarnings("ThreadLocalUsage")
-    private final ThreadLocal<RecordWriter> writers;
+    private final ThreadLocal<RecordWriter> writers = ThreadLocal.withInitial(RecordWriter::new);
 
     public ProduceService(Broker broker, ProduceOptions options) {
         this(broker, options, DuplicateLookup.NONE);
@@ -117,7 +117,6 @@ public final class ProduceService {
         this.duplicates = duplicates;
         this.isOutsidePartitionMap = isOutsidePartitionMap;
         this.shard = shard;
-        this.writers = ThreadLocal.withInitial(() -> new RecordWriter(shard::featureLevel));
         this.options = options;
         this.consumesInOrder = consumesInOrder;
         this.placement = new Placement(shard, options, listener);
@@ -217,6 +216,10 @@ public final class ProduceService {
         new TransactionEnding(shard.transactions(), duplicates, arrivals, client, end, callback).start();
     }
 
+    private RecordWriter writer() {
+        return writers.get().at(shard.featureLevel());
+    }
+
     private @Nullable Topic topic(String name) {
         Topic topic = shard.catalog().topic(name);
         if (Names.isWrittenByBroker(name)
@@ -251,7 +254,7 @@ public final class ProduceService {
     }
 
     private void sendOne(Client client, ProduceRequest produceRequest, Topic topic, ProduceCallback answer) {
-        RecordWriter writer = writers.get();
+        RecordWriter writer = writer();
         long nowMs = shard.timeMs();
         SentProperties properties = writer.next(produceRequest, topic, nowMs);
         check(produceRequest, topic, properties);
@@ -361,14 +364,14 @@ public final class ProduceService {
                 trailer != null && trailer.isOrdered(0) ? MessageType.FIFO : MessageType.NORMAL,
                 nowMs,
                 routes.check(topic, batch.routeSize()));
-        submit(batch, placement.whole(request, writers.get(), batch), nowMs);
+        submit(batch, placement.whole(request, writer(), batch), nowMs);
     }
 
     private void sendBatch(Client client, ProduceRequest produceRequest, Topic topic, ProduceCallback answer) {
         int count = produceRequest.count();
         long nowMs = shard.timeMs();
         long expectedBytes = checkBatch(produceRequest, topic, count);
-        RecordWriter writer = writers.get();
+        RecordWriter writer = writer();
         EncodedMessage[] messages = new EncodedMessage[count];
         @Nullable MessageId[] ids = new @Nullable MessageId[topic.deduplicationMs() == 0 ? 0 : count];
         long[] sendHashes = new long[shard.retriedSends() == null || produceRequest.isAppend() ? 0 : count];

@@ -27,7 +27,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +39,6 @@ final class RecordWriter {
     private static final int TOPICS_CACHED_MAX = 4_096;
     private static final long[] NO_KEYS = {};
 
-    private final Supplier<FeatureLevel> level;
     private final MessageFields fields = new MessageFields();
     private final MessageRecordEncoder encoder = new MessageRecordEncoder();
     private final SentProperties properties = new SentProperties();
@@ -58,8 +56,12 @@ final class RecordWriter {
     private AppendRule alongside = AppendRule.NONE;
     private boolean allowsWide;
 
-    RecordWriter(Supplier<FeatureLevel> level) {
-        this.level = level;
+    private FeatureLevel level = FeatureLevel.EARLY;
+
+    /** Call for each request. A writer must not refer to its shard, because its thread may outlive that. */
+    RecordWriter at(FeatureLevel shardLevel) {
+        level = shardLevel;
+        return this;
     }
 
     /**
@@ -77,7 +79,7 @@ final class RecordWriter {
 
     void begin(ProduceRequest produceRequest, String sentTo) {
         topic = sentTo;
-        allowsWide = produceRequest.allowsWide() && level.get().isAtLeast(FeatureLevel.V0_2);
+        allowsWide = produceRequest.allowsWide() && level.isAtLeast(FeatureLevel.V0_2);
         producerGroup = produceRequest.producerGroup();
         alongside = produceRequest instanceof AtomicProduceRequest atomic ? atomic.alongside() : AppendRule.NONE;
         if (template != null) {
@@ -98,12 +100,11 @@ final class RecordWriter {
     private void checkWide() {
         try {
             WideRecords.check(fields);
-            level.get()
-                    .require(
-                            FeatureLevel.V0_2,
-                            "a message with " + fields.propertiesBytes().capacity()
-                                    + " bytes of keys and headers (over " + MessageRecordLayout.PROPERTIES_BYTES_MAX
-                                    + ")");
+            level.require(
+                    FeatureLevel.V0_2,
+                    "a message with " + fields.propertiesBytes().capacity()
+                            + " bytes of keys and headers (over " + MessageRecordLayout.PROPERTIES_BYTES_MAX
+                            + ")");
         } catch (MalformedMessageException e) {
             throw new RejectedException(ErrorCode.TOO_LARGE, String.valueOf(e.getMessage()));
         } catch (RejectedException e) {
