@@ -159,4 +159,9 @@ public final class PartitionDirectory {
     public FeatureLevel featureLevel() {
         return router.metadata().catalog().featureLevel();
     }
+
+    /** Returns false until this node has applied the first entry of the metadata, with which a new cluster gets its level. */
+    public boolean knowsFeatureLevel() {
+        return router.metadata().catalog().position() > 0;
+    }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.kafka.admin;
 
+import io.ternmq.admin.ServerAdmin;
 import io.ternmq.kafka.api.AlterConfigsApi;
 import io.ternmq.kafka.api.CreatePartitionsApi;
 import io.ternmq.kafka.api.CreateTopicsApi;
@@ -13,7 +14,9 @@ import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.connection.ApiTable;
 import io.ternmq.kafka.metadata.KafkaBrokers;
 import io.ternmq.kafka.metadata.KafkaTopics;
+import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.AdminEntry;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -31,7 +34,7 @@ public final class AdminApis {
             ConfigResource... otherResources) {
         var runner = new PartRunner(admin);
         var brokerConfigs = new BrokerConfigs(admin, brokers, newTopicPartitions);
-        var topicConfigs = new TopicConfigs(brokerConfigs, topics.directory()::featureLevel);
+        var topicConfigs = new TopicConfigs(brokerConfigs, () -> featureLevel(topics, admin));
         var configs = new ConfigsHandler(
                 runner,
                 Stream.concat(Stream.of(topicConfigs, brokerConfigs), Stream.of(otherResources))
@@ -53,5 +56,15 @@ public final class AdminApis {
                         KafkaError.SECURITY_DISABLED,
                         "TernMQ has no Kafka ACLs; manage rights with 'tern user'",
                         List.of())));
+    }
+
+    /** Admin threads only. */
+    private static FeatureLevel featureLevel(KafkaTopics topics, AdminEntry admin) {
+        if (topics.directory().knowsFeatureLevel()) {
+            return topics.directory().featureLevel();
+        }
+        ServerAdmin owner = admin.as(AdminCaller.OWNER);
+        return FeatureLevel.of(
+                owner.shard(owner.shards().get(0)).cluster().upgradeStatus().level());
     }
 }
