@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Permissions on topics, groups or MQTT topic filters.
+ * Permissions on topics, groups, MQTT topic filters or Kafka's transactional ids.
  *
  * @param pattern a name, a prefix followed by {@code *}, or {@code *} alone for all; for {@link Kind#MQTT}, a
  *     topic filter
@@ -23,7 +23,14 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
          * An MQTT topic filter, in which a level may be <code>${user}</code> or <code>${clientid}</code>. Such a grant
          * applies to MQTT clients only.
          */
-        MQTT;
+        MQTT,
+        /** The {@code transactional.id} of a Kafka producer. Its only right is {@link Right#SEND}. */
+        TRANSACTION;
+
+        /** Returns whether patterns of this kind are stored as {@link NameEscaping} says, instead of verbatim. */
+        public boolean isEscaped() {
+            return this == TOPIC || this == GROUP;
+        }
 
         public String label() {
             return name().toLowerCase(Locale.ROOT);
@@ -31,11 +38,11 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
 
         /** Escapes spaces, because they separate the grants in a list. */
         private String encode(String pattern) {
-            return (this == MQTT ? pattern.replace("%", "%25") : pattern).replace(" ", "%20");
+            return (isEscaped() ? pattern : pattern.replace("%", "%25")).replace(" ", "%20");
         }
 
         private String decode(String text) {
-            return this == MQTT ? text.replace("%20", " ").replace("%25", "%") : text;
+            return isEscaped() ? text : text.replace("%20", " ").replace("%25", "%");
         }
     }
 
@@ -69,6 +76,10 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
         if (kind == Kind.MQTT && rights.contains(Right.MANAGE)) {
             throw new IllegalArgumentException("rights on mqtt " + pattern + ": manage (expected: send or receive)");
         }
+        if (kind == Kind.TRANSACTION && !rights.equals(Set.of(Right.SEND))) {
+            throw new IllegalArgumentException(
+                    "rights on transaction " + pattern + ": " + labels(rights) + " (expected: send)");
+        }
         rights = Collections.unmodifiableSet(EnumSet.copyOf(rights));
     }
 
@@ -89,8 +100,11 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
     /** Returns the format that {@link #parse} reads, such as {@code topic:orders*=receive,send}. */
     @Override
     public String toString() {
-        return new Resource(kind, pattern) + "="
-                + rights.stream().sorted().map(Right::label).collect(Collectors.joining(","));
+        return new Resource(kind, pattern) + "=" + labels(rights);
+    }
+
+    private static String labels(Set<Right> rights) {
+        return rights.stream().sorted().map(Right::label).collect(Collectors.joining(","));
     }
 
     /** Parses a grant. Throws {@link IllegalArgumentException} if the text is malformed. */
@@ -115,6 +129,6 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
                 return kind;
             }
         }
-        throw new IllegalArgumentException("grant: on '" + label + "' (expected: topic, group or mqtt)");
+        throw new IllegalArgumentException("grant: on '" + label + "' (expected: topic, group, mqtt or transaction)");
     }
 }

@@ -29,7 +29,7 @@ enum NameConversion {
 
     /** Converts a grant's pattern. A star within a name stays escaped, because it would become a wildcard. */
     String pattern(Grant.Kind kind, String pattern) {
-        if (kind == Grant.Kind.MQTT) {
+        if (!kind.isEscaped()) {
             return pattern;
         }
         return Stream.of(pattern.split("\\*", -1))

@@ -96,7 +96,14 @@ final class GrantCommands extends HelpOption {
                             paramLabel = "FILTER",
                             description = "allow MQTT clients to receive from this topic filter; repeatable")
                     @Nullable
-                    List<String> subscribe) {
+                    List<String> subscribe,
+            @Option(
+                            names = "--transactional-id",
+                            paramLabel = "IDS",
+                            split = ",",
+                            description = "allow Kafka producers to use these transactional ids")
+                    @Nullable
+                    List<String> transactionalIds) {
         Map<Grant.Resource, Set<Right>> rights = new LinkedHashMap<>();
         put(rights, Grant.Kind.TOPIC, send, Right.SEND);
         put(rights, Grant.Kind.TOPIC, receive, Right.RECEIVE);
@@ -105,9 +112,11 @@ final class GrantCommands extends HelpOption {
         put(rights, Grant.Kind.GROUP, manageGroups, Right.MANAGE);
         put(rights, Grant.Kind.MQTT, publish, Right.SEND);
         put(rights, Grant.Kind.MQTT, subscribe, Right.RECEIVE);
+        put(rights, Grant.Kind.TRANSACTION, transactionalIds, Right.SEND);
         if (rights.isEmpty()) {
             throw new UsageException(
-                    "no rights (expected: --send, --receive, --group, --manage, --manage-group, --publish or --subscribe)");
+                    "no rights (expected: --send, --receive, --group, --manage, --manage-group, --publish, "
+                            + "--subscribe or --transactional-id)");
         }
         List<Grant> grants = new ArrayList<>();
         rights.forEach((resource, set) -> grants.add(new Grant(resource.kind(), resource.pattern(), set)));
@@ -157,12 +166,20 @@ final class GrantCommands extends HelpOption {
                             paramLabel = "FILTER",
                             description = "MQTT topic filter, exactly as granted; repeatable")
                     @Nullable
-                    List<String> filters) {
+                    List<String> filters,
+            @Option(
+                            names = "--transactional-id",
+                            paramLabel = "IDS",
+                            split = ",",
+                            description = "transactional ids or patterns, exactly as granted")
+                    @Nullable
+                    List<String> transactionalIds) {
         List<Grant.Resource> requests = new ArrayList<>(resources(Grant.Kind.MQTT, filters));
         requests.addAll(resources(Grant.Kind.TOPIC, topics));
         requests.addAll(resources(Grant.Kind.GROUP, groups));
+        requests.addAll(resources(Grant.Kind.TRANSACTION, transactionalIds));
         if (requests.isEmpty()) {
-            throw new UsageException("choose the rights to revoke with --topic, --group or --mqtt");
+            throw new UsageException("choose the rights to revoke with --topic, --group, --mqtt or --transactional-id");
         }
         return change(server, common, name, requests, (accounts, resource) -> accounts.revoke(name, resource));
     }

@@ -282,6 +282,11 @@ public final class AccountRecords {
     }
 
     private Account store(SettingStore.Edit edit, Account account) {
+        for (Grant grant : account.grants()) {
+            if (grant.kind() == Grant.Kind.TRANSACTION) {
+                edit.featureLevel().require(FeatureLevel.V0_2, "grant: " + grant);
+            }
+        }
         requireAdministrator(edit, account.name(), account);
         edit.requireSpace();
         edit.put(Account.key(account.name()), account);

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 public final class Accounts implements AccountAdmin {
 
     private static final long OVERLAP_SECONDS_MAX = Duration.ofDays(365).toSeconds();
+    private static final int TRANSACTIONAL_ID_CHARS_MAX = 255;
+    private static final Pattern TRANSACTIONAL_IDS =
+            Pattern.compile("\\*|[^*\\p{Cc}]{1," + TRANSACTIONAL_ID_CHARS_MAX + "}\\*?");
 
     private final SettingStore store;
     private final AccountRecords records;
@@ -198,6 +202,11 @@ public final class Accounts implements AccountAdmin {
         String pattern = grant.pattern();
         if (grant.kind() == Grant.Kind.MQTT) {
             MqttRights.check(pattern);
+        } else if (grant.kind() == Grant.Kind.TRANSACTION) {
+            if (!TRANSACTIONAL_IDS.matcher(pattern).matches()) {
+                throw AdminErrors.illegal("transactional id: '" + pattern + "' (expected: 1 to "
+                        + TRANSACTIONAL_ID_CHARS_MAX + " characters, no control characters, and * only at the end)");
+            }
         } else if (!pattern.equals("*")) {
             String name = pattern.endsWith("*") ? pattern.substring(0, pattern.length() - 1) : pattern;
             if (grant.kind() == Grant.Kind.TOPIC) {

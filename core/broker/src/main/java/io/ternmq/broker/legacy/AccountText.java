@@ -11,6 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A user in the format of message properties. */
@@ -35,10 +37,13 @@ public final class AccountText implements LegacyText<Account> {
             fields.put("previous", value.previous().sealed());
             fields.put("until", Long.toString(value.previous().untilMs()));
         }
-        // MQTT grants go in a separate field, because older versions cannot parse them but ignore unknown fields.
+        // Later kinds go in separate fields, because older versions cannot parse them but ignore unknown fields.
         for (Grant grant : value.grants()) {
             fields.merge(
-                    grant.kind() == Grant.Kind.MQTT ? "mqtt" : "grants",
+                    switch (grant.kind()) {
+                        case TOPIC, GROUP -> "grants";
+                        case MQTT, TRANSACTION -> grant.kind().label();
+                    },
                     grant.toString(),
                     (all, one) -> all + " " + one);
         }
@@ -50,7 +55,10 @@ public final class AccountText implements LegacyText<Account> {
 
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         Map<String, String> fields = MessageProperties.parse(new UnsafeBuffer(bytes), 0, bytes.length);
-        String grants = (fields.getOrDefault("grants", "") + " " + fields.getOrDefault("mqtt", "")).trim();
+        String grants = Stream.of("grants", "mqtt", "transaction")
+                .map(fields::get)
+                .filter(Objects::nonNull)
+                .collect(Collectors.joining(" "));
         String previous = fields.get("previous");
         return new Account(
                 names.get(0),

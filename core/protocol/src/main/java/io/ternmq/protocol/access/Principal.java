@@ -173,6 +173,19 @@ public final class Principal {
         return false;
     }
 
+    /** @param id a Kafka producer's {@code transactional.id}, exactly as the client has sent it */
+    public boolean mayUseTransactionalId(String id) {
+        if (mayUseAll) {
+            return true;
+        }
+        for (int i = 0; i < grants.size(); i++) {
+            if (grants.get(i).kind() == Grant.Kind.TRANSACTION && grants.get(i).matches(id)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Requires permission to consume the topic as a member of the group. */
     public void requireReceive(String topic, String group) {
         if (!mayUseAll) {
@@ -279,7 +292,7 @@ public final class Principal {
      * this principal may view.
      */
     public void requireList() {
-        if (grants.stream().allMatch(grant -> grant.kind() == Grant.Kind.MQTT)) {
+        if (grants.stream().noneMatch(grant -> grant.kind() == Grant.Kind.TOPIC || grant.kind() == Grant.Kind.GROUP)) {
             requireRead();
         }
     }

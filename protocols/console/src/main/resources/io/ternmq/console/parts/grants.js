@@ -3,12 +3,12 @@ import { h } from '../lib/vue.js';
 import { phrase, t } from '../core/text.js';
 import { button, mono, tag } from './basics.js';
 
-const KINDS = { topic: phrase('Topic'), group: phrase('Group'), mqtt: phrase('MQTT filter') };
+const KINDS = { topic: phrase('Topic'), group: phrase('Group'), mqtt: phrase('MQTT filter'), transaction: phrase('Transactional id') };
 const RIGHTS = { send: phrase('Send'), receive: phrase('Receive'), manage: phrase('Manage') };
 
-const EXAMPLES = { topic: 'orders*', group: 'billing', mqtt: 'devices/${user}/#' };
-/** Messages are not sent to a group, and a filter is nothing to manage. */
-const rightsOf = (kind) => Object.keys(RIGHTS).filter((right) => right !== { group: 'send', mqtt: 'manage' }[kind]);
+const EXAMPLES = { topic: 'orders*', group: 'billing', mqtt: 'devices/${user}/#', transaction: 'shop-*' };
+const APPLICABLE = { topic: Object.keys(RIGHTS), group: ['receive', 'manage'], mqtt: ['send', 'receive'], transaction: ['send'] };
+const rightsOf = (kind) => APPLICABLE[kind];
 
 export function grantSummary({ kind, pattern, rights }) {
   const labels = rightsOf(kind).filter((right) => rights.includes(right)).map((right) => t(RIGHTS[right]));

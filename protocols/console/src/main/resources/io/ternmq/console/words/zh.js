@@ -64,6 +64,7 @@ export default {
   'Receive': '接收',
   'Manage': '管理',
   'Grants': '授权',
+  'Transactional id': '事务 ID',
   'MQTT filter': 'MQTT 主题过滤器',
   'An MQTT filter applies to MQTT clients only. A level may be {user} or {client}.': 'MQTT 主题过滤器仅对 MQTT 客户端生效，其中的层级可以是 {user} 或 {client}。',
   'Add grant': '添加授权',

@@ -27,12 +27,14 @@ public final class UserResource {
     private static final String GRANTS = USER + "/grants";
     private static final String TOKENS = HttpCall.BASE + "/tokens";
     private static final Parameter<Grant.Kind> KIND = Parameter.oneOf(
-                    "kind", Grant.Kind.class, "Whether the rights are on topics, groups or an MQTT topic filter.")
+                    "kind",
+                    Grant.Kind.class,
+                    "Whether the rights are on topics, groups, an MQTT topic filter or transactional ids.")
             .required();
     private static final Parameter<String> PATTERN = Parameter.text(
                     "pattern", "The name or prefix pattern, exactly as it was granted.")
             .required();
-    private static final String KINDS = "topic, group or mqtt";
+    private static final String KINDS = "topic, group, mqtt or transaction";
     private static final String PATTERNS = "a name, a prefix followed by *, or an MQTT topic filter";
     private static final Parameter<String> OF_USER = Parameter.text("user", "Tokens of this user only.");
 
