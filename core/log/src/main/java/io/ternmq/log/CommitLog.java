@@ -20,7 +20,9 @@ import io.ternmq.log.fault.LogFailureLatch;
 import io.ternmq.log.fault.LogListener;
 import io.ternmq.log.fault.LogOpenException;
 import io.ternmq.log.index.KeyIndex;
+import io.ternmq.log.index.Marker;
 import io.ternmq.log.index.QueueIndex;
+import io.ternmq.log.index.QueueTransactions;
 import io.ternmq.log.index.Removal;
 import io.ternmq.log.maintenance.BackgroundFsync;
 import io.ternmq.log.maintenance.CheckpointWriter;
@@ -134,6 +136,9 @@ public final class CommitLog implements AutoCloseable {
 
     /** The removals of the current command, by position. */
     private final Map<Long, Removal> removals = new TreeMap<>();
+
+    /** The markers of the current command, by position. */
+    private final Map<Long, Marker> markers = new TreeMap<>();
 
     private boolean isCheckpointRequested;
     private int spillBytes = SPILL_BYTES;
@@ -440,6 +445,15 @@ public final class CommitLog implements AutoCloseable {
         return payload.length;
     }
 
+    /** Appends a transaction's marker to a queue. The command must append no message. */
+    public void appendMarker(int queueNo) {
+        var marker = new Marker(queueNo, nextOffset(queueNo));
+        checkLimits(null, CommandLimits.controlBytes(Marker.BYTES));
+        markers.put(
+                entries.appendControl(RecordKind.MARKER, new UnsafeBuffer(marker.encode()), 0, Marker.BYTES), marker);
+        offsets.appended(queueNo, marker.offset(), 1);
+    }
+
     private boolean settleMoves() {
         return indexes.queues().applyMoves(Math.min(flusher.flushedPosition(), bounds.committedPosition())) == 0;
     }
@@ -471,6 +485,7 @@ public final class CommitLog implements AutoCloseable {
     public void dropCommand() {
         entries.dropCommand();
         removals.clear();
+        markers.clear();
         offsets.clear();
     }
 
@@ -478,6 +493,10 @@ public final class CommitLog implements AutoCloseable {
     public void endCommand() {
         try {
             entries.indexCommand(indexes);
+            if (!markers.isEmpty()) {
+                markers.forEach((position, marker) -> indexes.queues().appendMarker(marker, position));
+                markers.clear();
+            }
         } catch (UncheckedIOException e) {
             throw logFailureLatch.fail("write of an index", e);
         }
@@ -942,6 +961,11 @@ public final class CommitLog implements AutoCloseable {
      */
     public void setFirstOffset(int queueNo, long offset) {
         bounds.firstOffset(queueNo, offset);
+    }
+
+    /** Hides a queue's open and aborted messages. Call before they are published. */
+    public void setTransactions(int queueNo, QueueTransactions transactions) {
+        bounds.transactions(queueNo, transactions);
     }
 
     /**

@@ -79,10 +79,27 @@ public final class LogReader {
      */
     public ReadResult read(
             int queueNo, long fromOffset, ReadLimits limits, TagFilter filter, RecordSink sink, ReadScratch scratch) {
+        return read(queueNo, fromOffset, limits, filter, sink, scratch, false);
+    }
+
+    /** Like {@link #read}, for all messages, including those of open and aborted transactions. */
+    public ReadResult readUncommitted(
+            int queueNo, long fromOffset, ReadLimits limits, RecordSink sink, ReadScratch scratch) {
+        return read(queueNo, fromOffset, limits, TagFilter.ALL, sink, scratch, true);
+    }
+
+    private ReadResult read(
+            int queueNo,
+            long fromOffset,
+            ReadLimits limits,
+            TagFilter filter,
+            RecordSink sink,
+            ReadScratch scratch,
+            boolean isUncommitted) {
         if (fromOffset < indexes.queues().minOffset(queueNo)) {
             return new ReadResult(fromOffset, 0, 0, 0, ReadResult.End.BEFORE_MIN);
         }
-        if (fromOffset > indexes.queues().maxOffset(queueNo)) {
+        if (fromOffset > indexes.queues().highWatermark(queueNo)) {
             return new ReadResult(fromOffset, 0, 0, 0, ReadResult.End.BEHIND_MAX);
         }
         QueueRead.WholeBatches whole = filter == TagFilter.ALL && sink.takesBatches()
@@ -90,7 +107,7 @@ public final class LogReader {
                         && indexes.queues().isBatchWhole(queueNo, entries, i, scratch.batchEntries())
                 : null;
         QueueRead read = new QueueRead(spans(scratch), limits, filter, sink, whole);
-        ReadResult.End end = read(read, queueNo, fromOffset, limits, scratch.entries());
+        ReadResult.End end = read(read, queueNo, fromOffset, limits, scratch.entries(), isUncommitted);
         scratch.shrink();
         return read.result(end);
     }
@@ -99,13 +116,21 @@ public final class LogReader {
         return new SpanReader(files, bounds, corruptionTracker, batches, scratch);
     }
 
-    private ReadResult.End read(QueueRead read, int queueNo, long fromOffset, ReadLimits limits, IndexEntries entries) {
+    private ReadResult.End read(
+            QueueRead read,
+            int queueNo,
+            long fromOffset,
+            ReadLimits limits,
+            IndexEntries entries,
+            boolean isUncommitted) {
         long offset = fromOffset;
         int scanned = 0;
         read.begin(fromOffset);
         while (scanned < limits.scanCountMax()) {
-            int wanted = Math.min(limits.scanCountMax() - scanned, entries.capacity());
-            int count = indexes.queues().copy(queueNo, offset, Math.min(wanted, read.copyCountMax()), entries);
+            int wanted = Math.min(limits.scanCountMax() - scanned, read.copyCountMax());
+            int count = isUncommitted
+                    ? indexes.queues().copyUncommitted(queueNo, offset, wanted, entries)
+                    : indexes.queues().copy(queueNo, offset, wanted, entries);
             read.skipTo(entries.firstOffset());
             if (count == 0) {
                 return ReadResult.End.QUEUE_END;

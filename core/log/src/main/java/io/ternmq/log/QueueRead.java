@@ -171,7 +171,10 @@ final class QueueRead {
                 spans.acquire(batchPosition), batchPosition + Math.min(bytesMax - bytes, ReadScratch.SPAN_BYTES_MAX));
         long end = batchPosition + entries.storedBytes(begin);
         int i = begin + entries.countInRecord(begin) - entries.indexInRecord(begin);
-        for (; i < entries.count() && entries.isBatched(i); i += entries.countInRecord(i)) {
+        for (; i < entries.count() && (entries.isBatched(i) || entries.isHole(i)); i += entries.countInRecord(i)) {
+            if (entries.isHole(i)) {
+                continue;
+            }
             long position = entries.recordPosition(i);
             if (position < end || position - end > GAP_BYTES_MAX || position + entries.storedBytes(i) > endMax) {
                 break;

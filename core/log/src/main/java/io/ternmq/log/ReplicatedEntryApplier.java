@@ -166,6 +166,8 @@ final class ReplicatedEntryApplier {
                 Replay.notifyMessage(view, state);
             } else if (view.kind() == RecordKind.REMOVED) {
                 indexes.queues().remove(view.removal(), view.recordPosition());
+            } else if (view.kind() == RecordKind.MARKER) {
+                indexes.queues().appendMarker(view.marker(), view.recordPosition());
             } else if (view.kind() <= RecordKind.OWNER_MAX) {
                 int payload = view.recordIndex() + ControlRecordLayout.PAYLOAD;
                 int payloadBytes = view.recordBytes() - ControlRecordLayout.PAYLOAD;

@@ -4,6 +4,7 @@ import io.ternmq.log.CommitLog;
 import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.append.CommandTooLargeException;
 import io.ternmq.log.fault.LogFailedException;
+import io.ternmq.log.index.Marker;
 import io.ternmq.log.index.Removal;
 import io.ternmq.protocol.batch.BatchSummary;
 import io.ternmq.protocol.legacy.LegacyNames;
@@ -29,6 +30,8 @@ import io.ternmq.shard.record.GroupPut;
 import io.ternmq.shard.record.RecordOutput;
 import io.ternmq.shard.record.TopicDeleted;
 import io.ternmq.shard.record.TopicPut;
+import io.ternmq.shard.record.TransactionEnded;
+import io.ternmq.shard.state.OpenTransaction;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.timer.TimedDelivery;
@@ -230,7 +233,7 @@ final class Batch implements Decision, StagedChanges.Target {
     void drainSends(Consumer<Command> consumer) {
         for (int left = completed.size(); left > 0; left--) {
             Command command = completed.remove();
-            if (command instanceof AppendCommand) {
+            if (command instanceof AppendCommand append && append.allowsEarlyAck()) {
                 consumer.accept(command);
             } else {
                 completed.add(command);
@@ -366,17 +369,36 @@ final class Batch implements Decision, StagedChanges.Target {
 
     @Override
     public void recordAppended(ControlRecord record, long position) {
+        if (record instanceof TransactionEnded ended) {
+            wakeReaders(state.producerTransactions().get(ended.producerId()));
+        }
         if (!(record instanceof TopicPut)) {
             state.apply(record, position);
         }
         if (record instanceof TopicDeleted deleted) {
             for (int queueNo : deleted.queueNos()) {
-                waiters.queueDropped(queueNo);
+                waiters.wakeAll(queueNo);
             }
             delayed.topicDeleted();
         }
         timed.applied(record);
         leases.applied(record);
+    }
+
+    private void wakeReaders(@Nullable OpenTransaction ended) {
+        if (ended != null) {
+            for (OpenTransaction.Partition partition : ended.partitions()) {
+                appendedQueues.addInt(partition.queueNo());
+                waiters.wakeAll(partition.queueNo());
+                leases.messageAppended(partition.queueNo());
+            }
+        }
+    }
+
+    @Override
+    public void appendMarker(int queueNo) {
+        log.appendMarker(queueNo);
+        bytes += Marker.BYTES;
     }
 
     @Override
@@ -413,7 +435,8 @@ final class Batch implements Decision, StagedChanges.Target {
         if (appendedQueues.isEmpty() || appendedQueues.getInt(appendedQueues.size() - 1) != queueNo) {
             appendedQueues.addInt(queueNo);
         }
-        waiters.messageAppended(queueNo, tagHash);
+        waiters.messageAppended(
+                queueNo, tagHash, firstOffset < state.producerTransactions().firstOpenOffset(queueNo));
         delayed.messageAppended(queueNo, nowMs);
         for (int i = 0; i < count; i++) {
             timed.messageAppended(queueNo, tagHash, firstOffset + i);
@@ -449,7 +472,11 @@ final class Batch implements Decision, StagedChanges.Target {
     @Override
     public void await(AwaitMessages waiter) {
         for (int i = 0; i < waiter.queueCount(); i++) {
-            if (!state.topics().isLive(waiter.queueNo(i)) || nextOffset(waiter.queueNo(i)) > waiter.offset(i)) {
+            int queueNo = waiter.queueNo(i);
+            long limit = waiter.readsUncommitted()
+                    ? Long.MAX_VALUE
+                    : state.producerTransactions().firstOpenOffset(queueNo);
+            if (!state.topics().isLive(queueNo) || Math.min(limit, nextOffset(queueNo)) > waiter.offset(i)) {
                 return;
             }
         }

@@ -7,6 +7,7 @@ import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.dedup.ProducerExpiry;
 import io.ternmq.shard.lease.Leases;
+import io.ternmq.shard.participant.AbortedSweep;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.upgrade.Upgrade;
 import java.util.function.Consumer;
@@ -30,6 +31,7 @@ final class Housekeeping {
     private final Leases leases;
     private final RetentionTask retentionTask;
     private final DeletionSweep deletionSweep;
+    private final AbortedSweep abortedSweep;
     private final Upgrade upgrade;
     private final boolean periodicFsync;
     private final long fsyncIntervalMs;
@@ -50,7 +52,9 @@ final class Housekeeping {
             Leases leases,
             RetentionTask retentionTask,
             DeletionSweep deletionSweep,
+            AbortedSweep abortedSweep,
             Upgrade upgrade) {
+        this.abortedSweep = abortedSweep;
         this.upgrade = upgrade;
         this.log = log;
         this.producerExpiry = producerExpiry;
@@ -72,6 +76,7 @@ final class Housekeeping {
             count++;
         }
         count += upgrade.decide(nowMs, executor) + producerExpiry.decide(nowMs, executor);
+        count += abortedSweep.decide(nowMs, executor);
         return count + deletionSweep.decide(nowMs, executor) + retentionTask.decide(nowMs, executor);
     }
 
@@ -95,7 +100,7 @@ final class Housekeeping {
         if (periodicFsync && log.endPosition() > log.durablePosition()) {
             nextMs = Math.min(nextMs, fsyncDueMs);
         }
-        return Math.min(nextMs, upgrade.nextMs());
+        return Math.min(nextMs, Math.min(upgrade.nextMs(), abortedSweep.nextMs()));
     }
 
     /** Persists pending consumer offsets and lease changes; deferred while the disk is full. */

@@ -2,6 +2,7 @@ package io.ternmq.shard;
 
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogState;
+import io.ternmq.log.index.QueueTransactions;
 import io.ternmq.log.storage.SliceInput;
 import io.ternmq.log.storage.SliceOutput;
 import io.ternmq.protocol.upgrade.FeatureLevel;
@@ -45,6 +46,7 @@ final class ReplayedState implements LogState, StateEffects {
     @Override
     public void apply(int kind, DirectBuffer buffer, int index, int length, long position, long timeMs) {
         state.apply(ControlRecord.decode(kind, buffer, index, length), position);
+        state.producerTransactions().release();
     }
 
     @Override
@@ -95,6 +97,16 @@ final class ReplayedState implements LogState, StateEffects {
     @Override
     public void trimQueue(int queueNo, long firstOffset) {
         attachedLog().setFirstOffset(queueNo, firstOffset);
+    }
+
+    @Override
+    public void setTransactions(int queueNo, QueueTransactions transactions) {
+        attachedLog().setTransactions(queueNo, transactions);
+    }
+
+    @Override
+    public long firstAborted(int queueNo) {
+        return attachedLog().queues().firstAborted(queueNo);
     }
 
     @Override

@@ -30,6 +30,8 @@ import java.util.function.LongFunction;
  * takes at most two hours. Timers, pending half messages and the latest message per key of compacted topics are first
  * copied to the end of the log, in small steps. Old data is deleted only after all copies are durable.
  *
+ * <p>An open transaction keeps the log from its first message on.
+ *
  * <p>With retention per topic, {@link Expiry} deletes messages and {@link LogPace} chooses the segments. Shard thread
  * only.
  */
@@ -202,7 +204,9 @@ final class RetentionTask {
     }
 
     private boolean chooseTarget(long nowMs) {
-        long wanted = log.retentionPosition(timeMs -> clockJumps.ageMs(timeMs, nowMs), delayed.firstWaitingPosition());
+        long needed = Math.min(
+                delayed.firstWaitingPosition(), state.producerTransactions().heldPosition());
+        long wanted = log.retentionPosition(timeMs -> clockJumps.ageMs(timeMs, nowMs), needed);
         if (wanted <= log.startPosition()) {
             return false;
         }

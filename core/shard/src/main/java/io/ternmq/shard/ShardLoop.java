@@ -21,6 +21,7 @@ import io.ternmq.shard.delivery.Deadlines;
 import io.ternmq.shard.delivery.Waiters;
 import io.ternmq.shard.lease.Leases;
 import io.ternmq.shard.legacy.ReplicaVersions;
+import io.ternmq.shard.participant.AbortedSweep;
 import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.retention.HeldTopics;
 import io.ternmq.shard.retention.PeerGroups;
@@ -167,6 +168,7 @@ final class ShardLoop {
                 leases,
                 retentionTask,
                 new DeletionSweep(log, state, timed, transactions),
+                new AbortedSweep(log, state.producerTransactions()),
                 new Upgrade(state, conversions()));
         this.memory = new ShardMemory(opened, progress, claims, waiters, leases);
         this.epochs =

@@ -26,6 +26,7 @@ final class ApiExceptions {
                     OUT_OF_SEQUENCE,
                     STALE_EPOCH,
                     UNKNOWN_PRODUCER,
+                    NO_TRANSACTION,
                     TOO_LARGE,
                     BAD_MESSAGE,
                     NOT_RECALLABLE,

@@ -204,10 +204,16 @@ public final class ConsumeService {
      *
      * @param queues at least one, and none twice; the caller has {@linkplain #check checked} them
      */
-    public void awaitAny(Client client, List<AwaitMessages.Unread> queues, long waitMs, Callback<Boolean> callback) {
+    public void awaitAny(
+            Client client,
+            List<AwaitMessages.Unread> queues,
+            boolean readsUncommitted,
+            long waitMs,
+            Callback<Boolean> callback) {
         if (!client.beginWaiting()) {
             callback.onRejected(RejectedException.busy());
-        } else if (!client.submit(new QueuesLongPoll(queues, broker.timeMs() + waitMs, client, callback))) {
+        } else if (!client.submit(
+                new QueuesLongPoll(queues, readsUncommitted, broker.timeMs() + waitMs, client, callback))) {
             client.endWaiting();
             callback.onRejected(RejectedException.busy());
         }

@@ -6,6 +6,7 @@ import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.index.IndexEntries;
+import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.partition.EpochHistory;
 import io.ternmq.protocol.request.Callback;
@@ -98,15 +99,21 @@ public final class Offsets {
      * The offset range of a queue.
      *
      * @param begin the offset of the oldest retained message
-     * @param end the offset that the next message will get
+     * @param end the last stable offset
+     * @param unstableCount the number of further offsets, which open transactions hold back
      */
-    public record Range(long begin, long end) {}
+    public record Range(long begin, long end, long unstableCount) {
+        static Range of(QueueIndex queues, int queueNo) {
+            long begin = queues.minOffset(queueNo);
+            long end = queues.maxOffset(queueNo);
+            return new Range(begin, end, Math.max(0, queues.highWatermark(queueNo) - end));
+        }
+    }
 
     /** Returns the queue's offset range, or throws if the queue does not exist. */
     public Range range(Client client, String topic, int queueId) {
         client.principal().requireViewTopic(topic);
-        int queueNo = queueNo(topic, queueId);
-        return new Range(shard.queues().minOffset(queueNo), shard.queues().maxOffset(queueNo));
+        return Range.of(shard.queues(), queueNo(topic, queueId));
     }
 
     /** Returns the queue's epochs, or the initial one if the queue does not exist. */

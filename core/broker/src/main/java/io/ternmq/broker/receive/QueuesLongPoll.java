@@ -9,10 +9,18 @@ import java.util.List;
 /** A long poll on several queues, parked in the shard until any of them gets a message. */
 final class QueuesLongPoll extends AwaitMessages {
     private final LongPollReply<Boolean> reply;
+    private final boolean readsUncommitted;
 
-    QueuesLongPoll(List<Unread> queues, long deadlineMs, Client client, Callback<Boolean> callback) {
+    QueuesLongPoll(
+            List<Unread> queues, boolean readsUncommitted, long deadlineMs, Client client, Callback<Boolean> callback) {
         super(queues, deadlineMs);
         this.reply = new LongPollReply<>(client, callback);
+        this.readsUncommitted = readsUncommitted;
+    }
+
+    @Override
+    public boolean readsUncommitted() {
+        return readsUncommitted;
     }
 
     @Override

@@ -198,7 +198,8 @@ final class ReadJob {
 
     private void read() {
         skipAcknowledged();
-        long available = queues().maxOffset(queueNo) - offset;
+        long end = request.readsUncommitted() ? queues().highWatermark(queueNo) : queues().maxOffset(queueNo);
+        long available = end - offset;
         if (available == 0) {
             nothingFound(offset);
         } else if (checkMemory() && (consumeLimiter.isUnlimited() || isAdmitted())) {
@@ -348,6 +349,9 @@ final class ReadJob {
     }
 
     private ReadResult read(RecordSink records, ReadScratch scratch) {
+        if (request.readsUncommitted()) {
+            return shard().reader().readUncommitted(queueNo, offset, limits, records, scratch);
+        }
         TagFilter tags = tags();
         return filter == null && done == null
                 ? shard().reader().read(queueNo, offset, limits, tags, records, scratch)
@@ -453,8 +457,9 @@ final class ReadJob {
         if (redirectable != null && follower != null) {
             redirectable.onRedirect(follower.brokerId(0), follower.address(0));
         }
+        Offsets.Range range = Offsets.Range.of(queues(), queueNo);
         response.onSuccess(new OffsetReadResult(
-                kind, nextOffset, queues().minOffset(queueNo), queues().maxOffset(queueNo), queueNo, epochs));
+                kind, nextOffset, range.begin(), range.end(), queueNo, epochs, range.unstableCount()));
     }
 
     private long nowMs() {

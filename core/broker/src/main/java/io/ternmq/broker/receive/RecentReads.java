@@ -50,12 +50,12 @@ final class RecentReads {
 
         /** Returns whether a read at this offset will probably not hit the disk. */
         boolean isInMemory(int queueNo, long offset) {
-            return queues.copy(queueNo, offset, 1, first) > 0 && pageCache.isCached(first.position(0));
+            return queues.copyUncommitted(queueNo, offset, 1, first) > 0 && pageCache.isCached(first.position(0));
         }
 
         /** Estimates the size of {@code count} records from the record that {@link #isInMemory} looked up last. */
         int expectedBytes(long count) {
-            int recordBytes = first.count() == 0 ? RECORD_BYTES : first.retainedBytes(0);
+            int recordBytes = first.count() == 0 || first.isHole(0) ? RECORD_BYTES : first.retainedBytes(0);
             return (int) Math.min(Integer.MAX_VALUE, Math.min(count, COUNT_MAX) * recordBytes);
         }
     }

@@ -6,7 +6,6 @@ import io.ternmq.broker.request.Completion;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
-import io.ternmq.log.TagFilter;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
@@ -88,7 +87,7 @@ public final class TimestampSearches {
             this.timestampMs = timestampMs;
             this.callback = callback;
             this.summary = summary(queueNo);
-            this.end = shard.queues().maxOffset(queueNo);
+            this.end = shard.queues().highWatermark(queueNo);
         }
 
         void submit() {
@@ -116,7 +115,7 @@ public final class TimestampSearches {
 
         /** Returns false if nothing is left to read. */
         private boolean read(ReadScratch scratch) {
-            ReadResult result = shard.reader().read(queueNo, next, STEP, TagFilter.ALL, this::examine, scratch);
+            ReadResult result = shard.reader().readUncommitted(queueNo, next, STEP, this::examine, scratch);
             if (result.end() == ReadResult.End.BEHIND_MAX) {
                 return false; // the topic was deleted
             }

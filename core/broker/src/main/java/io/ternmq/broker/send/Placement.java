@@ -161,6 +161,7 @@ final class Placement {
                 produced.sequence(),
                 produced.count());
         batch.setLink(produced.link());
+        batch.setTransactional(produced.isTransactional());
         return new SendCommand(request, listener, batch, request.queueNo(), null, messages);
     }
 

@@ -345,12 +345,17 @@ public final class ProduceService {
                 && (batch.isAppend() || topic.sendRules().sizeProblem(summary.largestBytes()) == null)
                 && batch.queueId() >= 0
                 && batch.queueId() < topic.partitionCount()
-                && topic.deduplicationMs() == 0
+                && !isDeduplicated(batch, topic)
                 && !topic.isPrioritized()
                 && !Names.isInternalTopic(topic.name())
                 && (!topic.isCompacted() || (topic.isCleaned(level) && summary.isKeyed()))
                 && topic.sendRules().timestampProblem(summary.minTimestampMs(), nowMs) == null
                 && topic.sendRules().timestampProblem(summary.maxTimestampMs(), nowMs) == null;
+    }
+
+    /** An aborted message must not suppress its own retry in the next transaction. */
+    private static boolean isDeduplicated(ProduceRequest request, Topic topic) {
+        return topic.deduplicationMs() != 0 && !request.isTransactional();
     }
 
     private void sendWhole(Client client, ProducedBatch batch, Topic topic, ProduceCallback answer) {
@@ -373,7 +378,7 @@ public final class ProduceService {
         long expectedBytes = checkBatch(produceRequest, topic, count);
         RecordWriter writer = writer();
         EncodedMessage[] messages = new EncodedMessage[count];
-        @Nullable MessageId[] ids = new @Nullable MessageId[topic.deduplicationMs() == 0 ? 0 : count];
+        @Nullable MessageId[] ids = new @Nullable MessageId[isDeduplicated(produceRequest, topic) ? count : 0];
         long[] sendHashes = new long[shard.retriedSends() == null || produceRequest.isAppend() ? 0 : count];
         UnsafeBuffer records = new UnsafeBuffer(0, 0);
         answer.allocate(records, (int) expectedBytes);
@@ -443,6 +448,11 @@ public final class ProduceService {
     private static void checkBatched(ProduceRequest produceRequest, Topic topic, RecordWriter writer, long nowMs) {
         SentProperties properties = writer.parse(nowMs);
         check(produceRequest, topic, properties);
+        if (produceRequest.isTransactional() && properties.isTimed()) {
+            throw new RejectedException(
+                    ErrorCode.WRONG_KIND,
+                    "a record with a delay header cannot be part of a transaction, because it gets its offset only when it is due");
+        }
         if (properties.isTransactional()
                 || (properties.isTimed() && (!produceRequest.isAppend() || properties.isCancelling()))
                 || writer.delayLevel() > 0) {
@@ -463,6 +473,10 @@ public final class ProduceService {
         }
         if (Names.isRetryTopic(topic.name())) {
             throw new RejectedException(ErrorCode.BAD_MESSAGE, "a batch cannot be sent to a retry topic");
+        }
+        if (produceRequest.isTransactional() && Names.isInternalTopic(topic.name())) {
+            throw new RejectedException(
+                    ErrorCode.WRONG_KIND, "a transaction cannot write to the internal topic '" + topic.name() + "'");
         }
         long recordBytes = produceRequest.contentBytes()
                 + (long) count * (RECORD_BYTES_EXPECTED + topic.name().length());

@@ -3,6 +3,7 @@ package io.ternmq.log.entry;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
 import io.ternmq.log.fault.LogOpenException;
+import io.ternmq.log.index.Marker;
 import io.ternmq.log.index.Removal;
 import io.ternmq.protocol.message.MessageRecord;
 import java.nio.ByteBuffer;
@@ -212,5 +213,10 @@ public final class EntryView {
     public Removal removal() {
         return Removal.decode(
                 buffer(), recordIndex() + ControlRecordLayout.PAYLOAD, recordBytes() - ControlRecordLayout.PAYLOAD);
+    }
+
+    /** Decodes the current row's record, whose kind must be {@link RecordKind#MARKER}. */
+    public Marker marker() {
+        return Marker.decode(buffer(), recordIndex() + ControlRecordLayout.PAYLOAD);
     }
 }

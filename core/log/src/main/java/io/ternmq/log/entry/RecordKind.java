@@ -1,5 +1,6 @@
 package io.ternmq.log.entry;
 
+import io.ternmq.log.index.Marker;
 import io.ternmq.log.index.Removal;
 
 /** The record kinds. Kinds 1 to 127 are control records defined by the log's owner. */
@@ -21,6 +22,9 @@ public final class RecordKind {
 
     /** Compaction has removed messages. The log applies this itself, because a rebuild of the index needs it. */
     public static final int REMOVED = Removal.KIND;
+
+    /** A transaction has ended in a queue. The log applies this itself, because it takes an offset. */
+    public static final int MARKER = Marker.KIND;
 
     private RecordKind() {}
 

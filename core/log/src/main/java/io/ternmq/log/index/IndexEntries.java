@@ -152,6 +152,16 @@ public final class IndexEntries {
         tagHashes[count++] = tagHash;
     }
 
+    void truncate(long endOffset) {
+        if (endOffset < firstOffset + count) {
+            count = (int) Math.max(0, endOffset - firstOffset);
+        }
+    }
+
+    void makeHoles(long fromOffset, long endOffset) {
+        Arrays.fill(sizes, (int) (fromOffset - firstOffset), (int) (endOffset - firstOffset), 0);
+    }
+
     private int checkIndex(int i) {
         if (i >= count) {
             throw new IndexOutOfBoundsException("entry " + i + " of " + count);

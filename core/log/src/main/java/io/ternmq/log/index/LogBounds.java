@@ -15,4 +15,9 @@ public interface LogBounds {
     default long firstOffset(int queueNo) {
         return 0;
     }
+
+    /** Returns the queue's open and aborted transactions. They cover every message before the committed position. */
+    default QueueTransactions transactions(int queueNo) {
+        return QueueTransactions.NONE;
+    }
 }

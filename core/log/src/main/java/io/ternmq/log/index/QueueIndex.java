@@ -40,6 +40,8 @@ public final class QueueIndex implements AutoCloseable {
     private final QueueRows rows = new QueueRows();
     private final BlockAllocator allocator;
     private final QueueViews views;
+    private final StableViews stable;
+    private final LogBounds bounds;
     private final QueueSweep sweep;
     private final RowSlices slices;
     private final MovedEntries moved;
@@ -54,6 +56,8 @@ public final class QueueIndex implements AutoCloseable {
         this.blocks = blocks;
         this.allocator = new BlockAllocator(blocks);
         this.views = new QueueViews(rows, blocks, bounds);
+        this.stable = new StableViews(views, bounds);
+        this.bounds = bounds;
         this.sweep = new QueueSweep(rows, views, allocator, bounds);
         this.slices = new RowSlices(blocks);
         this.moved = new MovedEntries(blocks, allocator);
@@ -187,6 +191,11 @@ public final class QueueIndex implements AutoCloseable {
             append(chunk, queueNo, position, size, crc, tagHash);
             newestPosition = position;
         }
+    }
+
+    /** Appends a marker, live or replayed, under the rules of {@link #appendReplayed}. */
+    public void appendMarker(Marker marker, long position) {
+        appendReplayed(marker.queueNo(), marker.offset(), position, 0, 0, 0);
     }
 
     /** Makes the offset the queue's next one. Returns null if the index already has its entry. */
@@ -330,9 +339,9 @@ public final class QueueIndex implements AutoCloseable {
         return moved.hasPendingRemovals();
     }
 
-    /** Returns whether compaction has removed a message that is still in the log. Thread-safe. */
+    /** Returns whether a message in the log is hidden by compaction, or by its open or aborted transaction. Thread-safe. */
     public boolean isRemoved(int queueNo, long offset) {
-        return views.isRemoved(queueNo, offset);
+        return bounds.transactions(queueNo).isOpenOrAborted(offset) || views.isRemoved(queueNo, offset);
     }
 
     /** Returns the number of moves and removals waiting for {@link #applyMoves}. Shard thread only. */
@@ -404,14 +413,37 @@ public final class QueueIndex implements AutoCloseable {
         return views.trimmedOffset(queueNo);
     }
 
-    /** Returns the offset after the last committed message, or 0 for an unknown queue. Thread-safe. */
+    /**
+     * Returns the last stable offset, where the queue ends for its readers: the first offset of an open transaction, or
+     * else the {@link #highWatermark}. Thread-safe.
+     */
     public long maxOffset(int queueNo) {
+        return stable.lastStableOffset(queueNo);
+    }
+
+    /** Returns a position at or just before the oldest open transaction's messages, or {@link Long#MAX_VALUE}. Thread-safe. */
+    public long heldPosition(int queueNo) {
+        return bounds.transactions(queueNo).firstOpenPosition();
+    }
+
+    /** Returns the first aborted message that is neither deleted nor removed, or {@link Long#MAX_VALUE}. Thread-safe. */
+    public long firstAborted(int queueNo) {
+        return stable.firstAborted(queueNo, 0);
+    }
+
+    /** Returns the removal of the first aborted messages within these offsets, or null if there are none. Thread-safe. */
+    public @Nullable Removal removalOfAborted(int queueNo, long fromOffset, long endOffset) {
+        return stable.removalOfAborted(queueNo, fromOffset, endOffset);
+    }
+
+    /** Returns the offset after the last entry that the log has committed, or 0 for an unknown queue. Thread-safe. */
+    public long highWatermark(int queueNo) {
         return views.maxOffset(queueNo);
     }
 
     /**
      * Copies committed entries, starting at {@code fromOffset} or the first retained offset, whichever is higher.
-     * Thread-safe.
+     * They end at {@link #maxOffset}, and aborted messages are holes. Thread-safe.
      *
      * @param countMax maximum number to copy; also limited by the capacity of {@code dst}
      * @param dst overwritten with the entries; {@link IndexEntries#firstOffset} gives the offset of the first entry.
@@ -419,6 +451,11 @@ public final class QueueIndex implements AutoCloseable {
      * @return the number copied; 0 if there is no entry at or after {@link IndexEntries#firstOffset} yet
      */
     public int copy(int queueNo, long fromOffset, int countMax, IndexEntries dst) {
+        return stable.copy(queueNo, fromOffset, countMax, dst);
+    }
+
+    /** Like {@link #copy}, including the messages of open and aborted transactions. */
+    public int copyUncommitted(int queueNo, long fromOffset, int countMax, IndexEntries dst) {
         return views.copy(queueNo, fromOffset, countMax, dst);
     }
 

@@ -7,6 +7,7 @@ import io.ternmq.log.entry.EntryView;
 import io.ternmq.log.entry.RecordKind;
 import io.ternmq.log.entry.TableRows;
 import io.ternmq.log.index.IndexMismatchException;
+import io.ternmq.log.index.Marker;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.log.segment.EntryScan;
 import java.io.IOException;
@@ -75,6 +76,19 @@ final class IndexReplay {
         indexes.queues().removeReplayed(entry.removal());
     }
 
+    void marker(EntryView entry) {
+        if (mismatched) {
+            return;
+        }
+        Marker marker = entry.marker();
+        try {
+            fillLongGap(marker.queueNo(), marker.offset(), entry.recordPosition());
+            indexes.queues().appendMarker(marker, entry.recordPosition());
+        } catch (IndexMismatchException e) {
+            mismatched = true;
+        }
+    }
+
     private void put(EntryView entry, boolean valid) {
         long position = entry.recordPosition();
         for (int i = 0; i < entry.row().destinationCount(); i++) {
@@ -141,6 +155,8 @@ final class IndexReplay {
                     message(entry, true); // records are verified when they are read
                 } else if (entry.kind() == RecordKind.REMOVED && entry.isRecordValid()) {
                     removal(entry);
+                } else if (entry.kind() == RecordKind.MARKER && entry.isRecordValid()) {
+                    marker(entry);
                 }
             }
             progress.at(position);

@@ -76,6 +76,8 @@ public final class Replay {
             readOnlyReason = null;
         } else if (entry.kind() == RecordKind.REMOVED) {
             indexes.removal(entry);
+        } else if (entry.kind() == RecordKind.MARKER) {
+            indexes.marker(entry);
         } else if (entry.kind() > RecordKind.OWNER_MAX) {
             throw new UnknownRecordKindException(entry.kind());
         } else {

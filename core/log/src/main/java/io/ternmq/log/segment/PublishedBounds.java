@@ -1,6 +1,7 @@
 package io.ternmq.log.segment;
 
 import io.ternmq.log.index.LogBounds;
+import io.ternmq.log.index.QueueTransactions;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -12,6 +13,7 @@ public final class PublishedBounds implements LogBounds {
     private volatile long committedPosition;
     private volatile long startPosition;
     private final Map<Integer, Long> firstOffsets = new ConcurrentHashMap<>();
+    private final Map<Integer, QueueTransactions> transactions = new ConcurrentHashMap<>();
 
     @Override
     public long committedPosition() {
@@ -41,6 +43,21 @@ public final class PublishedBounds implements LogBounds {
             firstOffsets.remove(queueNo);
         } else {
             firstOffsets.put(queueNo, offset);
+        }
+    }
+
+    @Override
+    public QueueTransactions transactions(int queueNo) {
+        return transactions.isEmpty()
+                ? QueueTransactions.NONE
+                : transactions.getOrDefault(queueNo, QueueTransactions.NONE);
+    }
+
+    public void transactions(int queueNo, QueueTransactions current) {
+        if (current == QueueTransactions.NONE) {
+            transactions.remove(queueNo);
+        } else {
+            transactions.put(queueNo, current);
         }
     }
 }

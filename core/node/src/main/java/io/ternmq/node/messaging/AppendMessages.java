@@ -61,7 +61,8 @@ record AppendMessages(
                 return;
             }
             caller.principal().requireSend(request.topic());
-            if (shard.catalog().featureLevel().isAtLeast(FeatureLevel.V0_2)) {
+            // The older requests would drop the transaction.
+            if (shard.catalog().featureLevel().isAtLeast(FeatureLevel.V0_2) || request.isTransactional()) {
                 caller.onSent(request.count(), request.sentBytes(), nowMs);
                 var unused = shard.call(
                         caller,

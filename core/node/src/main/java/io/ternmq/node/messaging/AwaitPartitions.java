@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /** Waits until any of one shard's partitions has a message at or after its offset, or until the time is up. */
-record AwaitPartitions(String group, List<Fetch.Position> positions, long waitMs) implements ShardRequest<Boolean> {
+record AwaitPartitions(String group, List<Fetch.Position> positions, long waitMs, boolean readsUncommitted)
+        implements ShardRequest<Boolean> {
     @Override
     public void execute(LocalShard shard, Client client, Callback<Boolean> callback) {
         ConsumeService consume = BrokerServices.of(shard).consume;
@@ -24,6 +25,6 @@ record AwaitPartitions(String group, List<Fetch.Position> positions, long waitMs
         List<AwaitMessages.Unread> queues = offsets.entrySet().stream()
                 .map(queue -> new AwaitMessages.Unread(queue.getKey(), queue.getValue()))
                 .toList();
-        consume.awaitAny(client, queues, waitMs, callback);
+        consume.awaitAny(client, queues, readsUncommitted, waitMs, callback);
     }
 }

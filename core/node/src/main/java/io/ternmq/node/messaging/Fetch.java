@@ -9,9 +9,15 @@ import java.util.List;
  * @param bytesMax the limit on the size of all records. The first record is returned even if it is larger, so that the
  *     reader makes progress
  * @param waitMs how long to wait if no partition has a message
+ * @param readsUncommitted whether to include the messages of open and aborted transactions
  */
-public record Fetch(Profile profile, String group, List<Position> positions, int bytesMax, long waitMs) {
+public record Fetch(
+        Profile profile, String group, List<Position> positions, int bytesMax, long waitMs, boolean readsUncommitted) {
     public static final int POSITIONS_MAX = 4_096;
+
+    public Fetch(Profile profile, String group, List<Position> positions, int bytesMax, long waitMs) {
+        this(profile, group, positions, bytesMax, waitMs, false);
+    }
 
     /**
      * @param queueId the partition's number within the shard

@@ -18,6 +18,7 @@ public final class Read {
     private int count = 1;
     private int bytes;
     private long waitMs;
+    private boolean readsUncommitted;
     private long committed = OffsetReadRequest.NOTHING_COMMITTED;
 
     /** Creates a read of one message that does not wait. */
@@ -58,6 +59,11 @@ public final class Read {
         return this;
     }
 
+    Read uncommitted(boolean isIncluded) {
+        readsUncommitted = isIncluded;
+        return this;
+    }
+
     OffsetReadRequest toRequest() {
         return new OffsetReadRequest(
                 group,
@@ -70,6 +76,7 @@ public final class Read {
                 count,
                 bytes,
                 waitMs,
-                committed);
+                committed,
+                readsUncommitted);
     }
 }

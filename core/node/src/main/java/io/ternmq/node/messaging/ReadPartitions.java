@@ -7,6 +7,7 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.message.RecordSink;
+import io.ternmq.protocol.partition.EpochHistory;
 import io.ternmq.protocol.receive.OffsetReadResult;
 import io.ternmq.protocol.receive.ResponseCollector;
 import io.ternmq.protocol.request.Callback;
@@ -22,7 +23,13 @@ import org.jspecify.annotations.Nullable;
  * @param bytesMax 0 to get only the offset ranges
  * @param isFirst whether the fetch has no record yet, so that the next one may exceed the limit
  */
-record ReadPartitions(Profile profile, String group, List<Fetch.Position> positions, int bytesMax, boolean isFirst)
+record ReadPartitions(
+        Profile profile,
+        String group,
+        List<Fetch.Position> positions,
+        int bytesMax,
+        boolean isFirst,
+        boolean readsUncommitted)
         implements ShardRequest<Fetched> {
 
     @Override
@@ -44,7 +51,10 @@ record ReadPartitions(Profile profile, String group, List<Fetch.Position> positi
                     OffsetReadResult.Kind.PASSED_OVER,
                     offset,
                     part.result().minOffset(),
-                    part.result().maxOffset());
+                    part.result().maxOffset(),
+                    OffsetReadResult.UNKNOWN_QUEUE,
+                    EpochHistory.NONE,
+                    part.result().unstableCount());
             parts.add(part.records().length == 0 ? part : new Fetched.Part(heldBack, Fetched.NO_RECORDS, null, ""));
         }
         return new Fetched(parts);
@@ -91,7 +101,13 @@ record ReadPartitions(Profile profile, String group, List<Fetch.Position> positi
             try {
                 Offsets.Range range = consume.offsets().range(client, position.topic(), position.queueId());
                 var result = new OffsetReadResult(
-                        OffsetReadResult.Kind.NOTHING, position.offset(), startOffset(position), range.end());
+                        OffsetReadResult.Kind.NOTHING,
+                        position.offset(),
+                        startOffset(position),
+                        range.end(),
+                        OffsetReadResult.UNKNOWN_QUEUE,
+                        EpochHistory.NONE,
+                        range.unstableCount());
                 return new Fetched.Part(result, Fetched.NO_RECORDS, null, "");
             } catch (RejectedException rejection) {
                 return Fetched.Part.failed(position, rejection);
@@ -106,6 +122,7 @@ record ReadPartitions(Profile profile, String group, List<Fetch.Position> positi
             var all = TopicSubscription.parse(
                     position.topic(), TopicSubscription.TYPE_TAG, TopicSubscription.EVERYTHING, 0);
             Read read = new Read(profile, group, all, position.queueId(), offset)
+                    .uncommitted(readsUncommitted)
                     .count(Integer.MAX_VALUE)
                     .bytes((int) Math.min(position.bytesMax(), bytesMax - partsBytes));
             consume.read(client, read.toRequest(), this);
@@ -147,7 +164,8 @@ record ReadPartitions(Profile profile, String group, List<Fetch.Position> positi
                     Math.min(start, result.minOffset()),
                     result.maxOffset(),
                     result.queueNo(),
-                    result.epochs()));
+                    result.epochs(),
+                    result.unstableCount()));
         }
 
         private void onRead(OffsetReadResult result) {

@@ -128,7 +128,8 @@ final class ShardedFetch {
                             fetch.group(),
                             source.positions,
                             isFull ? 0 : (int) (bytesMax - bytes),
-                            bytes == 0),
+                            bytes == 0,
+                            fetch.readsUncommitted()),
                     next);
         }
     }
@@ -153,7 +154,10 @@ final class ShardedFetch {
         Callback<Boolean> next = Callback.of(done -> read(0), failure -> readAfterPause());
         int watching = step;
         for (int i = 0; i < sources.size() && step == watching; i++) {
-            call(sources.get(i), new AwaitPartitions(fetch.group(), sources.get(i).positions, waitMs), next);
+            call(
+                    sources.get(i),
+                    new AwaitPartitions(fetch.group(), sources.get(i).positions, waitMs, fetch.readsUncommitted()),
+                    next);
         }
     }
 

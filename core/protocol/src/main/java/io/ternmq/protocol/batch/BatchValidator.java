@@ -101,11 +101,14 @@ public final class BatchValidator {
             throw new InvalidBatchException(
                     Reason.CHECKSUM, "checksum", batch.getInt(BatchLayout.CRC), Integer.toString(crc));
         }
-        if ((batch.getShort(BatchLayout.ATTRIBUTES) & (BatchLayout.TRANSACTIONAL | BatchLayout.CONTROL)) != 0) {
+        if ((batch.getShort(BatchLayout.ATTRIBUTES) & BatchLayout.CONTROL) != 0) {
             throw InvalidBatchException.malformed(
-                    "batch", "transactional", "a plain one, since TernMQ does not support Kafka's transactions");
+                    "batch", "a control batch", "records, since only the server writes markers");
         }
         ProducerSequence sequence = ProducedBatch.sequenceOf(batch);
+        if (sequence == null && ProducedBatch.isTransactional(batch)) {
+            throw InvalidBatchException.malformed("producer id", "none", "one, since the batch is transactional");
+        }
         if (sequence != null && (sequence.first() < 0 || sequence.epoch() < 0)) {
             throw InvalidBatchException.malformed(
                     "epoch and sequence", sequence.epoch() + " and " + sequence.first(), "0 or more");

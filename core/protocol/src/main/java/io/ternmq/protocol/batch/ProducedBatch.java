@@ -69,6 +69,9 @@ public final class ProducedBatch implements ProduceRequest {
             throw InvalidBatchException.malformed(
                     "compression", BatchCompression.of(batch), "a codec that the server has announced");
         }
+        if (isTransactional(batch)) {
+            throw InvalidBatchException.malformed("batch", "transactional", "a plain one, except in Kafka's protocol");
+        }
         this.trailer = new BatchTrailer(Arrays.copyOfRange(body, end, body.length), batch.getInt(BatchLayout.COUNT));
         this.firstId = trailer.firstId();
         this.bodyCrcs = new int[needsBodyCrcs ? trailer.count() : 0];
@@ -101,6 +104,17 @@ public final class ProducedBatch implements ProduceRequest {
                         batch.getInt(BatchLayout.BASE_SEQUENCE));
     }
 
+    /** Reads the header of a batch that may be invalid. */
+    public static boolean isTransactional(ByteBuffer batch) {
+        return batch.limit() >= BatchLayout.RECORDS
+                && (batch.getShort(BatchLayout.ATTRIBUTES) & BatchLayout.TRANSACTIONAL) != 0;
+    }
+
+    @Override
+    public boolean isTransactional() {
+        return isTransactional(batch);
+    }
+
     public BatchSummary summary() {
         return summary;
     }
@@ -115,7 +129,9 @@ public final class ProducedBatch implements ProduceRequest {
     public boolean isStorableWhole(int recordBytesMax) {
         int bodyBytes = StoredBatch.bodyBytes(batch, trailer, summary);
         return !summary.needsSingleRecords()
-                && (batch.getShort(BatchLayout.ATTRIBUTES) & ~BatchLayout.COMPRESSION_MASK) == 0
+                && (batch.getShort(BatchLayout.ATTRIBUTES)
+                                & ~(BatchLayout.COMPRESSION_MASK | BatchLayout.TRANSACTIONAL))
+                        == 0
                 && CompressedFrames.isPortable(batch, summary.recordsBytes())
                 && bodyBytes <= MessageRecordLayout.BODY_BYTES_MAX
                 && Math.max(bodyBytes, summary.largestBytes()) + OVERHEAD_BYTES <= recordBytesMax;

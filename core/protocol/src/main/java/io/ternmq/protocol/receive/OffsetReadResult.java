@@ -8,13 +8,20 @@ import java.util.Objects;
  *
  * @param nextOffset the offset for the next read
  * @param minOffset the offset of the queue's oldest message
- * @param maxOffset the offset that the queue's next message will get
+ * @param maxOffset the last stable offset; without an open transaction, the offset of the queue's next message
  * @param queueNo differs from that of every earlier queue in the shard, even of a deleted topic with the same name; or
  *     {@link #UNKNOWN_QUEUE}
  * @param epochs the queue's; {@link EpochHistory#NONE} if it has none, or was not read
+ * @param unstableCount the number of offsets that open transactions hold back
  */
 public record OffsetReadResult(
-        Kind kind, long nextOffset, long minOffset, long maxOffset, int queueNo, EpochHistory epochs) {
+        Kind kind,
+        long nextOffset,
+        long minOffset,
+        long maxOffset,
+        int queueNo,
+        EpochHistory epochs,
+        long unstableCount) {
 
     public static final int UNKNOWN_QUEUE = -1;
 
@@ -26,7 +33,11 @@ public record OffsetReadResult(
     }
 
     public OffsetReadResult(Kind kind, long nextOffset, long minOffset, long maxOffset) {
-        this(kind, nextOffset, minOffset, maxOffset, UNKNOWN_QUEUE, EpochHistory.NONE);
+        this(kind, nextOffset, minOffset, maxOffset, UNKNOWN_QUEUE, EpochHistory.NONE, 0);
+    }
+
+    public long highWatermark() {
+        return maxOffset + unstableCount;
     }
 
     /** Returns whether two results of one partition come from different topics, so that their offsets are unrelated. */

@@ -31,6 +31,8 @@ public enum ErrorCode {
     STALE_EPOCH(Kind.INVALID),
     /** The partition has no state of an idempotent producer, and the batch is not the first of an epoch. */
     UNKNOWN_PRODUCER(Kind.INVALID),
+    /** A transactional batch belongs to no transaction that is open in the shard. */
+    NO_TRANSACTION(Kind.INVALID),
     /** The request exceeds the log's limits for one command, or its response would be too large. */
     TOO_LARGE(Kind.INVALID),
     /** The caller lacks permission, or the operation is disabled on the topic or group. */

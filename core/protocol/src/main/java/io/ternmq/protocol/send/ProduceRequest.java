@@ -122,4 +122,9 @@ public interface ProduceRequest {
     default byte @Nullable [] clientBatch() {
         return null;
     }
+
+    /** Returns whether the messages belong to the open transaction of a Kafka producer. */
+    default boolean isTransactional() {
+        return false;
+    }
 }

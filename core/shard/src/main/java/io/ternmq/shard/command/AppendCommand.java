@@ -132,4 +132,8 @@ public abstract class AppendCommand extends Command {
     public final long storeTimeMs() {
         return storeTimeMs;
     }
+
+    public final boolean allowsEarlyAck() {
+        return rule.allowsEarlyAck();
+    }
 }

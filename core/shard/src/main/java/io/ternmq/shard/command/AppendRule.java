@@ -31,4 +31,9 @@ public interface AppendRule {
 
     /** Called once a message has its offset and position. Records appended here are stored atomically with it. */
     void appended(EncodedMessage message, Decision decision);
+
+    /** Returns whether a shard that acknowledges sends before their commit may do so for this one. */
+    default boolean allowsEarlyAck() {
+        return true;
+    }
 }

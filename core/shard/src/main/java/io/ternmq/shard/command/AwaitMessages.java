@@ -56,6 +56,11 @@ public abstract class AwaitMessages extends Command {
     /** Returns whether the client has disconnected. Abandoned waiters are removed lazily. */
     public abstract boolean isAbandoned();
 
+    /** Returns whether the reader also gets the messages that an open transaction holds back. */
+    public boolean readsUncommitted() {
+        return false;
+    }
+
     public final int queueCount() {
         return 1 + further.size();
     }

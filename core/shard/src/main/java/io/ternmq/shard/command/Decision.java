@@ -149,6 +149,9 @@ public interface Decision {
     /** Like {@link #move}, for all messages of a stored batch. */
     void moveBatch(MessageRecord batch, BatchSummary summary, int queueNo);
 
+    /** Appends a transaction's marker to a queue. The command must append no message. */
+    void appendMarker(int queueNo);
+
     /** Removes committed messages from their queue. Readers stop seeing them once the record is durable. */
     void remove(Removal removal);
 

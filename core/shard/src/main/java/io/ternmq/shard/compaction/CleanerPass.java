@@ -38,6 +38,7 @@ final class CleanerPass {
 
     private long dirtyEnd;
     private long nextDirty;
+    private long nextAborted;
     private long nextClean;
     private int nextOverwritten;
     private BitSet swept = new BitSet();
@@ -63,7 +64,12 @@ final class CleanerPass {
 
     /** Runs one step, which finds one removal at most. Returns false if nothing was left to do. */
     boolean work(ReadScratch scratch, Consumer<Removal> removals) {
-        if (nextDirty < dirtyEnd) {
+        Removal aborted =
+                nextAborted < dirtyEnd ? log.queues().removalOfAborted(range.queueNo, nextAborted, dirtyEnd) : null;
+        nextAborted = aborted == null ? dirtyEnd : aborted.firstOffset() + Removal.OFFSETS_MAX;
+        if (aborted != null) {
+            removals.accept(aborted);
+        } else if (nextDirty < dirtyEnd) {
             nextDirty = read(nextDirty, this::map, scratch);
         } else if (nextClean < dirtyOffset) {
             nextClean = read(nextClean, this::sweep, scratch);

@@ -8,8 +8,10 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.DuplicateDetectingRule;
 import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.participant.Participant;
 import io.ternmq.shard.record.DeduplicationEntry;
 import io.ternmq.shard.record.ProducerBatchStored;
+import io.ternmq.shard.record.TransactionExtended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,7 @@ public final class ProducerBatchRule implements AppendRule {
     private final @Nullable ProducerSequence sequence;
     private final int count;
     private @Nullable BatchLink link;
+    private boolean isTransactional;
     private boolean isRepeated;
     private int next;
     private long baseOffset = NO_OFFSET;
@@ -52,6 +55,17 @@ public final class ProducerBatchRule implements AppendRule {
         this.link = link;
     }
 
+    /** Makes the batch part of its producer's open transaction. It must have a sequence number and no inner rule. */
+    public void setTransactional(boolean transactional) {
+        isTransactional = transactional;
+    }
+
+    /** A transaction that had lost an acknowledged batch would commit without it. */
+    @Override
+    public boolean allowsEarlyAck() {
+        return !isTransactional;
+    }
+
     /** Returns the rule that is applied unless the batch is repeated. */
     public AppendRule inner() {
         return rule;
@@ -71,6 +85,9 @@ public final class ProducerBatchRule implements AppendRule {
             return rule.admits(command, decision);
         }
         int queueNo = topic.queueNo(queueId);
+        if (isTransactional) {
+            Participant.requireOpen(decision, sequence, queueNo);
+        }
         ProducerBatchStored original =
                 producers.check(decision, topic.name(), queueNo, sequence, count, link != null && link.isRetry());
         if (original != null) {
@@ -86,6 +103,10 @@ public final class ProducerBatchRule implements AppendRule {
     public void append(EncodedMessage message, int queueNo, Decision decision) {
         if (isRepeated) {
             return;
+        }
+        if (isTransactional && next == 0 && sequence != null) {
+            decision.append(new TransactionExtended(
+                    sequence.producerId(), topic.name(), queueId, queueNo, decision.nextOffset(queueNo), count));
         }
         rule.append(message, queueNo, decision);
         int i = next;

@@ -80,8 +80,12 @@ public final class Waiters {
         return entry;
     }
 
-    /** Wakes the waiters that match an appended message. */
-    public void messageAppended(int queueNo, int tagHash) {
+    /**
+     * Wakes the waiters that match an appended message.
+     *
+     * @param isStable whether no open transaction holds the message back
+     */
+    public void messageAppended(int queueNo, int tagHash, boolean isStable) {
         if (count == 0) {
             return;
         }
@@ -90,15 +94,16 @@ public final class Waiters {
             // Iterate backwards: a removal fills the gap with the last element, which has then already been visited.
             for (int i = waiting.size() - 1; i >= 0; i--) {
                 Waiting waiter = waiting.get(i);
-                if (waiter.command.wants(tagHash) || waiter.command.isAbandoned()) {
+                boolean isVisible = isStable || waiter.command.readsUncommitted();
+                if ((isVisible && waiter.command.wants(tagHash)) || waiter.command.isAbandoned()) {
                     wake(waiter);
                 }
             }
         }
     }
 
-    /** Wakes the waiters of a deleted queue, so that they notice the deletion. */
-    public void queueDropped(int queueNo) {
+    /** Wakes the waiters of a queue that was deleted, or in which a transaction has ended. */
+    public void wakeAll(int queueNo) {
         List<Waiting> waiting = byQueue.get(queueNo);
         if (waiting != null) {
             List.copyOf(waiting).forEach(this::wake);

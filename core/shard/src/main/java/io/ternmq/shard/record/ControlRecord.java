@@ -24,7 +24,8 @@ public sealed interface ControlRecord
                 TimerRecord,
                 LeaseRecord,
                 FirstSendChange,
-                ProducerChange {
+                ProducerChange,
+                TransactionChange {
     /** Returns the record type code, 1 to 127. Codes are never reused. */
     int kind();
 
@@ -68,6 +69,9 @@ public sealed interface ControlRecord
             case TimerCancelled.KIND -> new TimerCancelled(in.intValue(), in.longValue(), in.string());
             case ProducerBatchStored.KIND -> ProducerBatchStored.decode(in);
             case ProducersExpired.KIND -> new ProducersExpired(in.longValue());
+            case TransactionBegun.KIND -> TransactionBegun.decode(in);
+            case TransactionExtended.KIND -> TransactionExtended.decode(in);
+            case TransactionEnded.KIND -> TransactionEnded.decode(in);
             case FirstSendNoted.KIND -> FirstSendNoted.decode(in);
             case FirstSendForgotten.KIND -> FirstSendForgotten.decode(in);
             default ->

@@ -154,7 +154,8 @@ public final class LogPace {
                 || totals.logBytes() - totals.ownBytes() > log.retention().bytesMax();
         isOversize = totals.logBytes() - segmentBytes > (isPressed ? GROWTH_UNDER_PRESSURE : GROWTH) * retainedBytes;
         long sealedBeforeMs = isPressed ? Long.MAX_VALUE : nowMs - SEGMENT_AGE_MS_MIN;
-        long needed = delayed.firstWaitingPosition();
+        long needed = Math.min(
+                delayed.firstWaitingPosition(), state.producerTransactions().heldPosition());
         long position = log.sealedPosition(segmentCount, Math.min(needed, log.checkpointedPosition()), sealedBeforeMs);
         boolean isBlocked = position == log.startPosition();
         if (nowMs >= followerRecordMs

@@ -34,6 +34,7 @@ import io.ternmq.shard.record.StateChanged;
 import io.ternmq.shard.record.TimerRecord;
 import io.ternmq.shard.record.TopicDeleted;
 import io.ternmq.shard.record.TopicPut;
+import io.ternmq.shard.record.TransactionChange;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -71,6 +72,7 @@ public final class ShardState {
     private final Timers timers = new Timers();
     private final DeduplicationTable deduplication = new DeduplicationTable();
     private final ProducerTable producers = new ProducerTable();
+    private final ProducerTransactions producerTransactions;
     private final FirstOffsets firstOffsets = new FirstOffsets();
     private final long[] stamps = new long[SLICE_COUNT];
     private final Set<String> changedTopics = new HashSet<>();
@@ -84,6 +86,7 @@ public final class ShardState {
 
     public ShardState(StateEffects effects) {
         this.effects = effects;
+        this.producerTransactions = new ProducerTransactions(effects);
     }
 
     /** Returns the stored level. Thread-safe. */
@@ -147,6 +150,10 @@ public final class ShardState {
         return producers;
     }
 
+    public ProducerTransactions producerTransactions() {
+        return producerTransactions;
+    }
+
     public FirstOffsets firstOffsets() {
         return firstOffsets;
     }
@@ -178,7 +185,8 @@ public final class ShardState {
     public long transactionBytes() {
         return (long) HeapBytes.HALF_MESSAGE * halfMessages.count()
                 + (long) HeapBytes.DEDUPLICATION_ID * deduplication.count()
-                + producers.heapBytes();
+                + producers.heapBytes()
+                + producerTransactions.heapBytes();
     }
 
     /** Drops expired deduplication ids. Dropping them does not change the result of any command. */
@@ -239,6 +247,10 @@ public final class ShardState {
             }
         } else if (record instanceof ProducerChange change) {
             producers.apply(change, bucket -> position >= stamps[TOPIC_SLICES + bucket]);
+        } else if (record instanceof TransactionChange change) {
+            if (position >= stamps[CURSOR_SLICE]) {
+                producerTransactions.apply(change, position);
+            }
         } else if (record instanceof FirstSendChange change) {
             if (isUnapplied(TOPIC_SLICES, change.topic(), position)) {
                 apply(change);
@@ -281,6 +293,7 @@ public final class ShardState {
      * @param position the log's committed position
      */
     public void publish(Catalog catalog, long position) {
+        producerTransactions.publish();
         if (changedTopics.isEmpty() && changedGroups.isEmpty() && changedSettings.isEmpty() && changedRows.isEmpty()) {
             catalog.publishFeatureLevel(featureLevel);
             catalog.advanceTo(position);
@@ -330,6 +343,7 @@ public final class ShardState {
             delayCursors.write(out);
             if (featureLevel.isAtLeast(FeatureLevel.V0_2)) {
                 new FeatureLevelRaised(featureLevel).encode(out);
+                producerTransactions.write(out);
             }
         } else if (slice == SETTING_SLICE) {
             settings.write(out);
@@ -364,6 +378,9 @@ public final class ShardState {
             delayCursors.restore(in);
             if (!in.isAtEnd()) {
                 apply(FeatureLevelRaised.decode(in));
+            }
+            if (!in.isAtEnd()) {
+                producerTransactions.restore(in);
             }
         } else if (slice == SETTING_SLICE) {
             settings.restore(in);
@@ -406,6 +423,7 @@ public final class ShardState {
             deletedTopics.put(deleted.topic(), position);
         }
         effects.dropQueues(deleted.queueNos(), position);
+        producerTransactions.dropQueues(deleted.queueNos());
         for (int bucket = 0; bucket < StateBuckets.COUNT; bucket++) {
             if (position >= stamps[PROGRESS_SLICES + bucket]) {
                 progress.removeTopic(bucket, deleted.topic());
@@ -426,6 +444,7 @@ public final class ShardState {
     private void applySingleSlice(ControlRecord record, long position) {
         if (record instanceof LogTrimmed trimmed) {
             effects.trim(trimmed.position());
+            producerTransactions.onLogTrimmed();
         } else if (record instanceof FeatureLevelRaised raised) {
             apply(raised);
         } else if (record instanceof DelayCursorMoved moved) {

@@ -1,5 +1,6 @@
 package io.ternmq.shard.state;
 
+import io.ternmq.log.index.QueueTransactions;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 
 /** The side effects of state changes on the log. Called from {@code apply}, on the shard thread. */
@@ -13,4 +14,11 @@ public interface StateEffects {
     default void trimQueue(int queueNo, long firstOffset) {}
 
     default void raiseFeatureLevel(FeatureLevel level) {}
+
+    default void setTransactions(int queueNo, QueueTransactions transactions) {}
+
+    /** Returns an offset before which the queue's index has no aborted message. */
+    default long firstAborted(int queueNo) {
+        return 0;
+    }
 }

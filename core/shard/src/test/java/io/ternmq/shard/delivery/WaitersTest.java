@@ -23,8 +23,8 @@ class WaitersTest {
         Waiter one = wait(7, null, 15_000);
         Waiter other = wait(8, null, 15_000);
 
-        waiters.messageAppended(7, 0);
-        waiters.messageAppended(7, 0);
+        waiters.messageAppended(7, 0, true);
+        waiters.messageAppended(7, 0, true);
 
         assertThat(ready()).containsExactly(one);
         assertThat(waiters.count()).isEqualTo(1);
@@ -35,10 +35,10 @@ class WaitersTest {
     void messageWithAnotherTagWakesNoWaiter() {
         Waiter one = wait(7, new int[] {11, 12}, 15_000);
 
-        waiters.messageAppended(7, 13);
+        waiters.messageAppended(7, 13, true);
         assertThat(ready()).isEmpty();
 
-        waiters.messageAppended(7, 12);
+        waiters.messageAppended(7, 12, true);
         assertThat(ready()).containsExactly(one);
     }
 
@@ -54,7 +54,7 @@ class WaitersTest {
 
         assertThat(ready()).containsExactly(one);
         assertThat(waiters.isEmpty()).isTrue();
-        waiters.messageAppended(7, 0);
+        waiters.messageAppended(7, 0, true);
         assertThat(ready()).isEmpty();
     }
 
@@ -91,7 +91,7 @@ class WaitersTest {
     @Test
     void waitersOfARemovedQueueAreNotified() {
         Waiter one = wait(7, null, 15_000);
-        waiters.queueDropped(7);
+        waiters.wakeAll(7);
         assertThat(ready()).containsExactly(one);
     }
 
@@ -110,15 +110,15 @@ class WaitersTest {
         waiters.add(several);
 
         switch (cause) {
-            case "message" -> waiters.messageAppended(8, 0);
+            case "message" -> waiters.messageAppended(8, 0, true);
             case "deadline" -> LongStream.range(0, 300).forEach(ms -> waiters.expire(START_MS + ms));
-            case "dropped queue" -> waiters.queueDropped(9);
+            case "dropped queue" -> waiters.wakeAll(9);
             default -> waiters.wakeAll();
         }
         assertThat(ready()).containsExactly(several);
 
         Waiter later = wait(9, null, 15_000);
-        List.of(7, 8, 9).forEach(queueNo -> waiters.messageAppended(queueNo, 0));
+        List.of(7, 8, 9).forEach(queueNo -> waiters.messageAppended(queueNo, 0, true));
         waiters.expire(START_MS + 1_000);
         assertThat(ready()).containsExactly(later);
         assertThat(waiters.count()).isZero();

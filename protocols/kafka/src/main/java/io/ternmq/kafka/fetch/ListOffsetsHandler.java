@@ -41,19 +41,25 @@ public final class ListOffsetsHandler implements ApiHandler<Request, Response> {
     @Override
     public void handle(Request request, KafkaExchange<Response> exchange) {
         KafkaConnection client = exchange.connection();
+        boolean readsUncommitted = request.isolationLevel() == PendingFetch.READ_UNCOMMITTED;
         var lookups = new SerialLookups(client);
         List<TopicOffsets> found = new ArrayList<>();
         for (WantedTopic topic : request.topics()) {
             List<PartitionOffset> partitions = new ArrayList<>();
             found.add(new TopicOffsets(topic.name(), partitions));
             for (WantedPartition partition : topic.partitions()) {
-                lookups.add(partitions, result -> find(client, topic.name(), partition, result));
+                lookups.add(partitions, result -> find(client, topic.name(), partition, readsUncommitted, result));
             }
         }
         lookups.run(() -> exchange.respond(new Response(0, found)));
     }
 
-    private void find(KafkaConnection client, String name, WantedPartition wanted, Consumer<PartitionOffset> result) {
+    private void find(
+            KafkaConnection client,
+            String name,
+            WantedPartition wanted,
+            boolean readsUncommitted,
+            Consumer<PartitionOffset> result) {
         int partition = wanted.partitionIndex();
         TopicPartitions topic = topics.find(name);
         KafkaError error = topics.check(client, name, topic, partition);
@@ -65,7 +71,7 @@ public final class ListOffsetsHandler implements ApiHandler<Request, Response> {
         messaging.findOffset(
                 client,
                 topic.shard(partition),
-                new FindOffset(topic.name(), topic.queue(partition), target, wanted.timestamp()),
+                new FindOffset(topic.name(), topic.queue(partition), target, wanted.timestamp(), readsUncommitted),
                 Callback.of(
                         found -> result.accept(describe(wanted, found)),
                         failure -> result.accept(rejected(topic, partition, target, failure.errorCode()))));

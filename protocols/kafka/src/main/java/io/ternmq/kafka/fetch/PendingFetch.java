@@ -36,6 +36,8 @@ import java.util.stream.IntStream;
 /** One Fetch request. Confined to the connection's event loop. */
 final class PendingFetch {
 
+    static final byte READ_UNCOMMITTED = 0;
+
     private static final int NONE = -1;
 
     /** The pause between reads while there are records, but fewer bytes than the consumer wants. */
@@ -137,6 +139,14 @@ final class PendingFetch {
                 .clear();
     }
 
+    private boolean readsUncommitted() {
+        return request.isolationLevel() == READ_UNCOMMITTED;
+    }
+
+    private long endOffset(OffsetReadResult result) {
+        return readsUncommitted() ? result.highWatermark() : result.maxOffset();
+    }
+
     private long remainingMs() {
         return Math.max(0, deadlineMs - messaging.node().timeMs());
     }
@@ -150,7 +160,8 @@ final class PendingFetch {
                 Names.TOOLS_GROUP,
                 sources.stream().map(Source::position).toList(),
                 request.maxBytes(),
-                waitMs);
+                waitMs,
+                readsUncommitted());
         boolean[] isDone = {false};
         Runnable cancellation = messaging.fetch(
                 client,
@@ -187,15 +198,15 @@ final class PendingFetch {
         return IntStream.range(0, parts.size()).anyMatch(i -> {
             OffsetReadResult result = parts.get(i).result();
             return result.kind() == OffsetReadResult.Kind.OUT_OF_RANGE
-                    && sources.get(i).position.offset() > result.maxOffset();
+                    && sources.get(i).position.offset() > result.highWatermark();
         });
     }
 
     private boolean isTooSmall(List<Fetched.Part> parts) {
         return request.minBytes() > 1
                 && parts.stream()
-                        .allMatch(part -> part.error() == null
-                                && part.result().nextOffset() == part.result().maxOffset())
+                        .allMatch(
+                                part -> part.error() == null && part.result().nextOffset() == endOffset(part.result()))
                 && parts.stream().mapToInt(part -> part.records().length).sum()
                         < Math.min(request.minBytes(), WAITED_BYTES_MAX);
     }
@@ -217,15 +228,15 @@ final class PendingFetch {
         return new PartitionData(
                 source.partition,
                 KafkaError.NONE,
-                result.maxOffset(),
+                result.highWatermark(),
                 result.maxOffset(),
                 result.minOffset(),
-                null,
+                readsUncommitted() ? null : List.of(), // the shard has left the aborted batches out
                 NONE,
                 records(source.position, part));
     }
 
-    /** A batch without records moves the consumer past offsets whose messages were compacted away. */
+    /** A batch without records moves the consumer past markers, and past aborted and compacted messages. */
     private ByteBuffer records(Fetch.Position position, Fetched.Part part) {
         long offset = position.offset();
         int lengthMax = Math.max(0, Math.min(request.maxBytes(), RESPONSE_BYTES_MAX)) - encodedBytes;

@@ -257,7 +257,7 @@ public final class BatchEncoder {
 
     /** Like {@link #finish(long)}, for messages that were all stored in one epoch of their partition. */
     public ByteBuffer finish(long nextOffset, int epoch) {
-        if (count == 0 && start > 0) {
+        if (count == 0 && start > 0 && (nextOffset <= baseOffset || length > lengthMax)) {
             length = start;
         } else {
             writeHeader(length, nextOffset);

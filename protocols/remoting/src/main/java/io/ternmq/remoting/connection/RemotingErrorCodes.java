@@ -16,8 +16,14 @@ public final class RemotingErrorCodes {
             case NOT_RECALLABLE -> ResponseCode.ILLEGAL_OPERATION;
             case DECIDED_OTHERWISE, UNKNOWN_TRANSACTION, OUTCOME_UNKNOWN, FAILED -> ResponseCode.SYSTEM_ERROR;
             case ILLEGAL -> ResponseCode.INVALID_PARAMETER;
-            case KEY_MISSING, OUT_OF_SEQUENCE, STALE_EPOCH, UNKNOWN_PRODUCER, TOO_LARGE, BAD_MESSAGE, WRONG_KIND ->
-                ResponseCode.MESSAGE_ILLEGAL;
+            case KEY_MISSING,
+                    OUT_OF_SEQUENCE,
+                    STALE_EPOCH,
+                    UNKNOWN_PRODUCER,
+                    NO_TRANSACTION,
+                    TOO_LARGE,
+                    BAD_MESSAGE,
+                    WRONG_KIND -> ResponseCode.MESSAGE_ILLEGAL;
             case NOT_PERMITTED, UNAUTHENTICATED -> ResponseCode.NO_PERMISSION;
             case BUSY -> ResponseCode.SYSTEM_BUSY;
             case STALE_ROUTE -> ResponseCode.STALE_ROUTE;
