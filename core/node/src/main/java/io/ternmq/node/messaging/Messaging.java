@@ -13,6 +13,8 @@ import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRef;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.node.ShardRouter;
+import io.ternmq.node.legacy.AppendLinkedMessages;
+import io.ternmq.node.legacy.AppendMessages;
 import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.attribute.ShareGroupAttributes;
 import io.ternmq.protocol.batch.ProducedBatch;
@@ -222,7 +224,7 @@ public final class Messaging {
      * buffers may be reused once this returns.
      */
     public void append(Caller caller, int shard, ProducedBatch request, Callback<Appended> callback) {
-        AppendMessages.call(router.shard(shard), caller, request, node.timeMs(), callback);
+        AppendBatch.call(router.shard(shard), caller, request, node.timeMs(), callback);
     }
 
     RoutedSend route(Caller caller, Send send, Callback<Sent> callback) {

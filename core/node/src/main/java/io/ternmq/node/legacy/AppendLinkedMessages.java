@@ -1,4 +1,4 @@
-package io.ternmq.node.messaging;
+package io.ternmq.node.legacy;
 
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.Caller;
@@ -12,7 +12,7 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.BatchLink;
 
 /** An append that does not overtake its sender's previous one. */
-record AppendLinkedMessages(AppendMessages append, BatchLink link) implements ShardRequest<Long> {
+public record AppendLinkedMessages(AppendMessages append, BatchLink link) implements ShardRequest<Long> {
     /** A leader of an earlier version cannot check links, so it gets only the batches that have no predecessor. */
     void call(ShardHandle shard, Caller caller, Callback<Long> callback) {
         var unused = shard.call(caller, this, Callback.<Long>of(callback::onSuccess, failure -> {

@@ -1,25 +1,21 @@
-package io.ternmq.node.messaging;
+package io.ternmq.node.legacy;
 
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.Caller;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRequest;
-import io.ternmq.protocol.attribute.SendRules;
+import io.ternmq.node.messaging.AppendBatch;
 import io.ternmq.protocol.batch.ProducedBatch;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.request.Callback;
-import io.ternmq.protocol.request.ErrorCode;
-import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.Appended;
 import io.ternmq.protocol.send.BatchLink;
-import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.protocol.send.ProducerSequence;
 import io.ternmq.protocol.send.StoredMessages;
 import io.ternmq.protocol.upgrade.FeatureLevel;
-import io.ternmq.shard.catalog.Topic;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -35,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param messages for each: its timestamp, the lengths of its properties and body, and then those
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record AppendMessages(
+public record AppendMessages(
         String topic,
         int queueId,
         int count,
@@ -46,47 +42,16 @@ record AppendMessages(
     /** The expected size of the properties that a message has beyond its content, such as its id. */
     private static final int PROPERTIES_BYTES_EXPECTED = 48;
 
-    /** Copies the messages only if another node leads the shard. */
-    static void call(ShardHandle shard, Caller caller, ProducedBatch request, long nowMs, Callback<Appended> callback) {
-        LocalShard local = shard.local();
-        try {
-            Topic topic = shard.catalog().topic(request.topic());
-            SendRules rules = topic == null ? SendRules.NONE : topic.sendRules();
-            String problem = rules.sizeProblem(request.sentBytes());
-            if (problem != null) {
-                throw new RejectedException(ErrorCode.TOO_LARGE, problem);
-            }
-            if (local != null) {
-                store(local, local.client(caller), request, callback);
-                return;
-            }
-            caller.principal().requireSend(request.topic());
-            // The older requests would drop the transaction.
-            if (shard.catalog().featureLevel().isAtLeast(FeatureLevel.V0_2) || request.isTransactional()) {
-                caller.onSent(request.count(), request.sentBytes(), nowMs);
-                var unused = shard.call(
-                        caller,
-                        new AppendBatch(request.topic(), request.queueId(), request.copyOfBytes(), request.link()),
-                        callback);
-                return;
-            }
-            byte[] messages = encode(request);
-            // count the send here, because the node that stores it cannot apply this connection's rate limit
-            caller.onSent(request.count(), request.contentBytes(), nowMs);
-            var append = new AppendMessages(
-                    request.topic(), request.queueId(), request.count(), messages, request.sequence());
-            BatchLink link = request.link();
-            Callback<Long> unstamped =
-                    callback.after(offset -> callback.onSuccess(new Appended(offset, Appended.NO_TIME)));
-            if (link == null) {
-                var unused = shard.call(caller, append, unstamped);
-            } else {
-                new AppendLinkedMessages(append, link).call(shard, caller, unstamped);
-            }
-        } catch (RejectedException rejection) {
-            callback.onRejected(rejection);
-        } catch (MalformedMessageException e) {
-            callback.onRejected(new RejectedException(ErrorCode.BAD_MESSAGE, String.valueOf(e.getMessage())));
+    /** @throws MalformedMessageException if a message does not fit into a record */
+    public static void call(ShardHandle shard, Caller caller, ProducedBatch request, Callback<Appended> callback) {
+        var append = new AppendMessages(
+                request.topic(), request.queueId(), request.count(), encode(request), request.sequence());
+        BatchLink link = request.link();
+        Callback<Long> unstamped = callback.after(offset -> callback.onSuccess(new Appended(offset, Appended.NO_TIME)));
+        if (link == null) {
+            var unused = shard.call(caller, append, unstamped);
+        } else {
+            new AppendLinkedMessages(append, link).call(shard, caller, unstamped);
         }
     }
 
@@ -121,17 +86,8 @@ record AppendMessages(
     }
 
     void execute(LocalShard shard, Client client, @Nullable BatchLink link, Callback<Long> callback) {
-        store(shard, client, new Cursor(link), callback.after(appended -> callback.onSuccess(appended.baseOffset())));
-    }
-
-    static void store(LocalShard shard, Client client, ProduceRequest request, Callback<Appended> callback) {
-        BrokerServices.of(shard)
-                .produce
-                .send(
-                        client,
-                        request,
-                        ProduceCallback.mapping(
-                                callback, stored -> new Appended(stored.baseOffset(), stored.appendTimeMs())));
+        AppendBatch.store(
+                shard, client, new Cursor(link), callback.after(appended -> callback.onSuccess(appended.baseOffset())));
     }
 
     private final class Cursor implements ProduceRequest {
