@@ -59,6 +59,7 @@
     <module>tests/server</module>
     <module>tests/compatibility</module>
     <module>distribution</module>
+    <module>support/test-server</module>
     <module>tests/contract</module>
     <module>tests/console</module>
     <module>tests/spring/scenarios</module>
@@ -594,6 +595,7 @@
               <!-- What belongs to no module of ours is checked with the root. -->
               <include>tests/compatibility/scenarios/src/*/java/**/*.java</include>
               <include>tests/compatibility/support/src/*/java/**/*.java</include>
+              <include>tests/test-server/src/*/java/**/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>${palantir-java-format.version}</version>
@@ -645,6 +647,8 @@
         <module>tests/spring/boot-3</module>
         <module>tests/spring/boot-4</module>
         <module>tests/spring/stacks</module>
+        <module>tests/test-server/boot-3</module>
+        <module>tests/test-server/boot-4</module>
       </modules>
     </profile>
     <profile>

@@ -45,12 +45,27 @@
       </dependency>
       <dependency>
         <groupId>io.ternmq</groupId>
+        <artifactId>ternmq-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ternmq</groupId>
         <artifactId>ternmq-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.ternmq</groupId>
+        <artifactId>ternmq-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ternmq</groupId>
         <artifactId>ternmq-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ternmq</groupId>
+        <artifactId>ternmq-coordinator</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -61,6 +76,11 @@
       <dependency>
         <groupId>io.ternmq</groupId>
         <artifactId>ternmq-engine</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ternmq</groupId>
+        <artifactId>ternmq-grpc</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -85,7 +105,17 @@
       </dependency>
       <dependency>
         <groupId>io.ternmq</groupId>
+        <artifactId>ternmq-kafka</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ternmq</groupId>
         <artifactId>ternmq-log</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ternmq</groupId>
+        <artifactId>ternmq-mqtt</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -105,7 +135,17 @@
       </dependency>
       <dependency>
         <groupId>io.ternmq</groupId>
+        <artifactId>ternmq-pubsub</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ternmq</groupId>
         <artifactId>ternmq-registry</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ternmq</groupId>
+        <artifactId>ternmq-remoting</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -116,6 +156,11 @@
       <dependency>
         <groupId>io.ternmq</groupId>
         <artifactId>ternmq-schedule</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ternmq</groupId>
+        <artifactId>ternmq-server</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -141,6 +186,11 @@
       <dependency>
         <groupId>io.ternmq</groupId>
         <artifactId>ternmq-spring-cloud-stream-binder</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ternmq</groupId>
+        <artifactId>ternmq-test-server</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

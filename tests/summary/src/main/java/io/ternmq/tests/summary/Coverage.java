@@ -53,8 +53,9 @@ public final class Coverage {
                 continue;
             }
             var classes = new CoverageBuilder();
+            // Leaves out the jars that the test server has in META-INF.
             new Analyzer(executed.getExecutionDataStore(), classes)
-                    .analyzeAll(module.resolve(CLASSES).toFile());
+                    .analyzeAll(module.resolve(CLASSES).resolve("io").toFile());
             IBundleCoverage bundle = classes.getBundle(name.toString());
             group.visitBundle(
                     bundle,
