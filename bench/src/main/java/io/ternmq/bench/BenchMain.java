@@ -33,6 +33,7 @@ import io.ternmq.bench.load.ManyTopics;
 import io.ternmq.bench.load.TimerLoad;
 import io.ternmq.bench.measure.Options;
 import io.ternmq.bench.responder.NullResponder;
+import io.ternmq.bench.startup.TestServerBench;
 import io.ternmq.bench.throughput.EventsLoad;
 import io.ternmq.bench.throughput.GrowthLoad;
 import io.ternmq.bench.throughput.OrderedLoad;
@@ -43,7 +44,7 @@ import java.util.List;
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
-            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, compaction, ordered, ordered-load, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, cost, queues, restart, backup, many-queues, timers, timer-load";
+            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, compaction, ordered, ordered-load, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, cost, queues, restart, test-server, backup, many-queues, timers, timer-load";
     private static final int FAILED = 4;
     private static final int USAGE = 2;
 
@@ -104,6 +105,7 @@ public final class BenchMain {
             case "queues" -> new QueuesBench(options, System.out).run();
             case "backup" -> new BackupBench(options, System.out).run();
             case "restart" -> new RestartBench(options, System.out).run();
+            case "test-server" -> new TestServerBench(options, System.out).run();
             case "many-queues" -> new ManyQueuesBench(options, System.out).run();
             case "timers" -> new TimersBench(options, System.out).run();
             case "timer-load" -> new TimerLoad(options, System.out).run();

@@ -1,0 +1,5 @@
+/** Measures how long a broker for tests takes to start. */
+@NullMarked
+package io.ternmq.bench.startup;
+
+import org.jspecify.annotations.NullMarked;
