@@ -196,6 +196,7 @@ public final class CoordinatedGroups {
             Caller caller,
             String group,
             @Nullable Map<String, Set<Integer>> wanted,
+            boolean requiresStable,
             Consumer<GroupReply<List<GroupOffset>>> result) {
         if (!isValid(group, result)) {
             return;
@@ -206,7 +207,7 @@ public final class CoordinatedGroups {
         var countdown = new Countdown(
                 shards.size(),
                 () -> result.accept(failures.isEmpty() ? GroupReply.of(found) : GroupReply.rejected(failures.get(0))));
-        var request = new ReadGroupOffsets(group, wanted == null ? null : List.copyOf(wanted.keySet()));
+        var request = new ReadGroupOffsets(group, wanted == null ? null : List.copyOf(wanted.keySet()), requiresStable);
         for (int shard : shards) {
             Callback<List<QueueOffset>> callback = Callback.of(
                     offsets -> {

@@ -88,6 +88,7 @@ final class GroupExpiry {
     /** Returns whether a shard has no sign of the group's use by another protocol. */
     static boolean isKafkaOnly(LocalShard shard, Decision decision, String group) {
         return hasOnlyKafkaOffsets(decision, group)
+                && !GroupRows.hasPendingOffsets(decision.state().table(), group)
                 && !decision.progress().hasBuffered(group)
                 && shard.broker().membership().consumers(group) == null
                 && Stream.of(Names.retryTopic(group), Names.deadLetterTopic(group))

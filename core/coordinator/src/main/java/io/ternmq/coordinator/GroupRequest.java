@@ -157,6 +157,44 @@ public sealed interface GroupRequest<T> extends ServiceRequest<GroupReply<T>, Co
         }
     }
 
+    /**
+     * Like {@link AdmitCommit}, for offsets in a transaction. They are accepted during a rebalance, and from a producer
+     * that names no member, as those before Kafka 2.5 do.
+     */
+    record AdmitTransactionalCommit(String group, MemberRef member, int epoch, Map<String, List<Integer>> partitions)
+            implements GroupRequest<Boolean> {
+        @Override
+        public void executeOn(Coordinator coordinator, Client client, Callback<GroupReply<Boolean>> callback) {
+            client.principal().requireReceive(group);
+            if (epoch < 0) {
+                coordinator.createIfMissing(group);
+            }
+            coordinator.run(client, group, callback, (stored, reply, nowMs) -> {
+                GroupLimits.requireGroupName(group);
+                boolean isAnonymous = member.id().isEmpty() && member.instanceId() == null;
+                if (epoch < 0 && (isAnonymous || stored.machine().members().isEmpty())) {
+                    stored.requireExists();
+                    stored.markUsed();
+                } else {
+                    checkMember(stored.machine(), nowMs);
+                }
+                reply.accept(GroupReply.of(true));
+            });
+        }
+
+        private void checkMember(GroupMachine machine, long nowMs) {
+            try {
+                machine.checkCommit(new AdmitCommit(group, member, epoch, partitions), nowMs);
+            } catch (GroupException rejection) {
+                if (rejection.error() == GroupError.STALE_MEMBER_EPOCH) {
+                    throw new GroupException(GroupError.ILLEGAL_GENERATION, String.valueOf(rejection.getMessage()));
+                } else if (rejection.error() != GroupError.REBALANCE_IN_PROGRESS) {
+                    throw rejection;
+                }
+            }
+        }
+    }
+
     /** Describes a group. One that no member has ever joined here is an empty classic group. */
     record DescribeCoordinated(String group) implements GroupRequest<GroupSnapshot> {
         @Override

@@ -3,8 +3,8 @@ package io.ternmq.coordinator;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link GroupOffset} as the partition's shard knows it. */
-record QueueOffset(String topic, int queueId, long offset, int leaderEpoch, String metadata) {
-    static QueueOffset of(GroupOffset offset, int queueId) {
+public record QueueOffset(String topic, int queueId, long offset, int leaderEpoch, String metadata) {
+    public static QueueOffset of(GroupOffset offset, int queueId) {
         return new QueueOffset(offset.topic(), queueId, offset.offset(), offset.leaderEpoch(), offset.metadata());
     }
 

@@ -9,6 +9,7 @@ import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.EpochPage;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
@@ -51,7 +52,7 @@ sealed interface ShardOffsets {
                     StateCommand.write(new LoopCallback<>(client, callback), d -> decide(d, principal)), callback);
         }
 
-        private List<GroupError> decide(Decision decision, Principal principal) {
+        List<GroupError> decide(Decision decision, Principal principal) {
             List<GroupError> errors = offsets.stream()
                     .map(offset -> check(decision, principal, offset))
                     .toList();
@@ -137,25 +138,43 @@ sealed interface ShardOffsets {
      * Reads the offsets in the topics that the client may see.
      *
      * @param topics null for all
+     * @param requiresStable whether to {@linkplain GroupOffset#isUnstable withhold} offsets with a pending successor
      */
-    record ReadGroupOffsets(String group, @Nullable List<String> topics)
+    record ReadGroupOffsets(String group, @Nullable List<String> topics, boolean requiresStable)
             implements ShardOffsets, ShardRequest<List<QueueOffset>> {
 
         @Override
         public void execute(LocalShard shard, Client client, Callback<List<QueueOffset>> callback) {
             Principal principal = client.principal();
             principal.requireViewGroup(group);
-            client.submit(StateCommand.read(new LoopCallback<>(client, callback), d -> read(d, principal)), callback);
+            var outcome = new LoopCallback<List<QueueOffset>>(client, callback);
+            if (!requiresStable || shard.broker().readOnlyReason() != null) {
+                client.submit(StateCommand.read(outcome, decision -> read(decision, principal)), callback);
+                return;
+            }
+            client.submit(
+                    StateCommand.write(outcome, decision -> {
+                        if (decision.featureLevel().isAtLeast(FeatureLevel.V0_2)
+                                && decision.hasSpace(Decision.RECORDS_BYTES)) {
+                            LeaderBarrier.append(
+                                    shard, decision); // a stale offset would repeat a committed transaction
+                        }
+                        return read(decision, principal);
+                    }),
+                    callback);
         }
 
         private List<QueueOffset> read(Decision decision, Principal principal) {
             List<QueueOffset> found = new ArrayList<>();
+            Map<String, Set<Integer>> pending = requiresStable ? PendingOffsets.queuesOf(decision, group) : Map.of();
             for (String name : topics == null ? decision.progress().topics(group) : topics) {
                 Topic topic = decision.state().topics().get(name);
                 int count = topic != null && principal.mayViewTopic(name) ? topic.queueCount() : 0;
                 for (int queue = 0; queue < count; queue++) {
                     long offset = decision.progress().get(group, name, queue);
-                    if (offset != Progress.NONE) {
+                    if (pending.getOrDefault(name, Set.of()).contains(queue)) {
+                        found.add(new QueueOffset(name, queue, GroupOffset.UNSTABLE, -1, ""));
+                    } else if (offset != Progress.NONE) {
                         OffsetMetadata row = decision.state().table().get(OffsetMetadata.key(group, name, queue));
                         int epoch = EpochPage.history(decision.state().table(), name, queue)
                                 .current();

@@ -3,12 +3,13 @@ package io.ternmq.coordinator;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.ternmq.admin.NameEscaping;
+import java.util.function.Predicate;
 
 /**
  * A subscription's regular expression, in RE2's syntax. Matching takes time in proportion to the size of the compiled
  * expression, which is limited before it is compiled.
  */
-final class TopicRegex {
+public final class TopicRegex {
     static final int CHARS_MAX = 1_000;
 
     /** The limit of the length after all counted repetitions are written out. */
@@ -31,6 +32,20 @@ final class TopicRegex {
             this.pattern = Pattern.compile(regex);
         } catch (PatternSyntaxException invalid) {
             throw new GroupException(GroupError.INVALID_REGULAR_EXPRESSION, String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    /**
+     * Returns a test of whole names that are not escaped, within the same limits.
+     *
+     * @throws IllegalArgumentException if the expression is invalid or too large
+     */
+    public static Predicate<String> predicate(String regex) {
+        try {
+            Pattern compiled = new TopicRegex(regex).pattern;
+            return name -> compiled.matches(name);
+        } catch (GroupException invalid) {
+            throw new IllegalArgumentException(invalid.getMessage(), invalid);
         }
     }
 

@@ -3,7 +3,6 @@ package io.ternmq.kafka;
 import io.ternmq.kafka.admin.AdminApis;
 import io.ternmq.kafka.admin.GroupConfigs;
 import io.ternmq.kafka.api.FetchApi;
-import io.ternmq.kafka.api.InitProducerIdApi;
 import io.ternmq.kafka.api.ListOffsetsApi;
 import io.ternmq.kafka.api.MetadataApi;
 import io.ternmq.kafka.api.OffsetForLeaderEpochApi;
@@ -16,11 +15,11 @@ import io.ternmq.kafka.group.GroupApis;
 import io.ternmq.kafka.metadata.KafkaBrokers;
 import io.ternmq.kafka.metadata.KafkaTopics;
 import io.ternmq.kafka.metadata.MetadataHandler;
-import io.ternmq.kafka.produce.InitProducerIdHandler;
 import io.ternmq.kafka.produce.ProduceHandler;
 import io.ternmq.kafka.sasl.SaslHandler;
 import io.ternmq.kafka.share.ShareApis;
 import io.ternmq.kafka.share.ShareMembers;
+import io.ternmq.kafka.transaction.TransactionApis;
 import io.ternmq.node.messaging.Messaging;
 
 /** Connects each API to its handler. */
@@ -38,7 +37,7 @@ final class KafkaApis {
         var table = new ApiTable();
 
         table.add(MetadataApi.API, new MetadataHandler(topics, brokers, settings.newTopicPartitions()));
-        table.add(InitProducerIdApi.API, new InitProducerIdHandler());
+        TransactionApis.addTo(table, messaging, topics, brokers);
         table.add(ProduceApi.API, ApiTable.Mode.PIPELINED, new ProduceHandler(messaging, topics));
         table.add(
                 FetchApi.API,

@@ -1,6 +1,7 @@
 package io.ternmq.server.settings;
 
 import io.ternmq.backup.BackupSettings;
+import io.ternmq.coordinator.transaction.TransactionLimits;
 import io.ternmq.http.auth.TrustedProxies;
 import io.ternmq.kafka.KafkaSettings;
 import io.ternmq.protocol.access.AccessMode;
@@ -33,6 +34,7 @@ public record NodePlan(
         long electionTimeoutMs,
         long orderLockMs,
         long offsetsRetentionMs,
+        TransactionLimits kafkaTransactions,
         boolean isExposed,
         TrustedProxies proxyProtocolFrom,
         ShardPlan firstShard,
@@ -56,6 +58,9 @@ public record NodePlan(
                 config.get(ServerSetting.CLUSTER_ELECTION_TIMEOUT),
                 config.get(ServerSetting.ORDER_LOCK_TIME),
                 config.get(ServerSetting.KAFKA_OFFSETS_RETENTION),
+                new TransactionLimits(
+                        config.get(ServerSetting.KAFKA_TRANSACTION_TIMEOUT_MAX),
+                        config.get(ServerSetting.KAFKA_TRANSACTIONAL_ID_RETENTION)),
                 EngineSettings.isExposed(config),
                 TrustedProxies.parse(config.get(ServerSetting.PROXY_PROTOCOL_FROM)),
                 first,

@@ -246,6 +246,18 @@ public final class ServerSetting {
             "7d",
             "Time after which an unused group is deleted with its offsets, if only Kafka consumers have used it.");
 
+    public static final Setting<Long> KAFKA_TRANSACTION_TIMEOUT_MAX = define(
+            "kafka.transaction-timeout-max",
+            Quantity.time(SECOND_MS, TEN_YEARS_MS),
+            "1h",
+            "Longest transaction.timeout.ms that a Kafka producer may set.");
+
+    public static final Setting<Long> KAFKA_TRANSACTIONAL_ID_RETENTION = define(
+            "kafka.transactional-id-retention",
+            Quantity.time(SECOND_MS, TEN_YEARS_MS),
+            "7d",
+            "Time after which a Kafka producer's unused transactional.id expires.");
+
     public static final Setting<Boolean> HTTP_ENABLED = define(
             "http.enabled", new YesNo(), "true", "Whether to serve the REST API, metrics and health checks over HTTP.");
 

@@ -5,6 +5,7 @@ import io.ternmq.backup.ShardBackups;
 import io.ternmq.broker.schedule.ShardScheduleStore;
 import io.ternmq.cluster.config.ShardSpec;
 import io.ternmq.coordinator.CoordinatedGroups;
+import io.ternmq.coordinator.transaction.CoordinatedTransactions;
 import io.ternmq.http.HttpBackend;
 import io.ternmq.http.HttpGate;
 import io.ternmq.http.HttpServer;
@@ -68,6 +69,7 @@ public final class NodeServices implements AutoCloseable {
         node.register(FindOtherGroups.class, FindConsumedTopics.class);
         PubSub.register(messaging);
         CoordinatedGroups.register(messaging, plan.offsetsRetentionMs());
+        CoordinatedTransactions.register(messaging, plan.kafkaTransactions());
         Tunnels.register(node);
         this.listeners = new ListenerDirectory(node, nanoClock);
         this.backups =

@@ -21,6 +21,7 @@ import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.shard.record.LeasesForgotten;
 import io.ternmq.shard.record.OffsetsCommitted;
 import io.ternmq.shard.record.OffsetsDeleted;
+import io.ternmq.shard.state.GroupRows;
 import io.ternmq.shard.state.HeapBytes;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.Progress;
@@ -134,7 +135,10 @@ public final class StateCommands {
 
     /** Deletes a group's offsets as part of another command. */
     public static void deleteOffsets(Decision decision, String group) {
-        decision.state().progress().decideDelete(group, "").ifPresent(record -> append(decision, record));
+        if (decision.state().progress().decideDelete(group, "").isPresent()
+                || GroupRows.hasPendingOffsets(decision.state().table(), group)) {
+            append(decision, new OffsetsDeleted(group, ""));
+        }
         decision.progress().discardGroup(group);
     }
 

@@ -16,7 +16,8 @@ import java.util.Set;
 
 /**
  * Finds the rows of a consumer group that end with what they describe: the group's and its members' with the group, and
- * an offset's metadata whenever that offset is replaced or deleted.
+ * an offset's metadata whenever that offset is replaced or deleted. A transaction's pending offset ends with its topic,
+ * or with all of its group's offsets.
  */
 public final class GroupRows {
     /**
@@ -25,15 +26,26 @@ public final class GroupRows {
      */
     public static final StateType<Boolean> KAFKA_ONLY = StateType.of(StateKind.KAFKA_ONLY, Boolean.class);
 
+    // The indexes of names in the key of a pending offset.
+    private static final int PENDING_GROUP = 1;
+    private static final int PENDING_TOPIC = 2;
+
     private GroupRows() {}
 
     static List<StateId> endedBy(ControlRecord record, StateTable table) {
         if (record instanceof OffsetsCommitted committed) {
             return endedBy(committed, table);
         } else if (record instanceof OffsetsDeleted deleted) {
-            return inTopic(table.ids(StateKind.OFFSET_METADATA, deleted.group()), deleted.topic());
+            List<StateId> ended =
+                    new ArrayList<>(inTopic(table.ids(StateKind.OFFSET_METADATA, deleted.group()), deleted.topic()));
+            if (deleted.topic().isEmpty()) {
+                ended.addAll(pendingOffsets(table, PENDING_GROUP, deleted.group()));
+            }
+            return ended;
         } else if (record instanceof TopicDeleted deleted) {
-            return inTopic(table.ids(StateKind.OFFSET_METADATA), deleted.topic());
+            List<StateId> ended = new ArrayList<>(inTopic(table.ids(StateKind.OFFSET_METADATA), deleted.topic()));
+            ended.addAll(pendingOffsets(table, PENDING_TOPIC, deleted.topic()));
+            return ended;
         } else if (record instanceof GroupDeleted deleted) {
             List<StateId> ended = new ArrayList<>(table.ids(StateKind.GROUP_MEMBER, deleted.group()));
             ended.add(new StateId(StateKind.GROUP_STATE, List.of(deleted.group())));
@@ -58,6 +70,16 @@ public final class GroupRows {
             }
         }
         return ended;
+    }
+
+    public static boolean hasPendingOffsets(StateTable table, String group) {
+        return !pendingOffsets(table, PENDING_GROUP, group).isEmpty();
+    }
+
+    private static List<StateId> pendingOffsets(StateTable table, int index, String name) {
+        return table.ids(StateKind.PENDING_OFFSET).stream()
+                .filter(id -> id.names().get(index).equals(name))
+                .toList();
     }
 
     /** @param topic empty for any */

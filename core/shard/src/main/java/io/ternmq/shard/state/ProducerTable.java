@@ -41,6 +41,14 @@ public final class ProducerTable {
         return buckets.get(StateBuckets.of(topic)).get(key);
     }
 
+    /** Returns each producer's latest batch in each of the topic's queues. */
+    public List<ProducerBatchStored> lastBatches(String topic) {
+        return buckets.get(StateBuckets.of(topic)).values().stream()
+                .map(ProducerState::last)
+                .filter(batch -> batch.topic().equals(topic))
+                .toList();
+    }
+
     public boolean isEmpty() {
         return heapBytes == 0;
     }

@@ -469,7 +469,10 @@ public final class ShardState {
 
     /** Progress that changes all the time is not part of the catalog. */
     private void markChanged(StateId id) {
-        if (id.kind() != StateKind.OFFSET_METADATA && id.kind() != StateKind.CLEANER_CHECKPOINT) {
+        if (id.kind() != StateKind.OFFSET_METADATA
+                && id.kind() != StateKind.CLEANER_CHECKPOINT
+                && id.kind() != StateKind.TRANSACTIONAL_ID
+                && id.kind() != StateKind.PENDING_OFFSET) {
             changedRows.add(id);
         }
     }

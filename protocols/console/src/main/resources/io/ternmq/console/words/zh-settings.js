@@ -68,6 +68,8 @@ export default {
   'kafka.port': 'Kafka 客户端的端口，同时接受 TLS 和明文。末尾带“?”时，若端口被占用，服务器将在不开放它的情况下启动。--port P 会将其设为带“?”的 P - 5。',
   'kafka.partitions': 'Kafka 客户端创建 Topic 而未指定分区数时使用的分区数。',
   'kafka.offsets-retention': '仅被 Kafka 消费者使用过的消费组，闲置超过此时间后连同其位点一起删除。',
+  'kafka.transaction-timeout-max': 'Kafka 生产者可设置的 transaction.timeout.ms 的上限。',
+  'kafka.transactional-id-retention': 'Kafka 生产者的 transactional.id 闲置超过此时间后过期。',
   'external.grpc-port': '为 gRPC 客户端提供所有分片的端口。',
   'cluster.election-timeout': 'Raft 选举超时：没有心跳的时间达到该值的 50% 至 100% 后，选举新的 Leader。',
   'cluster.shards': '新集群的分片数。每个分片有自己的日志和 Leader，对客户端表现为一个 Broker。所有节点必须一致；数据目录已属于某个集群时忽略。每个分片的端口比前一个分片大 10。',

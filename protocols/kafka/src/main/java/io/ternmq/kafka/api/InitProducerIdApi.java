@@ -7,10 +7,10 @@ import io.ternmq.kafka.codec.NullSince;
 import io.ternmq.kafka.codec.Since;
 import org.jspecify.annotations.Nullable;
 
-/** Gives an idempotent producer its id. */
+/** Gives an idempotent or transactional producer its id. */
 public interface InitProducerIdApi {
 
-    Api<Request, Response> API = new Api<>(22, "InitProducerId", 0, 4, 2, Request.class, Response.class);
+    Api<Request, Response> API = new Api<>(22, "InitProducerId", 0, 5, 2, Request.class, Response.class);
 
     record Request(
             @NullSince(0) @Nullable String transactionalId,

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public interface ProduceApi {
 
     /** Versions 0 to 2 carry a format that is rejected. They are listed because older librdkafka compresses only then. */
-    Api<Request, Response> API = new Api<>(0, "Produce", 0, 9, 9, Request.class, Response.class);
+    Api<Request, Response> API = new Api<>(0, "Produce", 0, 12, 9, Request.class, Response.class);
 
     record Request(
             @Since(3) @NullSince(3) @Nullable String transactionalId,

@@ -1,5 +1,6 @@
 package io.ternmq.kafka.group;
 
+import io.ternmq.coordinator.transaction.CoordinatedTransactions;
 import io.ternmq.kafka.api.FindCoordinatorApi.Found;
 import io.ternmq.kafka.api.FindCoordinatorApi.Request;
 import io.ternmq.kafka.api.FindCoordinatorApi.Response;
@@ -11,14 +12,16 @@ import io.ternmq.kafka.metadata.KafkaBrokers;
 import io.ternmq.node.discovery.ListenerDirectory;
 import java.util.List;
 
-/** Names the metadata shard's leader for every group. A client may stay with that node, because any node forwards. */
+/** Names the metadata shard's leader for every key. A client may stay with that node, because any node forwards. */
 final class FindCoordinatorHandler implements ApiHandler<Request, Response> {
     private static final byte GROUP = 0;
     private static final byte TRANSACTION = 1;
 
     private final KafkaBrokers brokers;
+    private final CoordinatedTransactions transactions;
 
-    FindCoordinatorHandler(KafkaBrokers brokers) {
+    FindCoordinatorHandler(KafkaBrokers brokers, CoordinatedTransactions transactions) {
+        this.transactions = transactions;
         this.brokers = brokers;
     }
 
@@ -33,15 +36,17 @@ final class FindCoordinatorHandler implements ApiHandler<Request, Response> {
     }
 
     private Found find(KafkaConnection client, byte keyType, String key) {
-        if (keyType == GROUP) {
-            ListenerDirectory.Listener broker = brokers.controller(client);
-            return new Found(key, broker.id(), broker.host(), broker.port(), KafkaError.NONE, null);
-        } else if (keyType == TRANSACTION) {
-            String problem = "TernMQ does not support Kafka's transactions; remove transactional.id";
+        if (keyType != GROUP && keyType != TRANSACTION) {
+            return new Found(
+                    key, -1, "", -1, KafkaError.INVALID_REQUEST, "key type: " + keyType + " (expected: 0 or 1)");
+        }
+        String problem = keyType == TRANSACTION ? transactions.unavailableReason() : null;
+        if (problem != null) {
             client.warn("transactions", problem);
             // The only error for which both the Java client and librdkafka give up at once, and show the message.
             return new Found(key, -1, "", -1, KafkaError.CLUSTER_AUTHORIZATION_FAILED, problem);
         }
-        return new Found(key, -1, "", -1, KafkaError.INVALID_REQUEST, "key type: " + keyType + " (expected: 0)");
+        ListenerDirectory.Listener broker = brokers.controller(client);
+        return new Found(key, broker.id(), broker.host(), broker.port(), KafkaError.NONE, null);
     }
 }

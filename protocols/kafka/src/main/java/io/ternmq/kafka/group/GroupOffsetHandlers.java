@@ -123,7 +123,7 @@ final class GroupOffsetHandlers {
         GroupReplies.<WantedGroup, GroupOffsets>inTurn(
                 exchange.connection(),
                 distinct.values(),
-                (group, result) -> fetch(exchange, group, result),
+                (group, result) -> fetch(exchange, group, request.requireStable(), result),
                 all -> exchange.respond(
                         exchange.version() >= HAS_GROUPS
                                 ? new OffsetFetchApi.Response(0, List.of(), KafkaError.NONE, all)
@@ -131,10 +131,11 @@ final class GroupOffsetHandlers {
                                         0, all.get(0).topics(), all.get(0).errorCode(), List.of())));
     }
 
-    private void fetch(KafkaExchange<?> exchange, WantedGroup group, Consumer<GroupOffsets> result) {
+    private void fetch(
+            KafkaExchange<?> exchange, WantedGroup group, boolean requiresStable, Consumer<GroupOffsets> result) {
         Map<String, Set<Integer>> wanted = group.topics() == null ? null : byTopic(group.topics());
         KafkaConnection client = exchange.connection();
-        groups.fetchOffsets(client, NameEscaping.escapeGroup(group.groupId()), wanted, reply -> {
+        groups.fetchOffsets(client, NameEscaping.escapeGroup(group.groupId()), wanted, requiresStable, reply -> {
             // librdkafka does not repeat this request after COORDINATOR_NOT_AVAILABLE, and then never reads its
             // partitions.
             KafkaError error = reply.error() == GroupError.COORDINATOR_NOT_AVAILABLE
@@ -172,8 +173,10 @@ final class GroupOffsetHandlers {
                 NameEscaping.unescape(topic),
                 partitions.stream()
                         .map(partition -> found.getOrDefault(partition, GroupOffset.none(topic, partition)))
-                        .map(each -> new PartitionOffset(
-                                each.partition(), each.offset(), each.leaderEpoch(), each.metadata(), error))
+                        .map(each -> each.isUnstable()
+                                ? new PartitionOffset(each.partition(), -1, -1, "", KafkaError.UNSTABLE_OFFSET_COMMIT)
+                                : new PartitionOffset(
+                                        each.partition(), each.offset(), each.leaderEpoch(), each.metadata(), error))
                         .toList());
     }
 }

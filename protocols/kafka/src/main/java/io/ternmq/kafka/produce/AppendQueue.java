@@ -1,8 +1,11 @@
 package io.ternmq.kafka.produce;
 
+import io.ternmq.coordinator.transaction.CoordinatedTransactions;
 import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.kafka.metadata.KafkaTopics;
+import io.ternmq.kafka.produce.TransactionGate.Permit;
+import io.ternmq.kafka.produce.TransactionGate.Sender;
 import io.ternmq.protocol.batch.InvalidBatchException;
 import io.ternmq.protocol.batch.ProducedBatch;
 import io.ternmq.protocol.request.Callback;
@@ -18,6 +21,7 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores one connection's batches, those of each partition in their order of arrival. Confined to its event loop.
@@ -41,6 +45,7 @@ final class AppendQueue {
 
     private final KafkaConnection client;
     private final BatchAppender appender;
+    private final TransactionGate gate;
     private final LongSupplier clockMs;
     private final Queue<Queued> waiting = new PriorityQueue<>(Comparator.comparingLong(Queued::number));
     private final Map<Partition, Chain> chains = new HashMap<>();
@@ -58,7 +63,16 @@ final class AppendQueue {
 
     private record Partition(String topic, int index) {}
 
-    private record Queued(long number, Partition partition, ArrivedBatch batch) {}
+    /** @param permit null unless the batch is transactional */
+    private record Queued(
+            long number,
+            Partition partition,
+            ArrivedBatch batch,
+            @Nullable Permit permit) {
+        boolean isHeldBack() {
+            return permit != null && permit.holdsBack(batch);
+        }
+    }
 
     /** A partition's batches in flight. */
     private static final class Chain {
@@ -66,20 +80,31 @@ final class AppendQueue {
         long lastId = BatchLink.NONE;
     }
 
-    AppendQueue(KafkaConnection client, BatchAppender appender, LongSupplier clockMs) {
+    AppendQueue(
+            KafkaConnection client,
+            BatchAppender appender,
+            CoordinatedTransactions transactions,
+            LongSupplier clockMs) {
         this.client = client;
         this.appender = appender;
+        this.gate = new TransactionGate(client, transactions, this::advance);
         this.clockMs = clockMs;
         client.onClose(waiting::clear);
     }
 
-    /** Call {@link #advance} after the last batch of a request. */
-    void add(ArrivedBatch batch) {
-        waiting.add(new Queued(nextNumber++, new Partition(batch.topic().name(), batch.partition()), batch));
+    /**
+     * Call {@link #advance} after the last batch of a request.
+     *
+     * @param sender null unless the batch is transactional
+     */
+    void add(ArrivedBatch batch, @Nullable Sender sender) {
+        Permit permit = sender == null ? null : gate.permit(sender, batch);
+        waiting.add(new Queued(nextNumber++, new Partition(batch.topic().name(), batch.partition()), batch, permit));
     }
 
     /** Loops instead of recursing, because a batch may complete at once. */
     void advance() {
+        gate.flush();
         if (isAdvancing || isPaused) {
             return;
         }
@@ -103,7 +128,11 @@ final class AppendQueue {
     }
 
     private boolean mayStart() {
-        return !waiting.isEmpty() && !isRewinding && inFlightBytes < WINDOW_BYTES && client.isOpen();
+        return !waiting.isEmpty()
+                && !waiting.element().isHeldBack()
+                && !isRewinding
+                && inFlightBytes < WINDOW_BYTES
+                && client.isOpen();
     }
 
     private long busyMs() {
@@ -124,6 +153,9 @@ final class AppendQueue {
         RejectedException earlierFailure = fenced.get(queued.partition);
         if (earlierFailure != null) {
             pending.fail(earlierFailure);
+            return 0;
+        }
+        if (queued.permit != null && queued.permit.rejects(pending)) {
             return 0;
         }
         if (pending.expectsResponse() && client.isDisconnected()) {
@@ -177,6 +209,14 @@ final class AppendQueue {
     }
 
     private void onFailed(Queued queued, RejectedException failure) {
+        Permit renewed = queued.permit != null && failure.errorCode() == ErrorCode.NO_TRANSACTION
+                ? gate.renew(queued.permit, queued.batch)
+                : null;
+        if (renewed != null) {
+            isRewinding = true;
+            waiting.add(new Queued(queued.number, queued.partition, queued.batch, renewed));
+            return;
+        }
         ErrorCode.Kind kind = failure.errorCode().kind();
         if (kind == ErrorCode.Kind.BUSY && busyMs() < BUSY_MS_MAX) {
             busySinceMs = Math.min(busySinceMs, clockMs.getAsLong());

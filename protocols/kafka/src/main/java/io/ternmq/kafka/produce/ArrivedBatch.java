@@ -4,6 +4,7 @@ import io.ternmq.kafka.api.ProduceApi.PartitionResponse;
 import io.ternmq.kafka.api.ProduceApi.RecordError;
 import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.node.messaging.TopicPartitions;
+import io.ternmq.protocol.batch.BatchLayout;
 import io.ternmq.protocol.batch.InvalidBatchException;
 import io.ternmq.protocol.batch.ProducedBatch;
 import io.ternmq.protocol.request.ErrorCode;
@@ -32,6 +33,12 @@ record ArrivedBatch(
 
     boolean isIdempotent() {
         return ProducedBatch.sequenceOf(records) != null;
+    }
+
+    boolean isTransactional() {
+        return records.limit() >= BatchLayout.RECORDS
+                && records.get(BatchLayout.MAGIC) == 2
+                && (records.getShort(BatchLayout.ATTRIBUTES) & BatchLayout.TRANSACTIONAL) != 0;
     }
 
     void succeed(long baseOffset, long appendTimeMs) {

@@ -1,5 +1,7 @@
 package io.ternmq.kafka.produce;
 
+import io.ternmq.coordinator.transaction.CoordinatedTransactions;
+import io.ternmq.coordinator.transaction.ProducerEpoch;
 import io.ternmq.kafka.api.ProduceApi.PartitionData;
 import io.ternmq.kafka.api.ProduceApi.PartitionResponse;
 import io.ternmq.kafka.api.ProduceApi.Request;
@@ -30,19 +32,21 @@ public final class ProduceHandler implements ApiHandler<Request, Response> {
     private final KafkaTopics topics;
 
     private final BatchAppender appender;
+    private final CoordinatedTransactions transactions;
 
     public ProduceHandler(Messaging messaging, KafkaTopics topics) {
         this.messaging = messaging;
         this.topics = topics;
         this.appender = new BatchAppender(messaging);
+        this.transactions = new CoordinatedTransactions(messaging);
     }
 
     @Override
     public void handle(Request request, KafkaExchange<Response> exchange) {
         var results = new PartialResults();
         KafkaConnection client = exchange.connection();
-        AppendQueue queue =
-                client.attachment(AppendQueue.class, () -> new AppendQueue(client, appender, messaging.node()::timeMs));
+        AppendQueue queue = client.attachment(
+                AppendQueue.class, () -> new AppendQueue(client, appender, transactions, messaging.node()::timeMs));
         RejectedBatches rejected = client.attachment(RejectedBatches.class, RejectedBatches::new);
         List<TopicResponse> responses = new ArrayList<>();
         for (TopicData data : request.topicData()) {
@@ -63,12 +67,29 @@ public final class ProduceHandler implements ApiHandler<Request, Response> {
                 if (topic == null || error != KafkaError.NONE) {
                     result.accept(ArrivedBatch.failed(index, error, null));
                 } else {
-                    queue.add(new ArrivedBatch(topic, index, records, request.acks() != 0, isRetry, result));
+                    var batch = new ArrivedBatch(topic, index, records, request.acks() != 0, isRetry, result);
+                    enqueue(exchange, request.transactionalId(), batch, queue);
                 }
             }
         }
         results.whenComplete(() -> respond(exchange, request.acks(), responses));
         queue.advance();
+    }
+
+    private static void enqueue(KafkaExchange<?> exchange, @Nullable String id, ArrivedBatch batch, AppendQueue queue) {
+        if (!batch.isTransactional()) {
+            queue.add(batch, null);
+            return;
+        }
+        ProducerSequence sequence = ProducedBatch.sequenceOf(batch.records());
+        if (id == null || !exchange.connection().principal().mayUseTransactionalId(id)) {
+            batch.fail(KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, null);
+        } else if (sequence == null) {
+            batch.fail(KafkaError.INVALID_RECORD, "producer id: none (expected: one in a transactional batch)");
+        } else {
+            var producer = new ProducerEpoch(sequence.producerId(), sequence.epoch());
+            queue.add(batch, new TransactionGate.Sender(id, producer, exchange.version()));
+        }
     }
 
     private KafkaError check(

@@ -1,4 +1,4 @@
-/** Produce and InitProducerId. */
+/** Stores producers' batches. */
 @NullMarked
 package io.ternmq.kafka.produce;
 

@@ -371,14 +371,6 @@ class KafkaGroupsTest {
     }
 
     @Test
-    void aTransactionalProducerIsRejectedAsUnsupported() {
-        try (var producer = BY_SHARDS.get(0).setup.producer("transactional.id=payments")) {
-            assertThatThrownBy(producer::initTransactions)
-                    .hasMessageContaining("does not support Kafka's transactions");
-        }
-    }
-
-    @Test
     void aRegularExpressionFollowsNewAndDeletedTopics() throws Exception {
         Installation at = withTopic(2);
         var pattern = new SubscriptionPattern(topic.replace(".", "\\.") + "(\\.eu)?");

@@ -1,0 +1,122 @@
+package io.ternmq.coordinator.transaction;
+
+import io.ternmq.node.Caller;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.Node;
+import io.ternmq.node.PerShard;
+import io.ternmq.node.ShardRouter;
+import io.ternmq.node.messaging.Messaging;
+import io.ternmq.node.messaging.PartitionDirectory;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.shard.command.Decision;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reaches the transaction coordinator from any node. Thread-safe. Call each method on the caller's event loop; it passes
+ * its result once on that loop, possibly before it returns. Other threads pass a {@link TransactionRequest} to {@link Node#callAsync}.
+ */
+public final class CoordinatedTransactions {
+    static final String FEATURE = "a Kafka transaction";
+
+    private final ShardRouter router;
+    private final PartitionDirectory topics;
+
+    public CoordinatedTransactions(Messaging messaging) {
+        this.router = messaging.node().router();
+        this.topics = messaging.topics();
+    }
+
+    /** Makes this node coordinate the transactions whenever it leads the metadata shard. */
+    public static void register(Messaging messaging, TransactionLimits limits) {
+        Node node = messaging.node();
+        node.serve(
+                new PerShard<>(shard -> new TransactionCoordinator(shard, messaging.topics(), limits)),
+                TransactionRequest.class);
+        node.register(ParticipantRequest.class, ReadProducers.class);
+        node.onLead(CoordinatedTransactions::resume);
+    }
+
+    /** The coordinator starts with its first request. A shard with state from an earlier leader sends one. */
+    private static void resume(LocalShard shard) {
+        Node node = shard.node();
+        var unused = FutureOutcome.read(
+                        shard,
+                        decision -> decision.state().table().count(TransactionalId.STORED) > 0
+                                || !decision.state()
+                                        .producerTransactions()
+                                        .all()
+                                        .isEmpty())
+                .thenCompose(hasState -> hasState
+                        ? node.callAsync(
+                                        node.router().metadata(),
+                                        node.internalCaller(),
+                                        new TransactionRequest.DescribeIds(List.of()))
+                                .thenApply(reply -> true)
+                        : CompletableFuture.completedFuture(false))
+                .whenComplete((isStarted, failure) -> {
+                    if (failure != null
+                            && shard.equals(node.router().shard(shard.number()).local())) {
+                        node.internalCaller().later(Decision.RETRY_MS, () -> resume(shard));
+                    }
+                });
+    }
+
+    /** Returns a random id. No counter is stored, so a restore or a failover cannot hand out an id twice. */
+    public static long newProducerId() {
+        return UUID.randomUUID().getLeastSignificantBits() & Long.MAX_VALUE;
+    }
+
+    public static boolean mayView(Principal principal, String transactionalId) {
+        return principal.mayRead() || principal.mayUseTransactionalId(transactionalId);
+    }
+
+    /** Returns why there can be no transactions until an operator acts; null if there can. */
+    public @Nullable String unavailableReason() {
+        try {
+            if (topics.knowsFeatureLevel() && router.metadata().isCatalogCurrent()) {
+                topics.featureLevel().require(FeatureLevel.V0_2, FEATURE);
+            }
+            return null;
+        } catch (RejectedException tooLow) {
+            return tooLow.detail();
+        }
+    }
+
+    public <T> void call(Caller caller, TransactionRequest<T> request, Consumer<TransactionReply<T>> result) {
+        String reason = unavailableReason();
+        if (reason != null) {
+            result.accept(new TransactionReply<>(TransactionError.INVALID_REQUEST, reason, null));
+            return;
+        }
+        var unused = router.metadata()
+                .call(
+                        caller,
+                        request,
+                        Callback.of(result, rejection -> result.accept(TransactionReply.failed(rejection))));
+    }
+
+    /** Lists or describes ids. Below the feature level of transactions, there are none. */
+    public void find(
+            Caller caller,
+            TransactionRequest<Map<String, TransactionalId>> request,
+            Consumer<TransactionReply<Map<String, TransactionalId>>> result) {
+        if (unavailableReason() == null) {
+            call(caller, request, result);
+        } else {
+            result.accept(TransactionReply.of(Map.of()));
+        }
+    }
+
+    public void readProducers(
+            Caller caller, int shard, ReadProducers request, Callback<List<ReadProducers.ActiveProducer>> callback) {
+        var unused = router.shard(shard).call(caller, request, callback);
+    }
+}

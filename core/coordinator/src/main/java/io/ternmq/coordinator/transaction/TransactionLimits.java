@@ -1,0 +1,48 @@
+package io.ternmq.coordinator.transaction;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The limits of Kafka's transactions.
+ *
+ * @param timeoutMsMax the longest transaction timeout that a producer may ask for
+ * @param idRetentionMs how long an unused transactional id is kept
+ */
+public record TransactionLimits(long timeoutMsMax, long idRetentionMs) {
+    public static final int IDS_MAX = 50_000;
+
+    /** Includes the transactions that are decided, but have not ended in every shard. */
+    public static final int OPEN_MAX = 10_000;
+
+    /** Beyond this many ids, those unused for the longest expire early. Flink takes new ids for each checkpoint. */
+    static final int RETAINED_IDS_MAX = 40_000;
+
+    /** No id expires early unless it has been unused for this long. */
+    static final long EARLY_EXPIRY_MS_MIN = TimeUnit.HOURS.toMillis(1);
+
+    static final int ID_CHARS_MAX = 512;
+    static final int PARTITIONS_MAX = 10_000;
+
+    static void requireId(String id) {
+        if (id.isEmpty() || id.length() > ID_CHARS_MAX) {
+            throw new TransactionRejection(
+                    TransactionError.INVALID_REQUEST,
+                    "transactional id: " + id.length() + " characters (expected: 1.." + ID_CHARS_MAX + ")");
+        }
+    }
+
+    void requireTimeout(int timeoutMs) {
+        if (timeoutMs <= 0 || timeoutMs > timeoutMsMax) {
+            throw new TransactionRejection(
+                    TransactionError.INVALID_TRANSACTION_TIMEOUT,
+                    "transaction.timeout.ms: " + timeoutMs + " (expected: 1.." + timeoutMsMax
+                            + ", the server's kafka.transaction-timeout-max)");
+        }
+    }
+
+    static void requireAtMost(TransactionError error, String what, long count, long countMax) {
+        if (count > countMax) {
+            throw new TransactionRejection(error, what + ": " + count + " (expected: at most " + countMax + ")");
+        }
+    }
+}
