@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param deadLetters the number of dead letters, including redriven ones
  * @param retriesMax the number of redeliveries before a message is dead-lettered
  * @param retryDelays the delay before each retry, in ISO 8601; the last one applies to all later retries
+ * @param kafka null unless a Kafka client has joined the group
  */
 public record GroupView(
         @Name(Name.Of.GROUP) String name,
@@ -27,7 +28,13 @@ public record GroupView(
         int retriesMax,
         List<String> retryDelays,
         Map<String, String> attributes,
-        List<TopicProgress> topics) {
+        List<TopicProgress> topics,
+        @Nullable KafkaGroup kafka) {
+
+    /** For a group that no Kafka client has joined. */
+    public GroupView(String name, int members, long lagMessages, long lagSeconds, double givenPerSecond, long deadLetters, boolean consumeEnabled, boolean broadcastEnabled, boolean ordered, int retriesMax, List<String> retryDelays, Map<String, String> attributes, List<TopicProgress> topics) {
+        this(name, members, lagMessages, lagSeconds, givenPerSecond, deadLetters, consumeEnabled, broadcastEnabled, ordered, retriesMax, retryDelays, attributes, topics, null);
+    }
 
     /**
      * Combines the views from two shards. Member counts are not summed, because each client connects to all shards.
@@ -46,8 +53,16 @@ public record GroupView(
                 retriesMax,
                 retryDelays,
                 attributes,
-                Merges.byKey(Merges.concat(topics, other.topics).stream(), TopicProgress::topic, TopicProgress::merge));
+                Merges.byKey(Merges.concat(topics, other.topics).stream(), TopicProgress::topic, TopicProgress::merge), kafka == null ? other.kafka : kafka);
     }
+
+    /**
+     * @param state as Kafka names it, such as {@code Stable}
+     * @param protocol {@code classic} or {@code consumer}
+     * @param assignor empty if there is none
+     * @param members how many of the group's members are Kafka clients, without share consumers
+     */
+    public record KafkaGroup(String state, String protocol, String assignor, int members) {}
 
     /**
      * @param lagSeconds the age of the oldest waiting message; 0 if there is none

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param version its protocol-specific version number
  * @param since when it joined its first group; null if it has just left
  * @param addresses the remote address of each of its connections; null if there is only one shard and connection
+ * @param kafkaClientId the {@code client.id} of a member of a Kafka group, whose {@code clientId} is its member id
  */
 public record MemberView(
         @Name(Name.Of.GROUP) String group,
@@ -21,7 +22,12 @@ public record MemberView(
         String language,
         int version,
         @Nullable Instant since,
-        @Nullable List<String> addresses) {
+        @Nullable List<String> addresses, @Nullable String kafkaClientId) {
+
+    /** For a client that is no member of a Kafka group. */
+    public MemberView(String group, Role role, String clientId, String address, String language, int version, @Nullable Instant since, @Nullable List<String> addresses) {
+        this(group, role, clientId, address, language, version, since, addresses, null);
+    }
 
     public MemberView merge(MemberView other) {
         return new MemberView(
@@ -32,7 +38,7 @@ public record MemberView(
                 language,
                 version,
                 since,
-                Merges.concatNullable(addresses, other.addresses));
+                Merges.concatNullable(addresses, other.addresses), kafkaClientId);
     }
 
     /** Returns a key that identifies the client across all shards and also serves as its sort key. */

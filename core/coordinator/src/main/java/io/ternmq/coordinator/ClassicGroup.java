@@ -1,12 +1,13 @@
 package io.ternmq.coordinator;
 
+import io.ternmq.protocol.member.GroupState;
+import io.ternmq.protocol.member.GroupState.Phase;
 import io.ternmq.coordinator.ClassicMember.Protocol;
 import io.ternmq.coordinator.ClassicMember.Share;
 import io.ternmq.coordinator.GroupRequest.AdmitCommit;
 import io.ternmq.coordinator.GroupRequest.JoinClassic;
 import io.ternmq.coordinator.GroupRequest.MemberRef;
 import io.ternmq.coordinator.GroupRequest.SyncClassic;
-import io.ternmq.coordinator.GroupState.Phase;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,5 +1,6 @@
 package io.ternmq.coordinator;
 
+import io.ternmq.protocol.member.GroupState;
 import io.ternmq.coordinator.GroupRequest.AdmitCommit;
 import io.ternmq.coordinator.GroupRequest.DescribeCoordinated;
 import io.ternmq.coordinator.GroupRequest.MemberRef;

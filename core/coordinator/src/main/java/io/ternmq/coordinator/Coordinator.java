@@ -2,12 +2,14 @@ package io.ternmq.coordinator;
 
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.ConsumerRules;
+import io.ternmq.broker.member.CoordinatedMembers;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.messaging.PartitionDirectory;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.member.GroupState;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
@@ -98,7 +100,7 @@ public final class Coordinator implements AutoCloseable {
         Catalog catalog = broker.catalog();
         Map<String, GroupState> all = new TreeMap<>();
         for (GroupConfig group : catalog.groups()) {
-            GroupState row = catalog.table().get(GroupState.STORED.key(group.name()));
+            GroupState row = catalog.table().get(CoordinatedMembers.GROUP_STATE.key(group.name()));
             if (principal.mayViewGroup(group.name()) && (row != null || !Names.isSystemGroup(group.name()))) {
                 all.put(group.name(), row == null ? GroupState.UNUSED : row);
             }

@@ -1,5 +1,6 @@
 package io.ternmq.coordinator;
 
+import io.ternmq.protocol.member.GroupState;
 import java.util.List;
 
 /**

@@ -1,5 +1,6 @@
 package io.ternmq.coordinator;
 
+import io.ternmq.protocol.member.GroupState;
 import io.ternmq.broker.request.Client;
 import io.ternmq.coordinator.ClassicMember.Protocol;
 import io.ternmq.coordinator.ClassicMember.Share;

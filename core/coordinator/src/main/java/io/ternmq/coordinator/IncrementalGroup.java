@@ -1,9 +1,10 @@
 package io.ternmq.coordinator;
 
+import io.ternmq.protocol.member.GroupState;
+import io.ternmq.protocol.member.GroupState.Phase;
 import io.ternmq.coordinator.GroupRequest.AdmitCommit;
 import io.ternmq.coordinator.GroupRequest.MemberRef;
 import io.ternmq.coordinator.GroupRequest.RenewIncremental;
-import io.ternmq.coordinator.GroupState.Phase;
 import io.ternmq.coordinator.IncrementalMember.Ownership;
 import io.ternmq.coordinator.IncrementalMember.Wish;
 import java.util.ArrayList;

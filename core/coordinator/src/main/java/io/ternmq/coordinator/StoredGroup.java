@@ -1,8 +1,10 @@
 package io.ternmq.coordinator;
 
+import io.ternmq.broker.member.CoordinatedMembers;
 import io.ternmq.broker.member.StoredMember;
 import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.member.GroupState;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
@@ -43,7 +45,7 @@ final class StoredGroup {
         StateTable table = decision.state().table();
         this.name = name;
         this.memory = memory;
-        this.groupRow = table.get(GroupState.STORED.key(name));
+        this.groupRow = table.get(CoordinatedMembers.GROUP_STATE.key(name));
         this.storedState = Objects.requireNonNullElse(groupRow, GroupState.UNUSED);
         for (StateKey<StoredMember> key : table.keys(StoredMember.TYPE, name)) {
             MemberState member = MemberRows.decode(storedState.type(), Objects.requireNonNull(table.get(key)));
@@ -68,7 +70,7 @@ final class StoredGroup {
     /** Returns false if the group was deleted since it was last stored. */
     boolean refresh(Decision decision) {
         exists = decision.state().groups().get(name) != null;
-        return Objects.equals(groupRow, decision.state().table().get(GroupState.STORED.key(name)));
+        return Objects.equals(groupRow, decision.state().table().get(CoordinatedMembers.GROUP_STATE.key(name)));
     }
 
     /** Notes that a client which is no member commits or tries to join. */
@@ -163,7 +165,7 @@ final class StoredGroup {
         GroupState state = machine.state();
         if (!state.equals(storedState)) {
             groupRow = state;
-            long unused = rows.put(GroupState.STORED.key(name), groupRow);
+            long unused = rows.put(CoordinatedMembers.GROUP_STATE.key(name), groupRow);
         }
         if (rowBytes > GroupLimits.STORED_BYTES_MAX) {
             throw new RejectedException(

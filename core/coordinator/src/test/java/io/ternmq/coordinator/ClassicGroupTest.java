@@ -3,13 +3,15 @@ package io.ternmq.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.broker.member.CoordinatedMembers;
 import io.ternmq.coordinator.ClassicMember.Protocol;
 import io.ternmq.coordinator.ClassicMember.Share;
 import io.ternmq.coordinator.GroupRequest.AdmitCommit;
 import io.ternmq.coordinator.GroupRequest.JoinClassic;
 import io.ternmq.coordinator.GroupRequest.MemberRef;
 import io.ternmq.coordinator.GroupRequest.SyncClassic;
-import io.ternmq.coordinator.GroupState.Phase;
+import io.ternmq.protocol.member.GroupState;
+import io.ternmq.protocol.member.GroupState.Phase;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -155,7 +157,7 @@ class ClassicGroupTest {
                 .map(member -> (ClassicMember) MemberRows.decode(GroupState.Type.CLASSIC, MemberRows.encode(member)))
                 .toList();
         group = new ClassicGroup(
-                GroupState.STORED.encode(group.state(), FeatureLevel.V0_1).decode(GroupState.STORED.key("g")),
+                CoordinatedMembers.GROUP_STATE.encode(group.state(), FeatureLevel.V0_1).decode(CoordinatedMembers.GROUP_STATE.key("g")),
                 stored,
                 nowMs);
     }

@@ -3,9 +3,11 @@ package io.ternmq.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.broker.member.CoordinatedMembers;
 import io.ternmq.coordinator.GroupRequest.AdmitCommit;
 import io.ternmq.coordinator.GroupRequest.MemberRef;
 import io.ternmq.coordinator.GroupRequest.RenewIncremental;
+import io.ternmq.protocol.member.GroupState;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.List;
 import java.util.Map;
@@ -118,7 +120,7 @@ class IncrementalGroupTest {
 
     private void failOver() {
         GroupState state =
-                GroupState.STORED.encode(group.state(), FeatureLevel.V0_1).decode(GroupState.STORED.key("g"));
+                CoordinatedMembers.GROUP_STATE.encode(group.state(), FeatureLevel.V0_1).decode(CoordinatedMembers.GROUP_STATE.key("g"));
         List<IncrementalMember> stored = group.members().stream()
                 .map(member -> (IncrementalMember) MemberRows.decode(state.type(), MemberRows.encode(member)))
                 .toList();

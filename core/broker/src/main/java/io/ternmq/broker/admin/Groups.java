@@ -8,6 +8,7 @@ import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.CoordinatedMember;
+import io.ternmq.protocol.member.GroupState;
 import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.member.TopicSubscription;
@@ -268,7 +269,18 @@ public final class Groups implements GroupAdmin {
                 group.retryMax(),
                 delays(group),
                 group.attributes(),
-                List.copyOf(topics.values()));
+                List.copyOf(topics.values()), kafkaGroup(group.name()));
+    }
+
+    private GroupView.@Nullable KafkaGroup kafkaGroup(String group) {
+        GroupState state = shard.broker().coordinatedMembers().state(group);
+        if (state == null) {
+            return null;
+        }
+        int members = shard.broker().coordinatedMembers().count(group);
+        // A restore removes the members, whatever the phase.
+        GroupState.Phase phase = members == 0 ? GroupState.Phase.EMPTY : state.phase();
+        return new GroupView.KafkaGroup(phase.label(), state.type().label(), state.protocol(), members);
     }
 
     /** Returns the addresses of the coordinated members by subscribed topic and by partition of this shard. */

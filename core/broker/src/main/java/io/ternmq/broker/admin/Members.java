@@ -105,8 +105,7 @@ public final class Members implements MemberAdmin {
                 member.address(),
                 "KAFKA",
                 0,
-                Instant.ofEpochMilli(member.sinceMs()),
-                addresses(member.address()));
+                Instant.ofEpochMilli(member.sinceMs()), addresses(member.address()), member.clientId());
     }
 
     private @Nullable List<String> addresses(String address) {

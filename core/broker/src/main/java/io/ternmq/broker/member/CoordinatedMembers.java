@@ -1,11 +1,15 @@
 package io.ternmq.broker.member;
 
+import io.ternmq.broker.legacy.GroupStateText;
+import io.ternmq.protocol.member.GroupState;
 import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
 import io.ternmq.shard.catalog.Catalog;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The members that the group coordinator has stored. Every shard sees them in its node's view of the metadata shard.
@@ -13,9 +17,18 @@ import java.util.stream.Stream;
  */
 public record CoordinatedMembers(Catalog metadata) {
 
+    /** By group, in the metadata shard. */
+    public static final StateType<GroupState> GROUP_STATE =
+            StateType.of(StateKind.GROUP_STATE, GroupState.class, new GroupStateText());
+
     /** Returns the groups that have members. */
     public Set<String> groups() {
         return metadata.table().firstNames(StateKind.GROUP_MEMBER);
+    }
+
+    /** Returns null if no member has ever joined the group. */
+    public @Nullable GroupState state(String group) {
+        return metadata.table().get(GROUP_STATE.key(group));
     }
 
     public int count(String group) {

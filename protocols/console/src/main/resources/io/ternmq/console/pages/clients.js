@@ -6,7 +6,7 @@ import { route, to } from '../core/route.js';
 import { t } from '../core/text.js';
 import { card, clock, empty, head, link, mono, tag } from '../parts/basics.js';
 import { pager, table } from '../parts/table.js';
-import { clientName } from './group.js';
+import { clientId, clientName } from './group.js';
 
 export const Clients = defineComponent(() => {
   const list = useLoaded(() => route.query.cursor, (signal) => get('connections', { cursor: route.query.cursor }, signal), { every: 5000 });
@@ -18,7 +18,7 @@ export const Clients = defineComponent(() => {
       { title: t('Address'), class: 'address', cell: (client) => mono(client.address) },
       { title: t('Client'), class: 'keep', cell: clientName },
       { title: t('Connected at'), class: 'keep', cell: (client) => clock(client.since) },
-      { title: t('Client ID'), class: 'wrap', cell: (client) => mono(client.clientId) },
+      { title: t('Client ID'), class: 'wrap', cell: (client) => mono(clientId(client)) },
     ], list, {
       key: (client) => [client.group, client.role, client.clientId, client.address].join(' '), foot: pager(list),
       none: empty(t('No clients connected'), t('Connected producers and consumers appear here.')),

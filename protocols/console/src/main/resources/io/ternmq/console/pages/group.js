@@ -42,14 +42,16 @@ export const Group = defineComponent(() => {
         data.deadLetters > 0 && link(t('{n} dead letter{n:s}', { n: data.deadLetters }), to(['dead-letters'], { group: name }), { class: 'button' }),
       ]),
       problemBox(group.problem, group.reload),
-      h('div', { class: ['split', { stacked: topic?.partitions?.some(({ broker }) => broker) }] }, [
-        h('div', [lagCard(data, topic, topics, history.data), blockedKeys(name, blocked), settings(data)]),
+      h('div', { class: ['split', { stacked: data.kafka?.members > 0 || topic?.partitions?.some(({ broker }) => broker) }] }, [
+        h('div', [lagCard(data, topic, topics, history.data, members.data?.items), blockedKeys(name, blocked), kafkaCard(data.kafka), settings(data)]),
         h('div', [
           topic && hasRole('operator') && h(OffsetReset, { key: topic.topic, group: name, topic: topic.topic, partitions: byNumber(topic.partitions || []), onMoved: group.reload }),
           isReader && card(t('Members'), members.data && number(members.data.items.length), ...table(t('Members'), [
             ...(has('members') ? [
               { title: t('Address'), class: 'address', cell: (member) => mono(member.address) },
-              { title: t('Client'), class: 'keep', cell: (member) => clientName(member) },
+              data.kafka?.members > 0
+                ? { title: t('Client ID'), class: 'wrap', cell: (member) => mono(clientId(member)) }
+                : { title: t('Client'), class: 'keep', cell: (member) => clientName(member) },
               { title: t('Assigned'), cell: (member) => holds(member, topics, held.data ? held.data.items : []) },
               { title: t('Connected at'), class: 'keep', cell: (member) => clock(member.since) },
             ] : [{ title: t('Client ID'), class: 'wrap', cell: (member) => mono(member.clientId) }]),
@@ -90,14 +92,33 @@ const hostOf = (address) => (address || '').replace(/^\[|]?:\d+$/g, '');
 function holds(member, topics, given) {
   const own = member.addresses || [member.address];
   const partitions = topics.flatMap((topic) => topic.partitions || []).filter(({ reader }) => own.includes(reader));
-  if (partitions.length > 0) return t('{n} partition{n:s}', { n: partitions.length });
+  if (partitions.length > 0 || member.kafkaClientId !== undefined) return t('{n} partition{n:s}', { n: partitions.length });
   return t('{n} message{n:s}', { n: given.filter(({ holder }) => own.includes(member.language === 'HTTP' ? hostOf(holder) : holder)).length });
 }
 
 const LANGUAGES = { JAVA: 'Java', CPP: 'C++', DOTNET: '.NET', PYTHON: 'Python', GO: 'Go', RUST: 'Rust', NODE_JS: 'Node.js', PHP: 'PHP', HTTP: 'HTTP', KAFKA: 'Kafka' };
 export const clientName = (member) => LANGUAGES[member.language] || member.language;
+export const clientId = (member) => member.kafkaClientId || member.clientId;
 
-function lagCard(group, topic, topics, history) {
+/** Kafka's consumers read by offset, so retries, ordered and broadcast consumption do not apply to them. */
+const isKafkaOnly = (group) => group.kafka?.members === group.members;
+
+function kafkaCard(kafka) {
+  return kafka && card(t('Kafka group'), null, h('div', { class: 'pad' }, facts([
+    [t('Status'), mono(kafka.state)],
+    [t('Group protocol'), mono(kafka.protocol)],
+    [t('Assignor'), kafka.assignor ? mono(kafka.assignor) : '–'],
+  ])));
+}
+
+/** Client ids need not be unique, so the address is shown too. */
+function owner({ reader }, members) {
+  if (!reader) return '–';
+  const member = members?.find((one) => (one.addresses || [one.address]).includes(reader));
+  return h('div', [member && mono(clientId(member)), h('div', { class: 'muted' }, reader)]);
+}
+
+function lagCard(group, topic, topics, history, members) {
   if (!topic) return card(t('Lag'), null, empty(t('The group has not consumed anything yet'), t('Offsets appear here once a member subscribes to a topic.')));
   const until = Date.now() / 1000;
   const partitions = byNumber(topic.partitions || []).slice(0, PARTITIONS_SHOWN_MAX);
@@ -109,23 +130,25 @@ function lagCard(group, topic, topics, history) {
     ...table(t('Partitions'), [
       { title: t('Partition'), num: true, cell: (row) => link(partitionOf(row), to(['topics', topic.topic], { ...onlyPartition(row), offset: row.offset, order: 'oldest' }), { title: t('View the next message') }) },
       ...ofBrokers({ data: { items: partitions } }),
+      ...(group.kafka?.members > 0 ? [{ title: t('Owner'), class: 'wrap', cell: (row) => owner(row, members) }] : []),
       { title: t('Committed offset'), num: true, cell: (row) => (row.offset === undefined ? '–' : number(row.offset)) },
       { title: t('End offset'), num: true, cell: (row) => number(row.endOffset) },
       { title: t('Lag'), num: true, cell: (row) => [row.lagMessages > 0 && bar(row.lagMessages / most, row.lagSeconds >= 300 ? 'bad' : ''), h('span', { class: 'value' }, number(row.lagMessages))] },
       { title: t('Lag time'), num: true, cell: (row) => (row.lagMessages > 0 ? duration(row.lagSeconds) : '–') },
-      { title: h('span', { class: 'unseen' }, t('Actions')), cell: (row) => row.lagMessages > 0 && row.offset !== undefined && hasRole('operator')
+      { title: h('span', { class: 'unseen' }, t('Actions')), cell: (row) => row.lagMessages > 0 && row.offset !== undefined && !group.kafka?.members && hasRole('operator')
         && button(t('Skip one'), () => skipOne(group.name, topic.topic, row), { isSmall: true, kind: 'quiet', title: t('Skip the next message, for example one that keeps failing') }) },
     ], { data: { items: partitions } }, { key: (row) => row.partition + ' ' + row.broker }));
 }
 
 function settings(group) {
-  return card(t('Settings'), null, h('div', { class: 'pad' }, facts([
+  const delivery = isKafkaOnly(group) ? [] : [
     [t('Maximum retries'), number(group.retriesMax)],
     ...(has('settings') ? [[t('Retry delays'), group.retryDelays.slice(0, group.retriesMax).map(delayText).join(', ') + (group.retriesMax > group.retryDelays.length ? ' …' : '')]] : []),
     [t('Ordered consumption'), group.ordered ? t('yes') : t('no')],
     [t('Broadcast'), group.broadcastEnabled ? t('allowed') : t('not allowed')],
-    ...Object.entries(group.attributes).map(([key, value]) => [mono(key), mono(value)]),
-  ])));
+  ];
+  const all = [...delivery, ...Object.entries(group.attributes).map(([key, value]) => [mono(key), mono(value)])];
+  return all.length > 0 && card(t('Settings'), null, h('div', { class: 'pad' }, facts(all)));
 }
 
 /** Resets offsets, with a preview of the effect. */
@@ -233,17 +256,20 @@ function skipOne(group, topic, row, reload) {
 }
 
 function changeGroup(group, reload) {
+  const hasDelivery = group.members === 0 || !isKafkaOnly(group); // an empty group may be about to change its protocol
   ask({
     title: t('Edit {name}', { name: group.name }),
     fields: [
       { name: 'consumeEnabled', type: 'checkbox', value: group.consumeEnabled, label: t('Consumption enabled'), hint: t('While disabled, the group receives no messages and its lag grows.') },
-      ...policyFields(group),
-      { name: 'broadcastEnabled', needs: 'settings', type: 'checkbox', value: group.broadcastEnabled, label: t('Allow broadcast consumption') },
-      { name: 'ordered', type: 'checkbox', value: group.ordered, label: t('Ordered consumption') },
+      ...(hasDelivery ? [
+        ...policyFields(group),
+        { name: 'broadcastEnabled', needs: 'settings', type: 'checkbox', value: group.broadcastEnabled, label: t('Allow broadcast consumption') },
+        { name: 'ordered', type: 'checkbox', value: group.ordered, label: t('Ordered consumption') },
+      ] : []),
     ],
     action: t('Save'),
     async submit(values) {
-      await put(path`groups/${group.name}`, { ...policy(values), consumeEnabled: values.consumeEnabled, broadcastEnabled: values.broadcastEnabled, ordered: values.ordered });
+      await put(path`groups/${group.name}`, { ...(hasDelivery && policy(values)), consumeEnabled: values.consumeEnabled, broadcastEnabled: values.broadcastEnabled, ordered: values.ordered });
       say(t('Saved {name}', { name: group.name }));
       reload();
     },

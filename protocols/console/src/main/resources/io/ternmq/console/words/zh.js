@@ -342,6 +342,10 @@ export default {
 
   // pages/group.js
   '{n} dead letter{n:s}': '{n} 条死信',
+  'Kafka group': 'Kafka 消费者组',
+  'Group protocol': '消费者组协议',
+  'Assignor': '分区分配策略',
+  'Owner': '所属消费者',
   'Members': '消费者',
   'Assigned': '已分配',
   'Start a consumer: the group has a lag of {n} message{n:s}.': '请启动消费者：该消费组堆积了 {n} 条消息。',

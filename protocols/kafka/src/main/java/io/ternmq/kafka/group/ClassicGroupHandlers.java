@@ -1,6 +1,7 @@
 package io.ternmq.kafka.group;
 
 import io.ternmq.admin.NameEscaping;
+import io.ternmq.protocol.member.GroupState;
 import io.ternmq.coordinator.ClassicMember.Protocol;
 import io.ternmq.coordinator.ClassicMember.Share;
 import io.ternmq.coordinator.CoordinatedGroups;
@@ -10,7 +11,6 @@ import io.ternmq.coordinator.GroupRequest.MemberRef;
 import io.ternmq.coordinator.GroupRequest.RemoveMembers;
 import io.ternmq.coordinator.GroupRequest.RenewClassic;
 import io.ternmq.coordinator.GroupRequest.SyncClassic;
-import io.ternmq.coordinator.GroupState;
 import io.ternmq.coordinator.JoinedGeneration;
 import io.ternmq.coordinator.SyncedGroup;
 import io.ternmq.kafka.api.HeartbeatApi;

@@ -3,6 +3,7 @@ package io.ternmq.kafka.group;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.NameEscaping;
+import io.ternmq.protocol.member.GroupState;
 import io.ternmq.coordinator.ClassicMember;
 import io.ternmq.coordinator.CoordinatedGroups;
 import io.ternmq.coordinator.GroupError;
@@ -10,7 +11,6 @@ import io.ternmq.coordinator.GroupReply;
 import io.ternmq.coordinator.GroupRequest.DescribeCoordinated;
 import io.ternmq.coordinator.GroupRequest.ListCoordinated;
 import io.ternmq.coordinator.GroupSnapshot;
-import io.ternmq.coordinator.GroupState;
 import io.ternmq.kafka.api.DeleteGroupsApi;
 import io.ternmq.kafka.api.DescribeGroupsApi;
 import io.ternmq.kafka.api.ListGroupsApi;
@@ -92,8 +92,8 @@ final class GroupAdminHandlers {
         return new ListGroupsApi.Group(
                 NameEscaping.groupId(name),
                 state.protocolType(),
-                GroupReplies.stateName(state),
-                state.type() == GroupState.Type.CLASSIC ? "classic" : "consumer");
+                state.phase().label(),
+                state.type().label());
     }
 
     void describe(DescribeGroupsApi.Request request, KafkaExchange<DescribeGroupsApi.Response> exchange) {
@@ -134,7 +134,7 @@ final class GroupAdminHandlers {
                 KafkaError.NONE,
                 null,
                 id,
-                GroupReplies.stateName(state),
+                state.phase().label(),
                 state.protocolType(),
                 isStable ? state.protocol() : "",
                 members,

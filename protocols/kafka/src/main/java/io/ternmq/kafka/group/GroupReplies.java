@@ -3,7 +3,6 @@ package io.ternmq.kafka.group;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.coordinator.GroupError;
 import io.ternmq.coordinator.GroupReply;
-import io.ternmq.coordinator.GroupState;
 import io.ternmq.coordinator.MemberIdentity;
 import io.ternmq.kafka.api.MetadataApi;
 import io.ternmq.kafka.codec.KafkaError;
@@ -86,16 +85,6 @@ public final class GroupReplies {
         Map<String, String> byStoredName = new LinkedHashMap<>();
         groupIds.forEach(id -> byStoredName.putIfAbsent(NameEscaping.escapeGroup(id), id));
         return byStoredName.values();
-    }
-
-    static String stateName(GroupState state) {
-        return switch (state.phase()) {
-            case EMPTY -> "Empty";
-            case PREPARING_REBALANCE -> "PreparingRebalance";
-            case COMPLETING_REBALANCE -> "CompletingRebalance";
-            case RECONCILING -> "Reconciling";
-            case STABLE -> "Stable";
-        };
     }
 
     /** Returns the host as Kafka shows it. */

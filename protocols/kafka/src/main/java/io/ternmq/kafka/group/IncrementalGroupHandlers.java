@@ -1,6 +1,7 @@
 package io.ternmq.kafka.group;
 
 import io.ternmq.admin.NameEscaping;
+import io.ternmq.protocol.member.GroupState;
 import io.ternmq.coordinator.AssignedPartition;
 import io.ternmq.coordinator.CoordinatedGroups;
 import io.ternmq.coordinator.GroupReply;
@@ -8,7 +9,6 @@ import io.ternmq.coordinator.GroupRequest.DescribeCoordinated;
 import io.ternmq.coordinator.GroupRequest.MemberRef;
 import io.ternmq.coordinator.GroupRequest.RenewIncremental;
 import io.ternmq.coordinator.GroupSnapshot;
-import io.ternmq.coordinator.GroupState;
 import io.ternmq.coordinator.IncrementalMember;
 import io.ternmq.coordinator.RenewedMember;
 import io.ternmq.kafka.api.ConsumerGroupDescribeApi;
@@ -117,7 +117,7 @@ final class IncrementalGroupHandlers {
                 KafkaError.NONE,
                 null,
                 id,
-                GroupReplies.stateName(state),
+                state.phase().label(),
                 state.epoch(),
                 state.epoch(),
                 state.protocol(),

@@ -23,8 +23,10 @@ import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -173,6 +175,28 @@ class ConsoleTest {
                 .isEqualTo(trap);
         assertThat(page.eval("document.querySelectorAll('main img').length").asInt())
                 .isZero();
+    }
+
+    @Test
+    void aKafkaGroupShowsItsStateAndOwnersAndNoRetrySettings() throws Exception {
+        Map<String, Object> settings = Map.of("bootstrap.servers", "127.0.0.1:" + console.kafkaPort(), "group.id", "weighing", "client.id", "scale-7", "auto.offset.reset", "earliest");
+        try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+                var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            producer.send(new ProducerRecord<>("weights", new byte[1])).get();
+            consumer.subscribe(List.of("weights"));
+            assertThat(consumer.poll(Duration.ofSeconds(WAIT_S_MAX))).hasSize(1);
+            consumer.commitSync();
+
+            page.go(console.page("groups/weighing"));
+            page.sees("Stable");
+            page.sees("scale-7");
+            await().atMost(Duration.ofSeconds(WAIT_S_MAX)).until(() -> page.eval("document.querySelector('td[data-title=Owner]')?.innerText").asText().startsWith("scale-7\n"));
+            page.click("Edit");
+            page.sees("Consumption enabled");
+            assertThat(page.text()).contains("classic", "range").doesNotContain("Maximum retries", "Retry delays");
+            page.click("Save");
+            page.sees("Saved weighing");
+        }
     }
 
     @Test

@@ -1,11 +1,7 @@
-package io.ternmq.coordinator;
-
-import io.ternmq.coordinator.legacy.GroupStateText;
-import io.ternmq.protocol.state.StateKind;
-import io.ternmq.protocol.state.StateType;
+package io.ternmq.protocol.member;
 
 /**
- * The stored state of a group, apart from its members.
+ * The stored state of a coordinated group, apart from its members.
  *
  * @param epoch the generation or the group epoch; it never decreases while the group exists
  * @param protocolType such as {@code consumer} or {@code connect}; empty if no member has ever joined
@@ -17,18 +13,19 @@ public record GroupState(Type type, Phase phase, int epoch, String protocolType,
     /** The protocol type of members that consume topics. */
     public static final String CONSUMER = "consumer";
 
-    /** By group, in the metadata shard. */
-    static final StateType<GroupState> STORED =
-            StateType.of(StateKind.GROUP_STATE, GroupState.class, new GroupStateText());
-
-    static final GroupState UNUSED = new GroupState(Type.CLASSIC, Phase.EMPTY, 0, "", "", "");
+    public static final GroupState UNUSED = new GroupState(Type.CLASSIC, Phase.EMPTY, 0, "", "", "");
 
     /** How the members agree on an assignment. */
     public enum Type {
         /** All members join again, and one of them assigns the partitions. */
         CLASSIC,
         /** The coordinator assigns the partitions, and each member catches up by itself (KIP-848). */
-        INCREMENTAL
+        INCREMENTAL;
+
+        /** Returns the value of Kafka's {@code group.protocol}. */
+        public String label() {
+            return this == CLASSIC ? "classic" : "consumer";
+        }
     }
 
     /** The progress of a rebalance. */
@@ -40,6 +37,17 @@ public record GroupState(Type type, Phase phase, int epoch, String protocolType,
         COMPLETING_REBALANCE,
         /** Some members of an incremental group do not own their target partitions yet. */
         RECONCILING,
-        STABLE
+        STABLE;
+
+        /** Returns Kafka's name. */
+        public String label() {
+            return switch (this) {
+            case EMPTY -> "Empty";
+            case PREPARING_REBALANCE -> "PreparingRebalance";
+            case COMPLETING_REBALANCE -> "CompletingRebalance";
+            case RECONCILING -> "Reconciling";
+            case STABLE -> "Stable";
+            };
+        }
     }
 }

@@ -1,6 +1,6 @@
-package io.ternmq.coordinator.legacy;
+package io.ternmq.broker.legacy;
 
-import io.ternmq.coordinator.GroupState;
+import io.ternmq.protocol.member.GroupState;
 import io.ternmq.protocol.legacy.LegacyText;
 import io.ternmq.shard.record.RecordInput;
 import io.ternmq.shard.record.RecordOutput;
