@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * all members have joined again, or were removed for being late, a new generation begins in
  * {@code COMPLETING_REBALANCE}. The leader's assignment then makes it {@code STABLE}.
  */
-final class ClassicGroup implements GroupMachine {
+final class ClassicGroup implements GroupMachine, ClassicRequests {
     private static final int ID_PREFIX_CHARS_MAX = 200;
 
     private final Map<String, Session> sessions = new LinkedHashMap<>();
@@ -115,11 +115,16 @@ final class ClassicGroup implements GroupMachine {
     }
 
     /** Responds once the next generation begins, or at once if the member's join needs no rebalance. */
-    void join(JoinClassic request, MemberOrigin origin, Consumer<GroupReply<JoinedGeneration>> reply, long nowMs) {
+    @Override
+    public void join(JoinClassic request, MemberOrigin origin, Consumer<GroupReply<JoinedGeneration>> reply, long nowMs) {
         MemberRef who = request.member();
         boolean isNew = who.id().isEmpty() || (who.instanceId() == null && offeredIds.containsKey(who.id()));
         Session known = isNew ? roster.byInstance(who.instanceId()) : roster.find(who);
-        check(request, known);
+        List<ClassicMember> others = sessions.values().stream()
+                .filter(session -> session != known)
+                .map(session -> session.member)
+                .toList();
+        check(request, protocolType, others);
         String id = who.id().isEmpty() ? newId(who, origin) : who.id();
         if (known == null && who.id().isEmpty()) {
             GroupLimits.requireAtMost("members", size() + 1L, GroupLimits.MEMBERS_MAX);
@@ -130,12 +135,9 @@ final class ClassicGroup implements GroupMachine {
             }
         }
         offeredIds.remove(id);
-        var member = new ClassicMember(
+        var member = ClassicMember.of(
                 known == null || isNew ? origin.identity(id, who.instanceId(), nowMs) : known.member.identity(),
-                request.sessionTimeoutMs(),
-                request.rebalanceTimeoutMs() < 0 ? request.sessionTimeoutMs() : request.rebalanceTimeoutMs(),
-                request.protocols(),
-                request.topics(),
+                request,
                 known == null ? Share.NONE : known.member.share());
         var session = new Session(member, nowMs);
         session.join = reply;
@@ -153,7 +155,8 @@ final class ClassicGroup implements GroupMachine {
         }
     }
 
-    private void check(JoinClassic request, @Nullable Session known) {
+    /** Throws unless the request is valid, and fits the other members, which have this protocol type. */
+    static void check(JoinClassic request, String protocolType, List<ClassicMember> others) {
         int timeoutMs = request.sessionTimeoutMs();
         if (timeoutMs < GroupLimits.SESSION_TIMEOUT_MS_MIN || timeoutMs > GroupLimits.SESSION_TIMEOUT_MS_MAX) {
             throw new GroupException(
@@ -165,10 +168,6 @@ final class ClassicGroup implements GroupMachine {
         GroupLimits.requireId("protocol type", request.protocolType());
         GroupLimits.requireAtMost("protocols", request.protocols().size(), GroupLimits.PROTOCOLS_MAX);
         request.protocols().forEach(offered -> GroupLimits.requireId("protocol", offered.name()));
-        List<ClassicMember> others = sessions.values().stream()
-                .filter(session -> session != known)
-                .map(session -> session.member)
-                .toList();
         boolean isCompatible = !request.protocolType().isEmpty()
                 && (others.isEmpty() || request.protocolType().equals(protocolType))
                 && request.protocols().stream()
@@ -187,7 +186,7 @@ final class ClassicGroup implements GroupMachine {
         GroupLimits.requireAtMost("bytes of all subscriptions", bytes, GroupLimits.METADATA_BYTES_MAX);
     }
 
-    private static String newId(MemberRef who, MemberOrigin origin) {
+    static String newId(MemberRef who, MemberOrigin origin) {
         var id = new StringBuilder();
         Objects.requireNonNullElse(who.instanceId(), origin.clientId())
                 .codePoints()
@@ -198,7 +197,7 @@ final class ClassicGroup implements GroupMachine {
 
     private void replace(@Nullable Session known, Session session) {
         if (known != null && known.id().equals(session.id())) {
-            known.fail(rebalancing());
+            known.fail(GroupException.rebalancing());
         } else if (known != null) {
             known.fail(GroupException.fencedInstance(
                     String.valueOf(known.member.identity().instanceId())));
@@ -226,7 +225,7 @@ final class ClassicGroup implements GroupMachine {
         if (phase != Phase.PREPARING_REBALANCE) {
             for (Session session : sessions.values()) {
                 session.seenMs = session.sync == null ? session.seenMs : nowMs;
-                session.completeSync(rebalancing().toReply());
+                session.completeSync(GroupException.rebalancing().toReply());
             }
             enter(Phase.PREPARING_REBALANCE, nowMs);
         }
@@ -294,22 +293,23 @@ final class ClassicGroup implements GroupMachine {
     }
 
     /** Responds once the leader has sent the generation's assignment. */
-    void sync(SyncClassic request, Consumer<GroupReply<SyncedGroup>> reply, long nowMs) {
+    @Override
+    public void sync(SyncClassic request, Consumer<GroupReply<SyncedGroup>> reply, long nowMs) {
         Session session = findCurrent(request.member(), request.generation(), nowMs);
+        if (phase == Phase.PREPARING_REBALANCE) {
+            throw GroupException.rebalancing();
+        }
         if ((request.protocolType() != null && !request.protocolType().equals(protocolType))
                 || (request.protocol() != null && !request.protocol().equals(protocol))) {
             throw new GroupException(
                     GroupError.INCONSISTENT_GROUP_PROTOCOL,
                     "protocol: " + request.protocol() + " (expected: " + protocol + " of type " + protocolType + ")");
         }
-        if (phase == Phase.PREPARING_REBALANCE) {
-            throw rebalancing();
-        }
         long bytes = request.shares().values().stream()
                 .mapToLong(share -> share.assignment().length)
                 .sum();
         GroupLimits.requireAtMost("bytes of all assignments", bytes, GroupLimits.METADATA_BYTES_MAX);
-        session.completeSync(rebalancing().toReply());
+        session.completeSync(GroupException.rebalancing().toReply());
         session.sync = reply;
         if (phase == Phase.STABLE) {
             completeSync(session, nowMs);
@@ -330,10 +330,11 @@ final class ClassicGroup implements GroupMachine {
         }
     }
 
-    void heartbeat(MemberRef who, int memberGeneration, long nowMs) {
+    @Override
+    public void heartbeat(MemberRef who, int memberGeneration, long nowMs) {
         Session unused = findCurrent(who, memberGeneration, nowMs);
         if (phase == Phase.PREPARING_REBALANCE) {
-            throw rebalancing();
+            throw GroupException.rebalancing();
         }
     }
 
@@ -354,7 +355,7 @@ final class ClassicGroup implements GroupMachine {
     public void checkCommit(AdmitCommit commit, long nowMs) {
         Session unused = findCurrent(commit.member(), commit.epoch(), nowMs);
         if (phase == Phase.COMPLETING_REBALANCE) {
-            throw rebalancing();
+            throw GroupException.rebalancing();
         }
     }
 
@@ -406,15 +407,9 @@ final class ClassicGroup implements GroupMachine {
     private Session findCurrent(MemberRef who, int memberGeneration, long nowMs) {
         Session session = roster.find(who);
         if (memberGeneration != generation) {
-            throw new GroupException(
-                    GroupError.ILLEGAL_GENERATION,
-                    "the group is in generation " + generation + ", not " + memberGeneration + "; join it again");
+            throw GroupException.illegalGeneration(generation, memberGeneration);
         }
         session.seenMs = nowMs;
         return session;
-    }
-
-    private static GroupException rebalancing() {
-        return new GroupException(GroupError.REBALANCE_IN_PROGRESS, "the group is rebalancing");
     }
 }

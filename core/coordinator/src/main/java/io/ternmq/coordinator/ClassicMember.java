@@ -42,6 +42,11 @@ public record ClassicMember(
         static final Share NONE = new Share(new byte[0], Map.of());
     }
 
+    static ClassicMember of(MemberIdentity identity, GroupRequest.JoinClassic join, Share share) {
+        int rebalanceTimeoutMs = join.rebalanceTimeoutMs() < 0 ? join.sessionTimeoutMs() : join.rebalanceTimeoutMs();
+        return new ClassicMember(identity, join.sessionTimeoutMs(), rebalanceTimeoutMs, join.protocols(), join.topics(), share);
+    }
+
     /** Returns its metadata for the protocol; empty if it does not support it. */
     public byte[] metadata(String protocol) {
         return protocols.stream()

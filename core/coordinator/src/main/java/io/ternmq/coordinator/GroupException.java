@@ -21,6 +21,14 @@ final class GroupException extends RuntimeException {
                 GroupError.FENCED_INSTANCE_ID, "another member has the instance id '" + instanceId + "'");
     }
 
+    static GroupException rebalancing() {
+        return new GroupException(GroupError.REBALANCE_IN_PROGRESS, "the group is rebalancing");
+    }
+
+    static GroupException illegalGeneration(int current, int given) {
+        return new GroupException(GroupError.ILLEGAL_GENERATION, "the group is in generation " + current + ", not " + given + "; join it again");
+    }
+
     GroupError error() {
         return error;
     }

@@ -72,7 +72,7 @@ public sealed interface GroupRequest<T> extends ServiceRequest<GroupReply<T>, Co
                     client,
                     group,
                     callback,
-                    (stored, reply, nowMs) -> stored.classicOf(member.id()).sync(this, reply, nowMs));
+                    (stored, reply, nowMs) -> stored.classicRequests().sync(this, reply, nowMs));
         }
     }
 
@@ -82,7 +82,7 @@ public sealed interface GroupRequest<T> extends ServiceRequest<GroupReply<T>, Co
         public void executeOn(Coordinator coordinator, Client client, Callback<GroupReply<Boolean>> callback) {
             coordinator.readmit(client, group);
             coordinator.run(client, group, callback, (stored, reply, nowMs) -> {
-                stored.classicOf(member.id()).heartbeat(member, generation, nowMs);
+                stored.classicRequests().heartbeat(member, generation, nowMs);
                 reply.accept(GroupReply.of(true));
             });
         }

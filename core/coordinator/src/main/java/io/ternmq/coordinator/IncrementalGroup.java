@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A group with the protocol of KIP-848. Each change of members, subscriptions or topics begins an epoch with a new target
  * assignment. A member first gives up the partitions that are not in its target. It then enters the group's epoch, and
- * gets each partition of its target once no other member owns it.
+ * gets each partition of its target once no other member owns it. {@link ClassicAdapter} serves classic members.
  */
 final class IncrementalGroup implements GroupMachine {
     static final int SESSION_TIMEOUT_MS = 45_000;
@@ -45,11 +45,14 @@ final class IncrementalGroup implements GroupMachine {
     private String assignor;
     private long topicsVersion = UNKNOWN_VERSION;
 
-    private static final class Session {
+    static final class Session {
         IncrementalMember member;
         long seenMs;
         long revokingSinceMs;
         long matchedVersion = UNKNOWN_VERSION;
+
+        /** Set once a classic member has been told to join again. */
+        long joinDeadlineMs = NO_DEADLINE;
 
         Session(IncrementalMember member, long nowMs) {
             this.member = member;
@@ -62,8 +65,9 @@ final class IncrementalGroup implements GroupMachine {
         }
 
         long deadlineMs() {
-            return Math.min(
-                    seenMs + SESSION_TIMEOUT_MS,
+            ClassicMember classic = member.classic();
+            int timeoutMs = classic == null ? SESSION_TIMEOUT_MS : classic.sessionTimeoutMs();
+            return Math.min(Math.min(seenMs + timeoutMs, joinDeadlineMs),
                     member.ownership().revoking().isEmpty()
                             ? NO_DEADLINE
                             : revokingSinceMs + member.wish().rebalanceTimeoutMs());
@@ -87,7 +91,7 @@ final class IncrementalGroup implements GroupMachine {
     }
 
     private boolean isSettled(IncrementalMember member) {
-        return member.ownership().epoch() == epoch
+        return member.ownership().epoch() == epoch && member.ownership().revoking().isEmpty()
                 && member.ownership().assigned().size() == member.target().size();
     }
 
@@ -105,7 +109,7 @@ final class IncrementalGroup implements GroupMachine {
     RenewedMember heartbeat(RenewIncremental request, List<String> matches, MemberOrigin origin, long nowMs) {
         check(request);
         if (request.epoch() < JOIN) {
-            return leave(roster.find(request.member()), request.epoch(), nowMs);
+            return leave(findIncremental(request.member()), request.epoch(), nowMs);
         }
         boolean isJoin = request.epoch() == JOIN;
         Session known = isJoin ? predecessor(request.member()) : findCurrent(request);
@@ -162,6 +166,7 @@ final class IncrementalGroup implements GroupMachine {
         }
         if (sameId == null
                 && sameInstance != null
+                && sameInstance.member.classic() == null // a classic static member never announces its restart
                 && sameInstance.member.ownership().epoch() != AWAY) {
             throw new GroupException(
                     GroupError.UNRELEASED_INSTANCE_ID,
@@ -179,7 +184,7 @@ final class IncrementalGroup implements GroupMachine {
                 origin.identity(who.id().isEmpty() ? origin.uniqueId() : who.id(), who.instanceId(), nowMs),
                 known == null ? Wish.NONE : known.member.wish(),
                 Ownership.NONE,
-                known == null ? Set.of() : known.member.target());
+                known == null ? Set.of() : known.member.target(), null);
     }
 
     private static Wish updated(Wish wish, RenewIncremental request, List<String> matches) {
@@ -249,7 +254,7 @@ final class IncrementalGroup implements GroupMachine {
             IncrementalMember member = ordered.get(i).member;
             if (!member.target().equals(targets.get(i))) {
                 ordered.get(i).member =
-                        new IncrementalMember(member.identity(), member.wish(), member.ownership(), targets.get(i));
+                        new IncrementalMember(member.identity(), member.wish(), member.ownership(), targets.get(i), member.classic());
                 hasChanged = true;
             }
         }
@@ -288,13 +293,58 @@ final class IncrementalGroup implements GroupMachine {
             session.revokingSinceMs = nowMs;
             return;
         }
-        Set<AssignedPartition> free = new HashSet<>(member.target());
+        kept.addAll(freeTarget(session));
+        session.member = member.with(
+                new Ownership(epoch, own.epoch() == epoch ? own.previousEpoch() : own.epoch(), kept, Set.of()));
+    }
+
+    /** Returns the partitions of the member's target that no other member owns. */
+    private Set<AssignedPartition> freeTarget(Session session) {
+        Set<AssignedPartition> free = new HashSet<>(session.member.target());
         sessions.values().stream()
                 .filter(other -> other != session)
                 .flatMap(other -> other.member.ownership().all())
                 .forEach(free::remove);
-        session.member = member.with(
-                new Ownership(epoch, own.epoch() == epoch ? own.previousEpoch() : own.epoch(), free, Set.of()));
+        return free;
+    }
+
+    Roster<Session> roster() {
+        return roster;
+    }
+
+    /** Puts a classic member that has joined in the place of its predecessor, and reconciles it. */
+    void admit(@Nullable Session known, Session session, long nowMs) {
+        Wish before = known == null ? Wish.NONE : known.member.wish();
+        requireRoom(session.member.wish().chars() - before.chars());
+        if (known != null) {
+            sessions.remove(known.id());
+        }
+        sessions.put(session.id(), session);
+        if (known == null || !before.equals(session.member.wish())) {
+            assignTargets(known == null);
+        }
+        followTopics();
+        reconcile(session, null, nowMs);
+    }
+
+    void followTopics() {
+        if (topicsVersion != topics.version()) {
+            assignTargets(false);
+        }
+    }
+
+    /** Returns whether the member has an epoch to enter, or partitions to give up or to take. */
+    boolean canAdvance(Session session) {
+        Ownership own = session.member.ownership();
+        return !isSettled(session.member) && (own.epoch() != epoch || !own.revoking().isEmpty() || !own.assigned().containsAll(freeTarget(session)));
+    }
+
+    private Session findIncremental(MemberRef who) {
+        Session session = roster.find(who);
+        if (session.member.classic() != null) {
+            throw GroupException.unknownMember(who.id());
+        }
+        return session;
     }
 
     private RenewedMember leave(Session session, int leaveEpoch, long nowMs) {
@@ -329,6 +379,9 @@ final class IncrementalGroup implements GroupMachine {
         boolean isCurrent = commit.epoch() == own.epoch()
                 || (commit.epoch() == own.previousEpoch() && owns(member, commit.partitions()));
         if (commit.epoch() <= JOIN || !isCurrent) {
+            if (member.classic() != null) {
+                throw GroupException.illegalGeneration(own.epoch(), commit.epoch());
+            }
             throw new GroupException(
                     GroupError.STALE_MEMBER_EPOCH,
                     "member epoch " + commit.epoch() + " is stale; commit again with epoch " + own.epoch());
@@ -361,7 +414,7 @@ final class IncrementalGroup implements GroupMachine {
 
     /** Accepts the previous epoch from a member that has missed a response, if it owns nothing that it should not. */
     private Session findCurrent(RenewIncremental request) {
-        Session session = roster.find(request.member());
+        Session session = findIncremental(request.member());
         Ownership own = session.member.ownership();
         if (request.epoch() != own.epoch()
                 && !(request.epoch() == own.previousEpoch() && reportsOnly(request.owned(), own))) {

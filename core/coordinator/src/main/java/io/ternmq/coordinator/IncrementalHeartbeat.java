@@ -8,6 +8,7 @@ import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.request.Callback;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one heartbeat of an incremental group: authorizes it, and matches its regular expression off the shard thread. */
@@ -64,12 +65,10 @@ final class IncrementalHeartbeat {
             return;
         }
         coordinator.run(client, request.group(), callback, (stored, reply, nowMs) -> {
-            IncrementalGroup group = request.epoch() == 0
-                    ? stored.incremental(nowMs)
-                    : stored.incrementalOf(request.member().id());
-            RenewedMember member = group.heartbeat(request, matches, origin, nowMs);
+            Function<IncrementalGroup, RenewedMember> renew = group -> group.heartbeat(request, matches, origin, nowMs);
+            RenewedMember member = request.epoch() == 0 ? stored.joinIncremental(renew, nowMs) : renew.apply(stored.incrementalOf(request.member().id()));
             reply.accept(GroupReply.of(member));
-            String regex = group.takeOutdatedRegex(member.memberId());
+            String regex = stored.incrementalOf(member.memberId()).takeOutdatedRegex(member.memberId());
             if (regex != null) {
                 coordinator.matcher().match(regex, principal, again -> update(member.memberId(), regex, again.value()));
             }

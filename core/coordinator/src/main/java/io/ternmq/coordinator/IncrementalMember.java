@@ -9,13 +9,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A member of a group whose partitions the coordinator assigns.
  *
  * @param target the partitions that it should own in the group's epoch
+ * @param classic its last join, without a share, if it uses the classic protocol; never before feature level V0_2
  */
-public record IncrementalMember(MemberIdentity identity, Wish wish, Ownership ownership, Set<AssignedPartition> target)
+public record IncrementalMember(MemberIdentity identity, Wish wish, Ownership ownership, Set<AssignedPartition> target, @Nullable ClassicMember classic)
         implements MemberState {
 
     /**
@@ -32,6 +34,10 @@ public record IncrementalMember(MemberIdentity identity, Wish wish, Ownership ow
             String regex,
             List<String> matches) {
         static final Wish NONE = new Wish(0, "", "", List.of(), "", List.of());
+
+        static Wish of(ClassicMember member) {
+            return new Wish(member.rebalanceTimeoutMs(), "", "", member.topics(), "", List.of());
+        }
 
         Set<String> allTopics() {
             return Stream.concat(topics.stream(), matches.stream()).collect(Collectors.toSet());
@@ -64,11 +70,11 @@ public record IncrementalMember(MemberIdentity identity, Wish wish, Ownership ow
     }
 
     IncrementalMember with(Wish newWish) {
-        return new IncrementalMember(identity, newWish, ownership, target);
+        return new IncrementalMember(identity, newWish, ownership, target, classic);
     }
 
     IncrementalMember with(Ownership newOwnership) {
-        return new IncrementalMember(identity, wish, newOwnership, target);
+        return new IncrementalMember(identity, wish, newOwnership, target, classic);
     }
 
     @Override
@@ -90,6 +96,9 @@ public record IncrementalMember(MemberIdentity identity, Wish wish, Ownership ow
         MemberRows.writeNames(wish.matches, out.string(wish.regex));
         out.intValue(ownership.epoch).intValue(ownership.previousEpoch);
         Stream.of(ownership.assigned, ownership.revoking, target).forEach(set -> AssignedPartition.encode(set, out));
+        if (classic != null) {
+            classic.encode(out);
+        }
     }
 
     static IncrementalMember decode(MemberIdentity identity, RecordInput in) {
@@ -103,6 +112,6 @@ public record IncrementalMember(MemberIdentity identity, Wish wish, Ownership ow
                         in.string(),
                         MemberRows.readNames(in)),
                 new Ownership(in.intValue(), in.intValue(), AssignedPartition.decode(in), AssignedPartition.decode(in)),
-                AssignedPartition.decode(in));
+                AssignedPartition.decode(in), in.isAtEnd() ? null : ClassicMember.decode(identity, Map.of(), in));
     }
 }

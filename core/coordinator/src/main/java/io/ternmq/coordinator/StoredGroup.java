@@ -9,12 +9,14 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.command.Decision;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A group's state machine, and the rows that hold its state in the metadata shard. Shard thread only. */
@@ -38,6 +40,7 @@ final class StoredGroup {
     private long rowBytes;
     private GroupMachine machine;
     private boolean exists;
+    private boolean mayMixProtocols;
     private boolean isRequested;
 
     StoredGroup(String name, Decision decision, AssignableTopics topics, Charge memory) {
@@ -69,6 +72,7 @@ final class StoredGroup {
 
     /** Returns false if the group was deleted since it was last stored. */
     boolean refresh(Decision decision) {
+        mayMixProtocols = decision.featureLevel().isAtLeast(FeatureLevel.V0_2);
         exists = decision.state().groups().get(name) != null;
         return Objects.equals(groupRow, decision.state().table().get(CoordinatedMembers.GROUP_STATE.key(name)));
     }
@@ -96,31 +100,44 @@ final class StoredGroup {
     }
 
     /** Returns the group for a client that joins it with the classic protocol. */
-    ClassicGroup classic(long nowMs) {
+    ClassicRequests classic(long nowMs) {
         requireCreated();
-        if (!(machine instanceof ClassicGroup)) {
-            requireEmpty(GroupError.INCONSISTENT_GROUP_PROTOCOL, "consumer");
-            machine = new ClassicGroup(machine.state(), List.of(), nowMs);
+        if (machine instanceof IncrementalGroup) {
+            requireMayMix(GroupError.INCONSISTENT_GROUP_PROTOCOL);
+            if (machine.members().isEmpty()) {
+                machine = new ClassicGroup(machine.state(), List.of(), nowMs);
+            }
         }
-        return (ClassicGroup) machine;
+        return classicRequests();
     }
 
-    /** Returns the group for a client that joins it with the incremental protocol. */
-    IncrementalGroup incremental(long nowMs) {
+    /** Runs a join with the incremental protocol. A classic group is converted only if the join succeeds. */
+    RenewedMember joinIncremental(Function<IncrementalGroup, RenewedMember> join, long nowMs) {
         requireCreated();
-        if (!(machine instanceof IncrementalGroup)) {
-            requireEmpty(GroupError.GROUP_ID_NOT_FOUND, "classic");
-            machine = new IncrementalGroup(machine.state(), List.of(), topics, nowMs);
+        if (!(machine instanceof ClassicGroup classic)) {
+            return join.apply((IncrementalGroup) machine);
         }
-        return (IncrementalGroup) machine;
+        requireMayMix(GroupError.GROUP_ID_NOT_FOUND);
+        IncrementalGroup converted;
+        try {
+            converted = GroupConversion.toIncremental(classic, topics, nowMs);
+        } catch (GroupException obstacle) {
+            throw otherProtocol(GroupError.GROUP_ID_NOT_FOUND, ": " + obstacle.getMessage());
+        }
+        RenewedMember member = join.apply(converted);
+        classic.abort(GroupException.rebalancing());
+        machine = converted;
+        return member;
     }
 
-    private void requireEmpty(GroupError error, String protocol) {
-        if (!machine.members().isEmpty()) {
-            throw new GroupException(
-                    error,
-                    "the group '" + name + "' has members with group.protocol=" + protocol + "; stop them first");
+    private void requireMayMix(GroupError error) {
+        if (!mayMixProtocols && !machine.members().isEmpty()) {
+            throw otherProtocol(error, ", or run 'tern upgrade finalize'");
         }
+    }
+
+    private GroupException otherProtocol(GroupError error, String detail) {
+        return new GroupException(error, "the group '" + name + "' has members with group.protocol=" + machine.state().type().label() + "; stop them first" + detail);
     }
 
     /** Returns the group for a client that claims to be a member with the incremental protocol. */
@@ -132,11 +149,8 @@ final class StoredGroup {
     }
 
     /** Returns the group for a client that claims to be a member with the classic protocol. */
-    ClassicGroup classicOf(String memberId) {
-        if (machine instanceof ClassicGroup classic) {
-            return classic;
-        }
-        throw GroupException.unknownMember(memberId);
+    ClassicRequests classicRequests() {
+        return machine instanceof IncrementalGroup incremental ? new ClassicAdapter(incremental) : (ClassicGroup) machine;
     }
 
     /** The group was admitted, so its creation has met a limit or an unfinished deletion. */
@@ -150,6 +164,7 @@ final class StoredGroup {
 
     /** Appends the rows that have changed. If this throws, the instance must be discarded. */
     void store(Decision decision) {
+        machine = GroupConversion.toClassicIfDue(machine, decision.nowMs());
         var rows = new RowChanges(decision);
         Map<String, MemberState> current = new HashMap<>();
         for (MemberState member : machine.members()) {

@@ -30,6 +30,7 @@ import java.util.UUID;
 
 /** Serves and describes groups with the protocol of KIP-848. */
 final class IncrementalGroupHandlers {
+    private static final byte CLASSIC_MEMBER_TYPE = 0;
     private static final byte CONSUMER_MEMBER_TYPE = 1;
 
     private final CoordinatedGroups groups;
@@ -144,7 +145,7 @@ final class IncrementalGroupHandlers {
                 wish.regex().isEmpty() ? null : wish.regex(),
                 byTopic(member.ownership().assigned()),
                 byTopic(member.target()),
-                CONSUMER_MEMBER_TYPE);
+                member.classic() == null ? CONSUMER_MEMBER_TYPE : CLASSIC_MEMBER_TYPE);
     }
 
     private static ConsumerGroupDescribeApi.Assignment byTopic(Set<AssignedPartition> partitions) {

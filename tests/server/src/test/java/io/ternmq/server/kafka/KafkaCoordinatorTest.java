@@ -137,7 +137,7 @@ class KafkaCoordinatorTest {
     }
 
     @Test
-    void aGroupChangesItsProtocolOnlyWhileItIsEmpty() throws IOException {
+    void aGroupOfWorkersChangesItsProtocolOnlyWhileItIsEmpty() throws IOException {
         start();
         JoinGroupApi.Response classic = join("billing", MINUTES_MS);
         assertThat(joinIncrementally("billing", "orders").errorMessage())
