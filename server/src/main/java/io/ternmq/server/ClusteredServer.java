@@ -25,6 +25,7 @@ import io.ternmq.server.settings.ServerConfig;
 import io.ternmq.server.settings.ServerSetting;
 import io.ternmq.server.settings.SettingException;
 import io.ternmq.server.settings.SettingsByShard;
+import io.ternmq.server.wiring.BrokerReplicas;
 import io.ternmq.server.wiring.KafkaListener;
 import io.ternmq.server.wiring.NodeGateways;
 import io.ternmq.server.wiring.NodeRuntime;
@@ -301,14 +302,7 @@ public final class ClusteredServer implements AutoCloseable {
 
     private ListenerDirectory.ShardReplicas replicas(int number) {
         ClusterNode node = number < shards.size() ? shard(number).node() : null;
-        return new ListenerDirectory.ShardReplicas(
-                number,
-                brokerIds(node == null ? List.of() : node.members()),
-                brokerIds(node == null ? List.of() : node.inSyncMembers()));
-    }
-
-    private static List<Integer> brokerIds(List<NodeAddress> nodes) {
-        return nodes.stream().map(KafkaListener::brokerId).sorted().toList();
+        return BrokerReplicas.of(number, node);
     }
 
     /** Returns the Kafka port, or 0 if Kafka is disabled or its optional port is in use. */

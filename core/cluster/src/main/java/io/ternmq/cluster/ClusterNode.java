@@ -5,6 +5,7 @@ import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.FollowerView;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeMembership;
+import io.ternmq.cluster.control.LeaderView;
 import io.ternmq.cluster.control.MembershipMonitor;
 import io.ternmq.cluster.control.ReplicaBalancer;
 import io.ternmq.cluster.leader.ClockMonitor;
@@ -358,6 +359,19 @@ public final class ClusterNode implements AutoCloseable {
                         .map(settings.shard()::baseAddress)
                         .toList()
                 : List.of();
+    }
+
+    /** Returns null unless this node is the leader. */
+    public @Nullable LeaderView leaderView() {
+        if (!replica.isLeading()) {
+            return null;
+        }
+        try {
+            var log = ratis.division().getRaftLog();
+            return new LeaderView(settings.own(), term(), log.getLastCommittedIndex() + 1, log.getNextIndex(), followers(), replicaBalancer.current());
+        } catch (IOException | IllegalStateException e) {
+            return null;
+        }
     }
 
     /** Returns the followers, most recent heartbeat first; empty unless this node is the leader. */

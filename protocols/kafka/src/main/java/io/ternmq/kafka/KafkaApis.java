@@ -1,6 +1,7 @@
 package io.ternmq.kafka;
 
 import io.ternmq.kafka.admin.AdminApis;
+import io.ternmq.kafka.admin.ClusterApis;
 import io.ternmq.kafka.admin.GroupConfigs;
 import io.ternmq.kafka.api.FetchApi;
 import io.ternmq.kafka.api.ListOffsetsApi;
@@ -48,6 +49,9 @@ final class KafkaApis {
         SaslHandler.addTo(table, messaging.node().authentication());
         GroupApis.addTo(table, messaging, backend.admin(), brokers, shareMembers::isActive);
         ShareApis.addTo(table, messaging, topics, brokers, shareMembers);
+        table.addFeature("group.version", 1);
+        table.addFeature("share.version", 1);
+        ClusterApis.addTo(table, topics, brokers, backend.storage(), messaging.node().clock());
         return table;
     }
 }

@@ -12,6 +12,7 @@ import io.ternmq.node.CallerLoop;
 import io.ternmq.node.Node;
 import io.ternmq.node.admin.AdminEntry;
 import io.ternmq.node.discovery.ListenerDirectory;
+import io.ternmq.node.discovery.NodeStorage;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.protocol.net.CannotListenException;
 import io.ternmq.protocol.net.EventLoops;
@@ -55,7 +56,7 @@ public final class KafkaServer implements AutoCloseable {
     public record Backend(
             Messaging messaging,
             AdminEntry admin,
-            ListenerDirectory listeners,
+            ListenerDirectory listeners, NodeStorage storage,
             int brokerId,
             boolean isCluster,
             BooleanSupplier isAvailable) {}

@@ -4,6 +4,7 @@ import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.kafka.KafkaServer;
 import io.ternmq.kafka.KafkaSettings;
 import io.ternmq.kafka.connection.KafkaLimits;
+import io.ternmq.node.discovery.NodeStorage;
 import io.ternmq.server.settings.LiveLimits;
 import io.ternmq.server.settings.LiveSettings;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +39,7 @@ public final class KafkaListener implements AutoCloseable {
         var backend = new KafkaServer.Backend(
                 services.messaging(),
                 services.admin(),
-                services.listeners(),
+                services.listeners(), new NodeStorage(runtime.node(), runtime.plan().dataDirectory()),
                 nodeAddress == null ? 0 : brokerId(nodeAddress),
                 nodeAddress != null,
                 isAvailable);

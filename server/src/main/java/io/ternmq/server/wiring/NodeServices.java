@@ -25,6 +25,7 @@ import io.ternmq.node.admin.local.AdminServices;
 import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.node.admin.local.ShardMqtt;
 import io.ternmq.node.discovery.ListenerDirectory;
+import io.ternmq.node.discovery.NodeStorage;
 import io.ternmq.node.gateway.Tunnels;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.protocol.net.EventLoops;
@@ -71,6 +72,7 @@ public final class NodeServices implements AutoCloseable {
         CoordinatedGroups.register(messaging, plan.offsetsRetentionMs());
         CoordinatedTransactions.register(messaging, plan.kafkaTransactions());
         Tunnels.register(node);
+        NodeStorage.register(node);
         this.listeners = new ListenerDirectory(node, nanoClock);
         this.backups =
                 new PerShard<>(shard -> new ShardBackups(shard, plan.backups(), () -> admin().as(AdminCaller.OWNER)));

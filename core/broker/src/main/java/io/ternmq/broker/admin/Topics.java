@@ -34,6 +34,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -41,6 +42,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.IntToLongFunction;
+import java.util.function.Predicate;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -443,12 +446,26 @@ public final class Topics implements TopicAdmin {
         return shard.broker().traffic().stats(Traffic.Direction.SENT, topic.name(), "");
     }
 
-    /** Estimates the size from a sample of each partition, because all topics share one log. */
+    /** Returns the estimated bytes of each queue, by topic. It leaves out topics that the caller may not view. */
+    public Map<String, List<Long>> queueBytes(Predicate<String> isWanted) {
+        Map<String, List<Long>> all = new HashMap<>();
+        for (Topic topic : shard.catalog().topics()) {
+            if (isWanted.test(topic.name()) && shard.principal().mayViewTopic(topic.name())) {
+                all.put(topic.name(), estimates(topic, queueId -> 0).mapToObj(Math::round).toList());
+            }
+        }
+        return all;
+    }
+
     private long bytes(Topic topic, IntToLongFunction fromOffset) {
+        return (long) estimates(topic, fromOffset).reduce(0, Double::sum);
+    }
+
+    /** Estimates the size of each queue from a sample, because all topics share one log. */
+    private DoubleStream estimates(Topic topic, IntToLongFunction fromOffset) {
         QueueIndex queues = shard.queues();
         IndexEntries entries = new IndexEntries(1);
-        double bytes = 0;
-        for (int queueId = 0; queueId < topic.queueCount(); queueId++) {
+        return IntStream.range(0, topic.queueCount()).mapToDouble(queueId -> {
             int queueNo = topic.queueNo(queueId);
             long begin = Math.max(queues.minOffset(queueNo), fromOffset.applyAsLong(queueId));
             long count = Math.max(0, queues.maxOffset(queueNo) - begin);
@@ -458,9 +475,8 @@ public final class Topics implements TopicAdmin {
                 boolean exists = queues.copy(queueNo, begin + count * i / samples, 1, entries) == 1;
                 sampled += exists ? entries.retainedBytes(0) : 0;
             }
-            bytes += samples == 0 ? 0 : (double) sampled / samples * count;
-        }
-        return (long) bytes;
+            return samples == 0 ? 0 : (double) sampled / samples * count;
+        });
     }
 
     private static int lastPartition(String cursor, Topic topic) {

@@ -47,6 +47,7 @@ public final class ReplicaBalancer implements AutoCloseable {
     private final EpochClock clock;
     private final PeerPoller rounds;
     private @Nullable ReplicaMove last;
+    private volatile @Nullable ReplicaMove current;
     private int failedRounds;
     private NodeZones zones = NodeZones.NONE;
     private long zonesDueMs;
@@ -72,9 +73,15 @@ public final class ReplicaBalancer implements AutoCloseable {
         rounds.start(() -> rebalance(isLeader.getAsBoolean(), alive), ROUND_MS);
     }
 
+    /** Returns the move in progress, or null. Any thread. */
+    public @Nullable ReplicaMove current() {
+        return current;
+    }
+
     private void rebalance(boolean isLeader, Supplier<List<NodeAddress>> alive) {
         if (!isLeader) {
             leaderSinceMs = Long.MAX_VALUE;
+            current = null;
             return;
         }
         leaderSinceMs = Math.min(leaderSinceMs, clock.time());
@@ -91,9 +98,11 @@ public final class ReplicaBalancer implements AutoCloseable {
         }
         ReplicaMove next = ReplicaMove.next(now, nodes, layout.get().replicas(), zones);
         if (next == null) {
+            current = null;
             return;
         }
         ReplicaMove move = last != null && last.precedes(next, now, nodes, zones) ? last : next;
+        current = move;
         try {
             execute(move, now.members().get(move.shard()), nodes);
             failedRounds = 0;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param added the nodes that gain a replica, addressed as in {@link ReplicaPlacement}
  * @param removed the nodes that lose theirs
  */
-record ReplicaMove(int shard, List<NodeAddress> added, List<NodeAddress> removed) {
+public record ReplicaMove(int shard, List<NodeAddress> added, List<NodeAddress> removed) {
     private static ReplicaMove adding(int shard, NodeAddress node) {
         return new ReplicaMove(shard, List.of(node), List.of());
     }

@@ -43,14 +43,34 @@ public final class ListenerDirectory {
     private final NanoClock clock;
     private final Table known;
     private volatile @Nullable Listener own;
-    private volatile IntFunction<ShardReplicas> localView = shard -> new ShardReplicas(shard, List.of(), List.of());
+    private volatile IntFunction<ShardReplicas> localView = shard -> new ShardReplicas(shard, List.of(), List.of(), null);
 
     /**
      * The nodes that store a shard, by the ids of their listeners.
      *
      * @param inSync those that keep up with the leader
+     * @param quorum null unless the leader of the metadata shard reports on that shard
      */
-    public record ShardReplicas(int shard, List<Integer> members, List<Integer> inSync) {}
+    public record ShardReplicas(int shard, List<Integer> members, List<Integer> inSync, @Nullable Quorum quorum) {}
+
+    /**
+     * What only the leader of the metadata shard knows.
+     *
+     * @param committed the number of committed entries in the Raft log
+     * @param replicas the leader and its followers
+     * @param move the change of any shard's replicas that is in progress; null if there is none
+     */
+    public record Quorum(int leader, long term, long committed, List<ReplicaProgress> replicas, @Nullable Move move) {}
+
+    /**
+     * @param end the index after its last entry in the Raft log
+     * @param silentMs the time since its last response
+     * @param behindMs the age of the oldest entry that it lacks
+     */
+    public record ReplicaProgress(int id, long end, long silentMs, long behindMs) {}
+
+    /** The nodes that gain and lose a replica of a shard. */
+    public record Move(int shard, List<Integer> added, List<Integer> removed) {}
 
     /**
      * @param id the same after a restart
@@ -139,7 +159,7 @@ public final class ListenerDirectory {
     /** Announces this node's listener from now on. Call once. */
     public void start(Listener listener) {
         own = listener;
-        if (node.router().metadata().isReplicated()) {
+        if (isCluster()) {
             node.internalCaller().callerLoop().execute(() -> announce(listener, clock.nanoTime()));
         }
     }
@@ -171,6 +191,10 @@ public final class ListenerDirectory {
                                     caller.later(ANNOUNCE_MS, () -> announce(listener, reachedSinceNs));
                                 },
                                 failure -> caller.later(ANNOUNCE_MS, () -> announce(listener, clock.nanoTime()))));
+    }
+
+    public boolean isCluster() {
+        return node.router().metadata().isReplicated();
     }
 
     public Listener own() {

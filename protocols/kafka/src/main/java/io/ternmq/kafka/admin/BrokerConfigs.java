@@ -42,6 +42,8 @@ final class BrokerConfigs implements ConfigResource {
                         fixed("auto.create.topics.enable", setting("topic.auto-create")),
                         fixed("default.replication.factor", replicationFactor()),
                         fixed("delete.topic.enable", true),
+                        // kafka-ui takes a broker without it for Kafka 1.0, and disables the editing of ACLs.
+                        fixed("inter.broker.protocol.version", "3.9"),
                         fixed("log.cleanup.policy", TopicConfigs.DELETE),
                         fixed("log.message.timestamp.type", TopicSetting.MESSAGE_TIMESTAMP_TYPE.value(Map.of())),
                         fixed("log.retention.ms", retentionMs()),

@@ -5,6 +5,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Struct implements FieldType {
 
+    private static final int NO_TAG = -1;
+
     private static final ClassValue<Struct> OF_RECORD = new ClassValue<>() {
         @Override
         protected Struct computeValue(Class<?> type) {
@@ -25,8 +28,9 @@ public final class Struct implements FieldType {
 
     private final Constructor<?> constructor;
     private final List<Field> fields;
+    private final List<Field> tagged;
 
-    private record Field(Method accessor, FieldType type, int since, int until, int nullSince, long absentNumber) {
+    private record Field(Method accessor, FieldType type, int since, int until, int nullSince, long absentNumber, int tag) {
 
         boolean isIn(int version) {
             return version >= since && version <= until;
@@ -46,6 +50,7 @@ public final class Struct implements FieldType {
     private Struct(Class<?> type) {
         RecordComponent[] components = type.getRecordComponents();
         this.fields = Arrays.stream(components).map(Struct::field).toList();
+this.tagged = fields.stream().filter(field -> field.tag != NO_TAG).toList();
         try {
             this.constructor = type.getConstructor(
                     Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new));
@@ -68,13 +73,14 @@ public final class Struct implements FieldType {
         Until until = component.getAnnotation(Until.class);
         NullSince nullSince = component.getAnnotation(NullSince.class);
         Absent absent = component.getAnnotation(Absent.class);
+Tagged tag = component.getAnnotation(Tagged.class);
         return new Field(
                 component.getAccessor(),
                 typeOf(component.getGenericType()),
                 since == null ? 0 : since.value(),
                 until == null ? Api.NEVER : until.value(),
                 nullSince == null ? Api.NEVER : nullSince.value(),
-                absent == null ? 0 : absent.value());
+                absent == null ? 0 : absent.value(), tag == null ? NO_TAG : tag.value());
     }
 
     private static FieldType typeOf(Type type) {
@@ -90,7 +96,7 @@ public final class Struct implements FieldType {
         @Nullable Object[] values = new Object[fields.size()];
         for (int i = 0; i < values.length; i++) {
             Field field = fields.get(i);
-            if (!field.isIn(version)) {
+            if (!field.isIn(version) || field.tag != NO_TAG) {
                 values[i] = field.absent();
             } else if (!field.hasMarker(version) || in.int8() >= 0) {
                 values[i] = field.type.read(in, version, isFlexible);
@@ -99,16 +105,30 @@ public final class Struct implements FieldType {
                 }
             }
         }
-        if (isFlexible) {
+        if (isFlexible && tagged.isEmpty()) {
             in.skipTaggedFields();
+        } else if (isFlexible) {
+            readTagged(in, version, values);
         }
         return construct(values);
+    }
+
+    private void readTagged(WireInput in, int version, @Nullable Object[] values) {
+        for (int count = in.unsignedVarint(); count > 0; count--) {
+            int tag = in.unsignedVarint();
+            WireInput content = in.taggedContent();
+            for (Field field : tagged) {
+                if (field.tag == tag && field.isIn(version)) {
+                    values[fields.indexOf(field)] = field.type.read(content, version, true);
+                }
+            }
+        }
     }
 
     @Override
     public void write(WireOutput out, @Nullable Object record, int version, boolean isFlexible) {
         for (Field field : fields) {
-            if (!field.isIn(version)) {
+            if (!field.isIn(version) || field.tag != NO_TAG) {
                 continue;
             }
             Object value = get(field, Objects.requireNonNull(record));
@@ -121,8 +141,23 @@ public final class Struct implements FieldType {
             boolean isEmptied = value == null && version < field.nullSince;
             field.type.write(out, isEmptied ? field.type.absent(0) : value, version, isFlexible);
         }
-        if (isFlexible) {
+        if (isFlexible && tagged.isEmpty()) {
             out.noTaggedFields();
+        } else if (isFlexible) {
+            writeTagged(out, Objects.requireNonNull(record), version);
+        }
+    }
+
+    private void writeTagged(WireOutput out, Object record, int version) {
+        List<Field> present = tagged.stream().filter(field -> field.isIn(version) && !Objects.equals(get(field, record), field.absent())).toList();
+        out.unsignedVarint(present.size());
+        for (Field field : present) {
+            var content = new WireOutput();
+            field.type.write(content, get(field, record), version, true);
+            ByteBuffer bytes = content.finish().nioBuffer();
+            out.unsignedVarint(field.tag);
+            out.unsignedVarint(bytes.remaining());
+            out.raw(bytes);
         }
     }
 

@@ -2,6 +2,7 @@ package io.ternmq.kafka.codec;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the primitive types of Kafka's protocol, and checks each length before it allocates. Not thread-safe. */
@@ -94,7 +95,12 @@ public final class WireInput {
         return count;
     }
 
-    /** Skips the tagged fields. All of them are optional, and TernMQ needs none. */
+    /** Reads the size of a tagged field, and returns its content. */
+    WireInput taggedContent() {
+        return new WireInput(Objects.requireNonNull(slice(unsignedVarint())));
+    }
+
+    /** Skips the tagged fields, all of which are optional. */
     public void skipTaggedFields() {
         for (int count = unsignedVarint(); count > 0; count--) {
             unsignedVarint();

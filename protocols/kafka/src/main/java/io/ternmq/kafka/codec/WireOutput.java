@@ -65,7 +65,11 @@ public final class WireOutput {
             int32(length);
             return;
         }
-        int rest = length + 1;
+        unsignedVarint(length + 1);
+    }
+
+    void unsignedVarint(int value) {
+        int rest = value;
         for (; rest >= VARINT_MORE; rest >>>= VARINT_BITS) {
             out.writeByte(rest | VARINT_MORE);
         }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class ApiTable {
 
     private final Map<Integer, Entry<?, ?>> entries = new TreeMap<>();
+    private final Map<String, Short> features = new TreeMap<>();
 
     /** When a connection starts a request. */
     public enum Mode {
@@ -41,6 +42,11 @@ public final class ApiTable {
         }
     }
 
+    /** Advertises one of Kafka's feature flags, at a level that never changes. */
+    public void addFeature(String name, int level) {
+        features.put(name, (short) level);
+    }
+
     @Nullable
     Entry<?, ?> find(int key) {
         return entries.get(key);
@@ -54,6 +60,8 @@ public final class ApiTable {
                         .map(api -> new ApiVersionsApi.Range(
                                 (short) api.key(), (short) api.versionMin(), (short) api.versionMax()))
                         .toList(),
-                0);
+0,
+features.entrySet().stream().map(each -> new ApiVersionsApi.SupportedFeature(each.getKey(), each.getValue(), each.getValue())).toList(), 0,
+features.entrySet().stream().map(each -> new ApiVersionsApi.FinalizedFeature(each.getKey(), each.getValue(), each.getValue())).toList());
     }
 }

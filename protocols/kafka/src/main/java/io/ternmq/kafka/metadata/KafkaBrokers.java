@@ -3,6 +3,8 @@ package io.ternmq.kafka.metadata;
 import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.node.discovery.ListenerDirectory;
 import io.ternmq.node.discovery.ListenerDirectory.Listener;
+import io.ternmq.node.discovery.ListenerDirectory.Quorum;
+import io.ternmq.node.discovery.ListenerDirectory.ReplicaProgress;
 import io.ternmq.protocol.remoting.HostPort;
 import java.util.List;
 import java.util.Objects;
@@ -76,6 +78,17 @@ public final class KafkaBrokers {
                 all.stream()
                         .filter(id -> !inSync.contains(id) && !listed.contains(id))
                         .toList());
+    }
+
+    /** Returns null during an election. A standalone server is its own quorum, and has no Raft log. */
+    public @Nullable Quorum quorum() {
+        int id = directory.own().id();
+        return directory.isCluster() ? directory.replicas(METADATA_SHARD).quorum() : new Quorum(id, 0, 0, List.of(new ReplicaProgress(id, 0, 0, 0)), null);
+    }
+
+    /** Returns whether the broker votes in the {@link #quorum}. */
+    public boolean isVoter(int id) {
+        return !directory.isCluster() || directory.replicas(METADATA_SHARD).members().contains(id);
     }
 
     /** Returns the number of nodes that store each partition. */

@@ -49,6 +49,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kafka's admin client against a server with three shards. */
@@ -92,6 +93,20 @@ class KafkaAdminTest {
                         .mapToLong(end -> end.offset())
                         .sum())
                 .isEqualTo(12);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Kafdrop, cluster topics topic-configs offsets groups",
+        "AKHQ, cluster topics replicas offsets log-dirs groups topic-configs broker-configs",
+        "kafka-ui, cluster broker-configs features quorum log-dirs topics topic-configs groups quotas reassign",
+        "kafka_exporter, topics replicas offsets groups-v0 groups",
+        "Terraform, topics replicas topic-configs reassign reassignments"
+    })
+    void aToolGetsTrueAnswers(String tool, String calls) throws Exception {
+        var session = new ToolCalls(server, admin, "tool." + tool);
+        session.prepare();
+        session.run(calls);
     }
 
     @Test
