@@ -32,6 +32,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -205,6 +206,8 @@ class KafkaSaslTest {
         var change = List.of(new AlterConfigOp(new ConfigEntry("retention.ms", "1000"), AlterConfigOp.OpType.SET));
         try (Admin shop = Admin.create(server.clientSettings(login("PLAIN", "shop", SECRET)))) {
             shop.describeConfigs(List.of(orders)).all().get();
+            assertThatThrownBy(shop.describeLogDirs(List.of(0)).allDescriptions()::get).hasCauseInstanceOf(ClusterAuthorizationException.class);
+            assertThatThrownBy(shop.describeMetadataQuorum().quorumInfo()::get).hasCauseInstanceOf(ClusterAuthorizationException.class);
             assertThatThrownBy(shop.createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
                             .all()::get)
                     .hasCauseInstanceOf(TopicExistsException.class);
