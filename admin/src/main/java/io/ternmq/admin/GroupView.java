@@ -32,8 +32,35 @@ public record GroupView(
         @Nullable KafkaGroup kafka) {
 
     /** For a group that no Kafka client has joined. */
-    public GroupView(String name, int members, long lagMessages, long lagSeconds, double givenPerSecond, long deadLetters, boolean consumeEnabled, boolean broadcastEnabled, boolean ordered, int retriesMax, List<String> retryDelays, Map<String, String> attributes, List<TopicProgress> topics) {
-        this(name, members, lagMessages, lagSeconds, givenPerSecond, deadLetters, consumeEnabled, broadcastEnabled, ordered, retriesMax, retryDelays, attributes, topics, null);
+    public GroupView(
+            String name,
+            int members,
+            long lagMessages,
+            long lagSeconds,
+            double givenPerSecond,
+            long deadLetters,
+            boolean consumeEnabled,
+            boolean broadcastEnabled,
+            boolean ordered,
+            int retriesMax,
+            List<String> retryDelays,
+            Map<String, String> attributes,
+            List<TopicProgress> topics) {
+        this(
+                name,
+                members,
+                lagMessages,
+                lagSeconds,
+                givenPerSecond,
+                deadLetters,
+                consumeEnabled,
+                broadcastEnabled,
+                ordered,
+                retriesMax,
+                retryDelays,
+                attributes,
+                topics,
+                null);
     }
 
     /**
@@ -53,7 +80,8 @@ public record GroupView(
                 retriesMax,
                 retryDelays,
                 attributes,
-                Merges.byKey(Merges.concat(topics, other.topics).stream(), TopicProgress::topic, TopicProgress::merge), kafka == null ? other.kafka : kafka);
+                Merges.byKey(Merges.concat(topics, other.topics).stream(), TopicProgress::topic, TopicProgress::merge),
+                kafka == null ? other.kafka : kafka);
     }
 
     /**

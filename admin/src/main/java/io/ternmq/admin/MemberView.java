@@ -22,10 +22,19 @@ public record MemberView(
         String language,
         int version,
         @Nullable Instant since,
-        @Nullable List<String> addresses, @Nullable String kafkaClientId) {
+        @Nullable List<String> addresses,
+        @Nullable String kafkaClientId) {
 
     /** For a client that is no member of a Kafka group. */
-    public MemberView(String group, Role role, String clientId, String address, String language, int version, @Nullable Instant since, @Nullable List<String> addresses) {
+    public MemberView(
+            String group,
+            Role role,
+            String clientId,
+            String address,
+            String language,
+            int version,
+            @Nullable Instant since,
+            @Nullable List<String> addresses) {
         this(group, role, clientId, address, language, version, since, addresses, null);
     }
 
@@ -38,7 +47,8 @@ public record MemberView(
                 language,
                 version,
                 since,
-                Merges.concatNullable(addresses, other.addresses), kafkaClientId);
+                Merges.concatNullable(addresses, other.addresses),
+                kafkaClientId);
     }
 
     /** Returns a key that identifies the client across all shards and also serves as its sort key. */

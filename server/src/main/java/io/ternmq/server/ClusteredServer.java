@@ -2,7 +2,6 @@ package io.ternmq.server;
 
 import io.ternmq.cluster.ClusterNode;
 import io.ternmq.cluster.config.ClusterLayout;
-import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.ShardSpec;
 import io.ternmq.log.DataFormat;
 import io.ternmq.node.Node;

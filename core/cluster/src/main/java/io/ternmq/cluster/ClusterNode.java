@@ -368,7 +368,13 @@ public final class ClusterNode implements AutoCloseable {
         }
         try {
             var log = ratis.division().getRaftLog();
-            return new LeaderView(settings.own(), term(), log.getLastCommittedIndex() + 1, log.getNextIndex(), followers(), replicaBalancer.current());
+            return new LeaderView(
+                    settings.own(),
+                    term(),
+                    log.getLastCommittedIndex() + 1,
+                    log.getNextIndex(),
+                    followers(),
+                    replicaBalancer.current());
         } catch (IOException | IllegalStateException e) {
             return null;
         }

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 record ClassicAdapter(IncrementalGroup group) implements ClassicRequests {
 
     @Override
-    public void join(JoinClassic request, MemberOrigin origin, Consumer<GroupReply<JoinedGeneration>> reply, long nowMs) {
+    public void join(
+            JoinClassic request, MemberOrigin origin, Consumer<GroupReply<JoinedGeneration>> reply, long nowMs) {
         MemberRef who = request.member();
         Session current = who.id().isEmpty() ? null : find(who);
         Session known = current == null ? group.roster().byInstance(who.instanceId()) : current;
@@ -36,16 +37,32 @@ record ClassicAdapter(IncrementalGroup group) implements ClassicRequests {
         if (known == null) {
             GroupLimits.requireAtMost("members", group.size() + 1L, GroupLimits.MEMBERS_MAX);
         }
-        MemberIdentity identity = current == null ? origin.identity(ClassicGroup.newId(who, origin), who.instanceId(), nowMs) : current.member.identity();
+        MemberIdentity identity = current == null
+                ? origin.identity(ClassicGroup.newId(who, origin), who.instanceId(), nowMs)
+                : current.member.identity();
         ClassicMember classic = ClassicMember.of(identity, request, Share.NONE);
         GroupConversion.requirePlainConsumer(request.protocolType(), classic);
         Ownership ownership = stillOwned(current == null ? Ownership.NONE : current.member.ownership(), classic);
-        var session = new Session(new IncrementalMember(identity, Wish.of(classic), ownership, known == null ? Set.of() : known.member.target(), classic), nowMs);
+        var session = new Session(
+                new IncrementalMember(
+                        identity,
+                        Wish.of(classic),
+                        ownership,
+                        known == null ? Set.of() : known.member.target(),
+                        classic),
+                nowMs);
         if (current != null) {
             session.revokingSinceMs = current.revokingSinceMs;
         }
         group.admit(known, session, nowMs);
-        reply.accept(GroupReply.of(new JoinedGeneration(identity.id(), session.member.ownership().epoch(), GroupState.CONSUMER, protocol(session), "", false, List.of())));
+        reply.accept(GroupReply.of(new JoinedGeneration(
+                identity.id(),
+                session.member.ownership().epoch(),
+                GroupState.CONSUMER,
+                protocol(session),
+                "",
+                false,
+                List.of())));
     }
 
     private List<ClassicMember> classicMembersExcept(@Nullable Session known) {
@@ -58,8 +75,11 @@ record ClassicAdapter(IncrementalGroup group) implements ClassicRequests {
     private static Ownership stillOwned(Ownership own, ClassicMember joined) {
         Map<String, Set<Integer>> reported = new HashMap<>();
         ConsumerFormat.owned(joined).forEach((topic, numbers) -> reported.put(topic, new HashSet<>(numbers)));
-        Predicate<AssignedPartition> isReported = each -> reported.getOrDefault(each.topic(), Set.of()).contains(each.number());
-        return new Ownership(own.epoch(), own.previousEpoch(),
+        Predicate<AssignedPartition> isReported =
+                each -> reported.getOrDefault(each.topic(), Set.of()).contains(each.number());
+        return new Ownership(
+                own.epoch(),
+                own.previousEpoch(),
                 own.assigned().stream().filter(isReported).collect(Collectors.toSet()),
                 own.revoking().stream().filter(isReported).collect(Collectors.toSet()));
     }
@@ -69,7 +89,10 @@ record ClassicAdapter(IncrementalGroup group) implements ClassicRequests {
         Session session = findCurrent(request.member(), request.generation(), nowMs);
         // A member that joined before the conversion expects the protocol that was elected then.
         String protocol = Objects.requireNonNullElse(request.protocol(), protocol(session));
-        reply.accept(GroupReply.of(new SyncedGroup(GroupState.CONSUMER, protocol, ConsumerFormat.assignment(session.member.ownership().assigned()))));
+        reply.accept(GroupReply.of(new SyncedGroup(
+                GroupState.CONSUMER,
+                protocol,
+                ConsumerFormat.assignment(session.member.ownership().assigned()))));
     }
 
     @Override
@@ -77,13 +100,17 @@ record ClassicAdapter(IncrementalGroup group) implements ClassicRequests {
         Session session = findCurrent(who, memberGeneration, nowMs);
         group.followTopics();
         if (group.canAdvance(session)) {
-            session.joinDeadlineMs = Math.min(session.joinDeadlineMs, nowMs + session.member.wish().rebalanceTimeoutMs());
+            session.joinDeadlineMs = Math.min(
+                    session.joinDeadlineMs, nowMs + session.member.wish().rebalanceTimeoutMs());
             throw GroupException.rebalancing();
         }
     }
 
     private static String protocol(Session session) {
-        return Objects.requireNonNull(session.member.classic()).protocols().get(0).name();
+        return Objects.requireNonNull(session.member.classic())
+                .protocols()
+                .get(0)
+                .name();
     }
 
     private Session find(MemberRef who) {

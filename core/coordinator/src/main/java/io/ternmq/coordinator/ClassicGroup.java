@@ -1,13 +1,13 @@
 package io.ternmq.coordinator;
 
-import io.ternmq.protocol.member.GroupState;
-import io.ternmq.protocol.member.GroupState.Phase;
 import io.ternmq.coordinator.ClassicMember.Protocol;
 import io.ternmq.coordinator.ClassicMember.Share;
 import io.ternmq.coordinator.GroupRequest.AdmitCommit;
 import io.ternmq.coordinator.GroupRequest.JoinClassic;
 import io.ternmq.coordinator.GroupRequest.MemberRef;
 import io.ternmq.coordinator.GroupRequest.SyncClassic;
+import io.ternmq.protocol.member.GroupState;
+import io.ternmq.protocol.member.GroupState.Phase;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -116,7 +116,8 @@ final class ClassicGroup implements GroupMachine, ClassicRequests {
 
     /** Responds once the next generation begins, or at once if the member's join needs no rebalance. */
     @Override
-    public void join(JoinClassic request, MemberOrigin origin, Consumer<GroupReply<JoinedGeneration>> reply, long nowMs) {
+    public void join(
+            JoinClassic request, MemberOrigin origin, Consumer<GroupReply<JoinedGeneration>> reply, long nowMs) {
         MemberRef who = request.member();
         boolean isNew = who.id().isEmpty() || (who.instanceId() == null && offeredIds.containsKey(who.id()));
         Session known = isNew ? roster.byInstance(who.instanceId()) : roster.find(who);

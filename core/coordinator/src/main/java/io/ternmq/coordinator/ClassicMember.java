@@ -44,7 +44,8 @@ public record ClassicMember(
 
     static ClassicMember of(MemberIdentity identity, GroupRequest.JoinClassic join, Share share) {
         int rebalanceTimeoutMs = join.rebalanceTimeoutMs() < 0 ? join.sessionTimeoutMs() : join.rebalanceTimeoutMs();
-        return new ClassicMember(identity, join.sessionTimeoutMs(), rebalanceTimeoutMs, join.protocols(), join.topics(), share);
+        return new ClassicMember(
+                identity, join.sessionTimeoutMs(), rebalanceTimeoutMs, join.protocols(), join.topics(), share);
     }
 
     /** Returns its metadata for the protocol; empty if it does not support it. */

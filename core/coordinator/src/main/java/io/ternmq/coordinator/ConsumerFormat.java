@@ -38,17 +38,20 @@ final class ConsumerFormat {
     }
 
     static boolean hasUserData(byte[] assignment) {
-        return assignment.length > 0 && read("assignment", assignment, in -> {
-            skip(in, Short.BYTES);
-            var unused = partitions(in);
-            return in.getInt() > 0;
-        });
+        return assignment.length > 0
+                && read("assignment", assignment, in -> {
+                    skip(in, Short.BYTES);
+                    var unused = partitions(in);
+                    return in.getInt() > 0;
+                });
     }
 
     /** Encodes version 0, which every consumer reads, without user data. */
     static byte[] assignment(Set<AssignedPartition> partitions) {
         Collection<List<AssignedPartition>> topics = AssignedPartition.byTopic(partitions);
-        int topicBytes = topics.stream().mapToInt(topic -> Short.BYTES + name(topic).length + Integer.BYTES * (1 + topic.size())).sum();
+        int topicBytes = topics.stream()
+                .mapToInt(topic -> Short.BYTES + name(topic).length + Integer.BYTES * (1 + topic.size()))
+                .sum();
         ByteBuffer out = ByteBuffer.allocate(Short.BYTES + Integer.BYTES + topicBytes + Integer.BYTES);
         out.putShort((short) 0).putInt(topics.size());
         for (List<AssignedPartition> topic : topics) {
@@ -69,7 +72,8 @@ final class ConsumerFormat {
         for (int topics = in.getInt(); topics > 0; topics--) {
             byte[] name = new byte[Short.toUnsignedInt(in.getShort())];
             in.get(name);
-            List<Integer> numbers = all.computeIfAbsent(NameEscaping.escape(new String(name, StandardCharsets.UTF_8)), absent -> new ArrayList<>());
+            List<Integer> numbers = all.computeIfAbsent(
+                    NameEscaping.escape(new String(name, StandardCharsets.UTF_8)), absent -> new ArrayList<>());
             for (int count = in.getInt(); count > 0; count--) {
                 numbers.add(in.getInt());
             }
@@ -89,7 +93,9 @@ final class ConsumerFormat {
         try {
             return reader.apply(ByteBuffer.wrap(bytes));
         } catch (BufferUnderflowException truncated) {
-            throw new GroupException(GroupError.INCONSISTENT_GROUP_PROTOCOL, what + ": " + bytes.length + " bytes in an unknown format (expected: the consumer protocol's)");
+            throw new GroupException(
+                    GroupError.INCONSISTENT_GROUP_PROTOCOL,
+                    what + ": " + bytes.length + " bytes in an unknown format (expected: the consumer protocol's)");
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.ternmq.coordinator;
 
-import io.ternmq.protocol.member.GroupState;
 import io.ternmq.coordinator.GroupRequest.AdmitCommit;
 import io.ternmq.coordinator.GroupRequest.DescribeCoordinated;
 import io.ternmq.coordinator.GroupRequest.MemberRef;
@@ -13,6 +12,7 @@ import io.ternmq.node.ShardRouter;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.PartitionDirectory;
 import io.ternmq.node.messaging.TopicPartitions;
+import io.ternmq.protocol.member.GroupState;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;

@@ -32,24 +32,38 @@ final class GroupConversion {
             // A cooperative member confirms a revocation only by its next join.
             Set<AssignedPartition> revoking = existing(ConsumerFormat.owned(member), byTopic);
             revoking.removeAll(assigned);
-            members.add(new IncrementalMember(member.identity(), Wish.of(member), new Ownership(state.epoch(), state.epoch(), assigned, revoking), assigned, member.with(Share.NONE)));
+            members.add(new IncrementalMember(
+                    member.identity(),
+                    Wish.of(member),
+                    new Ownership(state.epoch(), state.epoch(), assigned, revoking),
+                    assigned,
+                    member.with(Share.NONE)));
         }
         return new IncrementalGroup(state, members, topics, nowMs);
     }
 
     /** Throws if the member depends on its own assignor, which the coordinator's would replace. */
     static void requirePlainConsumer(String protocolType, ClassicMember member) {
-        if (!protocolType.equals(GroupState.CONSUMER) || member.supports(STREAMS_ASSIGNOR) || ConsumerFormat.hasUserData(member.share().assignment())) {
-            throw new GroupException(GroupError.INCONSISTENT_GROUP_PROTOCOL,
-                    "protocols: " + member.protocols().stream().map(Protocol::name).toList() + " of type '" + protocolType + "' (expected: a consumer's assignor without user data, to mix group protocols)");
+        if (!protocolType.equals(GroupState.CONSUMER)
+                || member.supports(STREAMS_ASSIGNOR)
+                || ConsumerFormat.hasUserData(member.share().assignment())) {
+            throw new GroupException(
+                    GroupError.INCONSISTENT_GROUP_PROTOCOL,
+                    "protocols: "
+                            + member.protocols().stream().map(Protocol::name).toList() + " of type '" + protocolType
+                            + "' (expected: a consumer's assignor without user data, to mix group protocols)");
         }
     }
 
-    private static Set<AssignedPartition> existing(Map<String, List<Integer>> partitions, Function<String, List<AssignedPartition>> byTopic) {
+    private static Set<AssignedPartition> existing(
+            Map<String, List<Integer>> partitions, Function<String, List<AssignedPartition>> byTopic) {
         Set<AssignedPartition> found = new HashSet<>();
         partitions.forEach((topic, numbers) -> {
             List<AssignedPartition> all = byTopic.apply(topic);
-            numbers.stream().filter(number -> number >= 0 && number < all.size()).map(all::get).forEach(found::add);
+            numbers.stream()
+                    .filter(number -> number >= 0 && number < all.size())
+                    .map(all::get)
+                    .forEach(found::add);
         });
         return found;
     }
@@ -59,13 +73,23 @@ final class GroupConversion {
      * be stable first, because a classic group has one generation, and would fence the members of earlier epochs.
      */
     static GroupMachine toClassicIfDue(GroupMachine machine, long nowMs) {
-        if (!(machine instanceof IncrementalGroup group) || group.members().stream().anyMatch(member -> member.classic() == null) || group.state().phase() != GroupState.Phase.STABLE) {
+        if (!(machine instanceof IncrementalGroup group)
+                || group.members().stream().anyMatch(member -> member.classic() == null)
+                || group.state().phase() != GroupState.Phase.STABLE) {
             return machine;
         }
         List<ClassicMember> members = group.members().stream()
-                .map(member -> Objects.requireNonNull(member.classic()).with(new Share(ConsumerFormat.assignment(member.ownership().assigned()), member.partitions())))
+                .map(member -> Objects.requireNonNull(member.classic())
+                        .with(new Share(
+                                ConsumerFormat.assignment(member.ownership().assigned()), member.partitions())))
                 .toList();
-        var state = new GroupState(GroupState.Type.CLASSIC, GroupState.Phase.PREPARING_REBALANCE, group.state().epoch(), GroupState.CONSUMER, "", "");
+        var state = new GroupState(
+                GroupState.Type.CLASSIC,
+                GroupState.Phase.PREPARING_REBALANCE,
+                group.state().epoch(),
+                GroupState.CONSUMER,
+                "",
+                "");
         return new ClassicGroup(state, members, nowMs);
     }
 }

@@ -26,7 +26,9 @@ final class GroupException extends RuntimeException {
     }
 
     static GroupException illegalGeneration(int current, int given) {
-        return new GroupException(GroupError.ILLEGAL_GENERATION, "the group is in generation " + current + ", not " + given + "; join it again");
+        return new GroupException(
+                GroupError.ILLEGAL_GENERATION,
+                "the group is in generation " + current + ", not " + given + "; join it again");
     }
 
     GroupError error() {

@@ -1,10 +1,10 @@
 package io.ternmq.coordinator;
 
-import io.ternmq.protocol.member.GroupState;
 import io.ternmq.broker.request.Client;
 import io.ternmq.coordinator.ClassicMember.Protocol;
 import io.ternmq.coordinator.ClassicMember.Share;
 import io.ternmq.node.ServiceRequest;
+import io.ternmq.protocol.member.GroupState;
 import io.ternmq.protocol.request.Callback;
 import java.util.List;
 import java.util.Map;

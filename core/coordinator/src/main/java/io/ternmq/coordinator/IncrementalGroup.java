@@ -1,12 +1,12 @@
 package io.ternmq.coordinator;
 
-import io.ternmq.protocol.member.GroupState;
-import io.ternmq.protocol.member.GroupState.Phase;
 import io.ternmq.coordinator.GroupRequest.AdmitCommit;
 import io.ternmq.coordinator.GroupRequest.MemberRef;
 import io.ternmq.coordinator.GroupRequest.RenewIncremental;
 import io.ternmq.coordinator.IncrementalMember.Ownership;
 import io.ternmq.coordinator.IncrementalMember.Wish;
+import io.ternmq.protocol.member.GroupState;
+import io.ternmq.protocol.member.GroupState.Phase;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -67,7 +67,8 @@ final class IncrementalGroup implements GroupMachine {
         long deadlineMs() {
             ClassicMember classic = member.classic();
             int timeoutMs = classic == null ? SESSION_TIMEOUT_MS : classic.sessionTimeoutMs();
-            return Math.min(Math.min(seenMs + timeoutMs, joinDeadlineMs),
+            return Math.min(
+                    Math.min(seenMs + timeoutMs, joinDeadlineMs),
                     member.ownership().revoking().isEmpty()
                             ? NO_DEADLINE
                             : revokingSinceMs + member.wish().rebalanceTimeoutMs());
@@ -91,7 +92,8 @@ final class IncrementalGroup implements GroupMachine {
     }
 
     private boolean isSettled(IncrementalMember member) {
-        return member.ownership().epoch() == epoch && member.ownership().revoking().isEmpty()
+        return member.ownership().epoch() == epoch
+                && member.ownership().revoking().isEmpty()
                 && member.ownership().assigned().size() == member.target().size();
     }
 
@@ -184,7 +186,8 @@ final class IncrementalGroup implements GroupMachine {
                 origin.identity(who.id().isEmpty() ? origin.uniqueId() : who.id(), who.instanceId(), nowMs),
                 known == null ? Wish.NONE : known.member.wish(),
                 Ownership.NONE,
-                known == null ? Set.of() : known.member.target(), null);
+                known == null ? Set.of() : known.member.target(),
+                null);
     }
 
     private static Wish updated(Wish wish, RenewIncremental request, List<String> matches) {
@@ -253,8 +256,8 @@ final class IncrementalGroup implements GroupMachine {
         for (int i = 0; i < ordered.size(); i++) {
             IncrementalMember member = ordered.get(i).member;
             if (!member.target().equals(targets.get(i))) {
-                ordered.get(i).member =
-                        new IncrementalMember(member.identity(), member.wish(), member.ownership(), targets.get(i), member.classic());
+                ordered.get(i).member = new IncrementalMember(
+                        member.identity(), member.wish(), member.ownership(), targets.get(i), member.classic());
                 hasChanged = true;
             }
         }
@@ -336,7 +339,10 @@ final class IncrementalGroup implements GroupMachine {
     /** Returns whether the member has an epoch to enter, or partitions to give up or to take. */
     boolean canAdvance(Session session) {
         Ownership own = session.member.ownership();
-        return !isSettled(session.member) && (own.epoch() != epoch || !own.revoking().isEmpty() || !own.assigned().containsAll(freeTarget(session)));
+        return !isSettled(session.member)
+                && (own.epoch() != epoch
+                        || !own.revoking().isEmpty()
+                        || !own.assigned().containsAll(freeTarget(session)));
     }
 
     private Session findIncremental(MemberRef who) {

@@ -66,7 +66,9 @@ final class IncrementalHeartbeat {
         }
         coordinator.run(client, request.group(), callback, (stored, reply, nowMs) -> {
             Function<IncrementalGroup, RenewedMember> renew = group -> group.heartbeat(request, matches, origin, nowMs);
-            RenewedMember member = request.epoch() == 0 ? stored.joinIncremental(renew, nowMs) : renew.apply(stored.incrementalOf(request.member().id()));
+            RenewedMember member = request.epoch() == 0
+                    ? stored.joinIncremental(renew, nowMs)
+                    : renew.apply(stored.incrementalOf(request.member().id()));
             reply.accept(GroupReply.of(member));
             String regex = stored.incrementalOf(member.memberId()).takeOutdatedRegex(member.memberId());
             if (regex != null) {

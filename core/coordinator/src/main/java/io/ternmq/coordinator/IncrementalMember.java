@@ -17,7 +17,12 @@ import org.jspecify.annotations.Nullable;
  * @param target the partitions that it should own in the group's epoch
  * @param classic its last join, without a share, if it uses the classic protocol; never before feature level V0_2
  */
-public record IncrementalMember(MemberIdentity identity, Wish wish, Ownership ownership, Set<AssignedPartition> target, @Nullable ClassicMember classic)
+public record IncrementalMember(
+        MemberIdentity identity,
+        Wish wish,
+        Ownership ownership,
+        Set<AssignedPartition> target,
+        @Nullable ClassicMember classic)
         implements MemberState {
 
     /**
@@ -112,6 +117,7 @@ public record IncrementalMember(MemberIdentity identity, Wish wish, Ownership ow
                         in.string(),
                         MemberRows.readNames(in)),
                 new Ownership(in.intValue(), in.intValue(), AssignedPartition.decode(in), AssignedPartition.decode(in)),
-                AssignedPartition.decode(in), in.isAtEnd() ? null : ClassicMember.decode(identity, Map.of(), in));
+                AssignedPartition.decode(in),
+                in.isAtEnd() ? null : ClassicMember.decode(identity, Map.of(), in));
     }
 }

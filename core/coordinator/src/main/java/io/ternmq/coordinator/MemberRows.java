@@ -1,8 +1,8 @@
 package io.ternmq.coordinator;
 
 import io.ternmq.broker.member.CoordinatedMember;
-import io.ternmq.protocol.member.GroupState;
 import io.ternmq.broker.member.StoredMember;
+import io.ternmq.protocol.member.GroupState;
 import io.ternmq.shard.record.RecordInput;
 import io.ternmq.shard.record.RecordOutput;
 import java.util.Collection;

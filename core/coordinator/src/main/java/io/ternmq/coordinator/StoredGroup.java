@@ -137,7 +137,10 @@ final class StoredGroup {
     }
 
     private GroupException otherProtocol(GroupError error, String detail) {
-        return new GroupException(error, "the group '" + name + "' has members with group.protocol=" + machine.state().type().label() + "; stop them first" + detail);
+        return new GroupException(
+                error,
+                "the group '" + name + "' has members with group.protocol="
+                        + machine.state().type().label() + "; stop them first" + detail);
     }
 
     /** Returns the group for a client that claims to be a member with the incremental protocol. */
@@ -150,7 +153,9 @@ final class StoredGroup {
 
     /** Returns the group for a client that claims to be a member with the classic protocol. */
     ClassicRequests classicRequests() {
-        return machine instanceof IncrementalGroup incremental ? new ClassicAdapter(incremental) : (ClassicGroup) machine;
+        return machine instanceof IncrementalGroup incremental
+                ? new ClassicAdapter(incremental)
+                : (ClassicGroup) machine;
     }
 
     /** The group was admitted, so its creation has met a limit or an unfinished deletion. */

@@ -157,7 +157,9 @@ class ClassicGroupTest {
                 .map(member -> (ClassicMember) MemberRows.decode(GroupState.Type.CLASSIC, MemberRows.encode(member)))
                 .toList();
         group = new ClassicGroup(
-                CoordinatedMembers.GROUP_STATE.encode(group.state(), FeatureLevel.V0_1).decode(CoordinatedMembers.GROUP_STATE.key("g")),
+                CoordinatedMembers.GROUP_STATE
+                        .encode(group.state(), FeatureLevel.V0_1)
+                        .decode(CoordinatedMembers.GROUP_STATE.key("g")),
                 stored,
                 nowMs);
     }

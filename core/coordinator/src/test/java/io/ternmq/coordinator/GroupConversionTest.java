@@ -38,9 +38,19 @@ class GroupConversionTest {
     private int ids;
     private long nowMs;
 
-    private enum Kind { EAGER, COOPERATIVE, INCREMENTAL }
+    private enum Kind {
+        EAGER,
+        COOPERATIVE,
+        INCREMENTAL
+    }
 
-    private enum Next { JOIN, WAIT, SYNC, REVOKE, HEARTBEAT }
+    private enum Next {
+        JOIN,
+        WAIT,
+        SYNC,
+        REVOKE,
+        HEARTBEAT
+    }
 
     /** One run of a client. It takes partitions at once, and gives them up in a later step. */
     private final class Client {
@@ -72,12 +82,18 @@ class GroupConversionTest {
                     join();
                 } else if (next == Next.SYNC) {
                     next = Next.WAIT;
-                    classic().sync(new SyncClassic("g", ref(), epoch, "consumer", "any", shares), orRejoin(synced -> take(numbers(synced.assignment()))), nowMs);
+                    classic()
+                            .sync(
+                                    new SyncClassic("g", ref(), epoch, "consumer", "any", shares),
+                                    orRejoin(synced -> take(numbers(synced.assignment()))),
+                                    nowMs);
                 } else if (next == Next.HEARTBEAT) {
                     classic().heartbeat(ref(), epoch, nowMs);
                 }
             } catch (GroupException rejection) {
-                assertThat(rejection.error()).as("no running member is fenced").isEqualTo(GroupError.REBALANCE_IN_PROGRESS);
+                assertThat(rejection.error())
+                        .as("no running member is fenced")
+                        .isEqualTo(GroupError.REBALANCE_IN_PROGRESS);
                 next = Next.JOIN;
             }
             group = GroupConversion.toClassicIfDue(group, nowMs);
@@ -88,12 +104,17 @@ class GroupConversionTest {
                 owned.clear();
             }
             next = Next.WAIT;
-            classic().join(joinRequest(ref(), subscription(owned)), origin(), orRejoin(joined -> {
-                id = joined.memberId();
-                epoch = joined.generation();
-                shares = assign(joined);
-                next = epoch < 0 ? Next.JOIN : Next.SYNC;
-            }), nowMs);
+            classic()
+                    .join(
+                            joinRequest(ref(), subscription(owned)),
+                            origin(),
+                            orRejoin(joined -> {
+                                id = joined.memberId();
+                                epoch = joined.generation();
+                                shares = assign(joined);
+                                next = epoch < 0 ? Next.JOIN : Next.SYNC;
+                            }),
+                            nowMs);
             if (epoch < 0 && next == Next.JOIN) {
                 join();
             }
@@ -111,11 +132,23 @@ class GroupConversionTest {
                 group = GroupConversion.toIncremental(classic, topics, nowMs);
                 classic.abort(GroupException.rebalancing());
             }
-            var request = new RenewIncremental("g", ref(), withEpoch, TIMEOUT_MS, null, null, List.of("a"), null, Map.of(topics.partitions("a").get(0).topicId(), owned));
+            var request = new RenewIncremental(
+                    "g",
+                    ref(),
+                    withEpoch,
+                    TIMEOUT_MS,
+                    null,
+                    null,
+                    List.of("a"),
+                    null,
+                    Map.of(topics.partitions("a").get(0).topicId(), owned));
             RenewedMember renewed = ((IncrementalGroup) group).heartbeat(request, List.of(), origin(), nowMs);
             id = renewed.memberId();
             epoch = renewed.epoch();
-            take(Stream.ofNullable(renewed.assignment()).flatMap(Set::stream).map(AssignedPartition::number).collect(Collectors.toSet()));
+            take(Stream.ofNullable(renewed.assignment())
+                    .flatMap(Set::stream)
+                    .map(AssignedPartition::number)
+                    .collect(Collectors.toSet()));
         }
 
         void take(Set<Integer> partitions) {
@@ -142,7 +175,16 @@ class GroupConversionTest {
     }
 
     private static JoinClassic joinRequest(MemberRef who, byte[] subscription) {
-        return new JoinClassic("g", who, TIMEOUT_MS, TIMEOUT_MS, "consumer", List.of(new Protocol("any", subscription)), List.of("a"), true, true);
+        return new JoinClassic(
+                "g",
+                who,
+                TIMEOUT_MS,
+                TIMEOUT_MS,
+                "consumer",
+                List.of(new Protocol("any", subscription)),
+                List.of("a"),
+                true,
+                true);
     }
 
     /** A cooperative assignor: it withholds a partition that another member still owns. */
@@ -150,14 +192,25 @@ class GroupConversionTest {
         Map<String, Set<AssignedPartition>> byMember = new HashMap<>();
         for (int i = 0; i < topics.partitions("a").size() && !joined.members().isEmpty(); i++) {
             AssignedPartition partition = topics.partitions("a").get(i);
-            List<String> sorted = joined.members().stream().map(JoinedGeneration.Subscriber::id).sorted().toList();
+            List<String> sorted = joined.members().stream()
+                    .map(JoinedGeneration.Subscriber::id)
+                    .sorted()
+                    .toList();
             String id = sorted.get(i % sorted.size());
-            if (group.members().stream().filter(other -> !other.identity().id().equals(id)).noneMatch(other -> ConsumerFormat.owned((ClassicMember) other).getOrDefault("a", List.of()).contains(partition.number()))) {
+            if (group.members().stream()
+                    .filter(other -> !other.identity().id().equals(id))
+                    .noneMatch(other -> ConsumerFormat.owned((ClassicMember) other)
+                            .getOrDefault("a", List.of())
+                            .contains(partition.number()))) {
                 byMember.computeIfAbsent(id, absent -> new HashSet<>()).add(partition);
             }
         }
         Map<String, Share> shares = new HashMap<>();
-        byMember.forEach((id, own) -> shares.put(id, new Share(ConsumerFormat.assignment(own), Map.of("a", own.stream().map(AssignedPartition::number).toList()))));
+        byMember.forEach((id, own) -> shares.put(
+                id,
+                new Share(
+                        ConsumerFormat.assignment(own),
+                        Map.of("a", own.stream().map(AssignedPartition::number).toList()))));
         return shares;
     }
 
@@ -172,12 +225,17 @@ class GroupConversionTest {
 
     private static Set<Integer> numbers(byte[] assignment) {
         int headerBytes = 13;
-        return IntStream.iterate(headerBytes, at -> at < assignment.length - Integer.BYTES, at -> at + Integer.BYTES).mapToObj(at -> ByteBuffer.wrap(assignment).getInt(at)).collect(Collectors.toSet());
+        return IntStream.iterate(headerBytes, at -> at < assignment.length - Integer.BYTES, at -> at + Integer.BYTES)
+                .mapToObj(at -> ByteBuffer.wrap(assignment).getInt(at))
+                .collect(Collectors.toSet());
     }
 
     private void failOver() {
         if (group instanceof IncrementalGroup) {
-            List<IncrementalMember> stored = group.members().stream().map(member -> (IncrementalMember) MemberRows.decode(GroupState.Type.INCREMENTAL, MemberRows.encode(member))).toList();
+            List<IncrementalMember> stored = group.members().stream()
+                    .map(member -> (IncrementalMember)
+                            MemberRows.decode(GroupState.Type.INCREMENTAL, MemberRows.encode(member)))
+                    .toList();
             group = new IncrementalGroup(group.state(), stored, topics, nowMs);
         }
     }
@@ -190,7 +248,8 @@ class GroupConversionTest {
     void noPartitionIsOwnedTwiceWhileMembersRestartWithOtherProtocols(@ForAll long seed) {
         var random = new Random(seed);
         group = new ClassicGroup(GroupState.UNUSED, List.of(), 0);
-        List<Client> clients = new ArrayList<>(List.of(new Client(Kind.COOPERATIVE, null), new Client(Kind.EAGER, null), new Client(Kind.EAGER, "static")));
+        List<Client> clients = new ArrayList<>(List.of(
+                new Client(Kind.COOPERATIVE, null), new Client(Kind.EAGER, null), new Client(Kind.EAGER, "static")));
         for (int step = 0; step < 300; step++) {
             int index = random.nextInt(clients.size());
             Client client = clients.get(index);
@@ -207,7 +266,8 @@ class GroupConversionTest {
         settle(clients);
 
         assertThat(group.state().phase()).isEqualTo(GroupState.Phase.STABLE);
-        assertThat(group instanceof IncrementalGroup).isEqualTo(clients.stream().anyMatch(each -> each.kind == Kind.INCREMENTAL));
+        assertThat(group instanceof IncrementalGroup)
+                .isEqualTo(clients.stream().anyMatch(each -> each.kind == Kind.INCREMENTAL));
         assertThat(clients.stream().flatMap(each -> each.owned.stream())).doesNotHaveDuplicates();
         if (group instanceof IncrementalGroup) {
             assertThat(clients).allMatch(each -> each.owned.size() == 2);
@@ -221,7 +281,8 @@ class GroupConversionTest {
         settle(List.of(stuck));
         settle(List.of(waiting));
         for (; nowMs < TIMEOUT_MS; nowMs += 1_000) {
-            assertThatThrownBy(() -> classic().heartbeat(stuck.ref(), stuck.epoch, nowMs)).hasMessageContaining("rebalancing");
+            assertThatThrownBy(() -> classic().heartbeat(stuck.ref(), stuck.epoch, nowMs))
+                    .hasMessageContaining("rebalancing");
         }
         group.checkCommit(new AdmitCommit("g", stuck.ref(), stuck.epoch, Map.of()), nowMs);
         assertThat(waiting.owned).isEmpty();
@@ -236,7 +297,9 @@ class GroupConversionTest {
     void aTruncatedSubscriptionAddsNoMember() {
         new Client(Kind.INCREMENTAL, null).step();
 
-        assertThatThrownBy(() -> classic().join(joinRequest(new MemberRef("", null), new byte[3]), origin(), reply -> {}, 0)).hasMessageContaining("subscription: 3 bytes");
+        assertThatThrownBy(() ->
+                        classic().join(joinRequest(new MemberRef("", null), new byte[3]), origin(), reply -> {}, 0))
+                .hasMessageContaining("subscription: 3 bytes");
         assertThat(group.size()).isOne();
     }
 
@@ -247,6 +310,7 @@ class GroupConversionTest {
         client.shares = Map.of(client.id, new Share(new byte[] {0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 7}, Map.of()));
         client.step();
 
-        assertThatThrownBy(() -> GroupConversion.toIncremental((ClassicGroup) group, topics, 0)).hasMessageContaining("without user data");
+        assertThatThrownBy(() -> GroupConversion.toIncremental((ClassicGroup) group, topics, 0))
+                .hasMessageContaining("without user data");
     }
 }

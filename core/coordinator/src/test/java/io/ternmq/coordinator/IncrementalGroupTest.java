@@ -119,8 +119,9 @@ class IncrementalGroupTest {
     }
 
     private void failOver() {
-        GroupState state =
-                CoordinatedMembers.GROUP_STATE.encode(group.state(), FeatureLevel.V0_1).decode(CoordinatedMembers.GROUP_STATE.key("g"));
+        GroupState state = CoordinatedMembers.GROUP_STATE
+                .encode(group.state(), FeatureLevel.V0_1)
+                .decode(CoordinatedMembers.GROUP_STATE.key("g"));
         List<IncrementalMember> stored = group.members().stream()
                 .map(member -> (IncrementalMember) MemberRows.decode(state.type(), MemberRows.encode(member)))
                 .toList();

@@ -51,7 +51,8 @@ final class KafkaApis {
         ShareApis.addTo(table, messaging, topics, brokers, shareMembers);
         table.addFeature("group.version", 1);
         table.addFeature("share.version", 1);
-        ClusterApis.addTo(table, topics, brokers, backend.storage(), messaging.node().clock());
+        ClusterApis.addTo(
+                table, topics, brokers, backend.storage(), messaging.node().clock());
         return table;
     }
 }

@@ -56,7 +56,8 @@ public final class KafkaServer implements AutoCloseable {
     public record Backend(
             Messaging messaging,
             AdminEntry admin,
-            ListenerDirectory listeners, NodeStorage storage,
+            ListenerDirectory listeners,
+            NodeStorage storage,
             int brokerId,
             boolean isCluster,
             BooleanSupplier isAvailable) {}

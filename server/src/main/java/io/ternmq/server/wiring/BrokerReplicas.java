@@ -22,14 +22,26 @@ public final class BrokerReplicas {
             return new ShardReplicas(shard, List.of(), List.of(), null);
         }
         LeaderView view = shard == 0 ? node.leaderView() : null;
-        return new ShardReplicas(shard, ids(node.members()), ids(node.inSyncMembers()), view == null ? null : quorum(view));
+        return new ShardReplicas(
+                shard, ids(node.members()), ids(node.inSyncMembers()), view == null ? null : quorum(view));
     }
 
     private static Quorum quorum(LeaderView view) {
         int leader = KafkaListener.brokerId(view.leader());
-        Stream<ReplicaProgress> followers = view.followers().stream().map(each -> new ReplicaProgress(KafkaListener.brokerId(each.address()), Math.max(0, view.end() - each.behind()), each.silentMs(), each.behind() == 0 ? 0 : each.behindMs()));
+        Stream<ReplicaProgress> followers = view.followers().stream()
+                .map(each -> new ReplicaProgress(
+                        KafkaListener.brokerId(each.address()),
+                        Math.max(0, view.end() - each.behind()),
+                        each.silentMs(),
+                        each.behind() == 0 ? 0 : each.behindMs()));
         ReplicaMove move = view.move();
-        return new Quorum(leader, view.term(), view.committed(), Stream.concat(Stream.of(new ReplicaProgress(leader, view.end(), 0, 0)), followers).toList(), move == null ? null : new Move(move.shard(), ids(move.added()), ids(move.removed())));
+        return new Quorum(
+                leader,
+                view.term(),
+                view.committed(),
+                Stream.concat(Stream.of(new ReplicaProgress(leader, view.end(), 0, 0)), followers)
+                        .toList(),
+                move == null ? null : new Move(move.shard(), ids(move.added()), ids(move.removed())));
     }
 
     private static List<Integer> ids(List<NodeAddress> nodes) {

@@ -39,7 +39,8 @@ public final class KafkaListener implements AutoCloseable {
         var backend = new KafkaServer.Backend(
                 services.messaging(),
                 services.admin(),
-                services.listeners(), new NodeStorage(runtime.node(), runtime.plan().dataDirectory()),
+                services.listeners(),
+                new NodeStorage(runtime.node(), runtime.plan().dataDirectory()),
                 nodeAddress == null ? 0 : brokerId(nodeAddress),
                 nodeAddress != null,
                 isAvailable);

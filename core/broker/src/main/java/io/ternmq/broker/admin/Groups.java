@@ -8,9 +8,9 @@ import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.CoordinatedMember;
-import io.ternmq.protocol.member.GroupState;
 import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.protocol.member.Connection;
+import io.ternmq.protocol.member.GroupState;
 import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.PartitionMap;
@@ -269,7 +269,8 @@ public final class Groups implements GroupAdmin {
                 group.retryMax(),
                 delays(group),
                 group.attributes(),
-                List.copyOf(topics.values()), kafkaGroup(group.name()));
+                List.copyOf(topics.values()),
+                kafkaGroup(group.name()));
     }
 
     private GroupView.@Nullable KafkaGroup kafkaGroup(String group) {

@@ -105,7 +105,9 @@ public final class Members implements MemberAdmin {
                 member.address(),
                 "KAFKA",
                 0,
-                Instant.ofEpochMilli(member.sinceMs()), addresses(member.address()), member.clientId());
+                Instant.ofEpochMilli(member.sinceMs()),
+                addresses(member.address()),
+                member.clientId());
     }
 
     private @Nullable List<String> addresses(String address) {

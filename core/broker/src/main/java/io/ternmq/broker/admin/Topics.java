@@ -451,7 +451,9 @@ public final class Topics implements TopicAdmin {
         Map<String, List<Long>> all = new HashMap<>();
         for (Topic topic : shard.catalog().topics()) {
             if (isWanted.test(topic.name()) && shard.principal().mayViewTopic(topic.name())) {
-                all.put(topic.name(), estimates(topic, queueId -> 0).mapToObj(Math::round).toList());
+                all.put(
+                        topic.name(),
+                        estimates(topic, queueId -> 0).mapToObj(Math::round).toList());
             }
         }
         return all;

@@ -1,7 +1,7 @@
 package io.ternmq.broker.legacy;
 
-import io.ternmq.protocol.member.GroupState;
 import io.ternmq.protocol.legacy.LegacyText;
+import io.ternmq.protocol.member.GroupState;
 import io.ternmq.shard.record.RecordInput;
 import io.ternmq.shard.record.RecordOutput;
 import java.util.Base64;

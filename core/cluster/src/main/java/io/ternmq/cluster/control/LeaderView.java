@@ -12,4 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param end the index after the leader's last entry
  * @param move the move in progress, which only the leader of the metadata shard knows; otherwise null
  */
-public record LeaderView(NodeAddress leader, long term, long committed, long end, List<FollowerView> followers, @Nullable ReplicaMove move) {}
+public record LeaderView(
+        NodeAddress leader,
+        long term,
+        long committed,
+        long end,
+        List<FollowerView> followers,
+        @Nullable ReplicaMove move) {}

@@ -43,7 +43,8 @@ public final class ListenerDirectory {
     private final NanoClock clock;
     private final Table known;
     private volatile @Nullable Listener own;
-    private volatile IntFunction<ShardReplicas> localView = shard -> new ShardReplicas(shard, List.of(), List.of(), null);
+    private volatile IntFunction<ShardReplicas> localView =
+            shard -> new ShardReplicas(shard, List.of(), List.of(), null);
 
     /**
      * The nodes that store a shard, by the ids of their listeners.
@@ -51,7 +52,11 @@ public final class ListenerDirectory {
      * @param inSync those that keep up with the leader
      * @param quorum null unless the leader of the metadata shard reports on that shard
      */
-    public record ShardReplicas(int shard, List<Integer> members, List<Integer> inSync, @Nullable Quorum quorum) {}
+    public record ShardReplicas(
+            int shard,
+            List<Integer> members,
+            List<Integer> inSync,
+            @Nullable Quorum quorum) {}
 
     /**
      * What only the leader of the metadata shard knows.
@@ -60,7 +65,12 @@ public final class ListenerDirectory {
      * @param replicas the leader and its followers
      * @param move the change of any shard's replicas that is in progress; null if there is none
      */
-    public record Quorum(int leader, long term, long committed, List<ReplicaProgress> replicas, @Nullable Move move) {}
+    public record Quorum(
+            int leader,
+            long term,
+            long committed,
+            List<ReplicaProgress> replicas,
+            @Nullable Move move) {}
 
     /**
      * @param end the index after its last entry in the Raft log

@@ -26,7 +26,11 @@ public final class NodeStorage {
         @Override
         public void execute(LocalShard shard, Client client, Callback<Map<String, List<Long>>> callback) {
             client.principal().requireRead();
-            shard.adminExecutor().submit(client, admin -> admin.topics().queueBytes(name -> topics == null || topics.contains(name)), callback);
+            shard.adminExecutor()
+                    .submit(
+                            client,
+                            admin -> admin.topics().queueBytes(name -> topics == null || topics.contains(name)),
+                            callback);
         }
 
         @Override
@@ -47,7 +51,10 @@ public final class NodeStorage {
 
     public void volume(Caller caller, Consumer<Volume> result) {
         node.offload(() -> {
-            var volume = new Volume(directory.toString(), directory.toFile().getTotalSpace(), directory.toFile().getUsableSpace());
+            var volume = new Volume(
+                    directory.toString(),
+                    directory.toFile().getTotalSpace(),
+                    directory.toFile().getUsableSpace());
             caller.callerLoop().execute(() -> result.accept(volume));
         });
     }
@@ -57,7 +64,8 @@ public final class NodeStorage {
      *
      * @param topics null for all
      */
-    public void queueBytes(Caller caller, int shard, @Nullable Set<String> topics, Callback<Map<String, List<Long>>> callback) {
+    public void queueBytes(
+            Caller caller, int shard, @Nullable Set<String> topics, Callback<Map<String, List<Long>>> callback) {
         var unused = node.router().shard(shard).call(caller, new MeasureQueues(topics), callback);
     }
 }

@@ -42,11 +42,11 @@ public record GroupState(Type type, Phase phase, int epoch, String protocolType,
         /** Returns Kafka's name. */
         public String label() {
             return switch (this) {
-            case EMPTY -> "Empty";
-            case PREPARING_REBALANCE -> "PreparingRebalance";
-            case COMPLETING_REBALANCE -> "CompletingRebalance";
-            case RECONCILING -> "Reconciling";
-            case STABLE -> "Stable";
+                case EMPTY -> "Empty";
+                case PREPARING_REBALANCE -> "PreparingRebalance";
+                case COMPLETING_REBALANCE -> "CompletingRebalance";
+                case RECONCILING -> "Reconciling";
+                case STABLE -> "Stable";
             };
         }
     }

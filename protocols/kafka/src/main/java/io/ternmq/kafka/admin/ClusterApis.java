@@ -17,13 +17,17 @@ import org.agrona.concurrent.EpochClock;
 public final class ClusterApis {
     private ClusterApis() {}
 
-    public static void addTo(ApiTable table, KafkaTopics topics, KafkaBrokers brokers, NodeStorage storage, EpochClock clock) {
+    public static void addTo(
+            ApiTable table, KafkaTopics topics, KafkaBrokers brokers, NodeStorage storage, EpochClock clock) {
         var reassignments = new ReassignmentHandlers(topics, brokers);
         table.add(DescribeLogDirsApi.API, new DescribeLogDirsHandler(topics, brokers, storage));
         table.add(DescribeQuorumApi.API, new DescribeQuorumHandler(brokers, clock));
         table.add(ListPartitionReassignmentsApi.API, reassignments::list);
         table.add(AlterPartitionReassignmentsApi.API, reassignments::alter);
         // Kafka's quotas cannot be set, so there are none.
-        table.add(DescribeClientQuotasApi.API, (request, exchange) -> exchange.respond(new DescribeClientQuotasApi.Response(0, KafkaError.NONE, null, List.of())));
+        table.add(
+                DescribeClientQuotasApi.API,
+                (request, exchange) ->
+                        exchange.respond(new DescribeClientQuotasApi.Response(0, KafkaError.NONE, null, List.of())));
     }
 }

@@ -23,7 +23,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Reports the data directory, with the partitions of which Metadata names this broker as a replica. */
-record DescribeLogDirsHandler(KafkaTopics topics, KafkaBrokers brokers, NodeStorage storage) implements ApiHandler<Request, Response> {
+record DescribeLogDirsHandler(KafkaTopics topics, KafkaBrokers brokers, NodeStorage storage)
+        implements ApiHandler<Request, Response> {
 
     @Override
     public void handle(Request request, KafkaExchange<Response> exchange) {
@@ -38,36 +39,47 @@ record DescribeLogDirsHandler(KafkaTopics topics, KafkaBrokers brokers, NodeStor
         for (int shard = 0; shard < topics.directory().shardCount(); shard++) {
             measure(client, shard, wanted, results.reserve(byShard));
         }
-        results.whenComplete(() -> storage.volume(client, volume -> client.guard(() -> {
-            List<Topic> sizes = topics.directory().all().stream()
-                    .filter(topic -> client.principal().mayViewTopic(topic.name()))
-                    .map(topic -> sizes(topic, wanted, byShard))
-                    .filter(topic -> !topic.partitions().isEmpty())
-                    .toList();
-            var directory = new Directory(KafkaError.NONE, volume.path(), sizes, volume.totalBytes(), volume.usableBytes());
-            exchange.respond(new Response(0, KafkaError.NONE, List.of(directory)));
-        })));
+        results.whenComplete(() -> storage.volume(
+                client,
+                volume -> client.guard(() -> {
+                    List<Topic> sizes = topics.directory().all().stream()
+                            .filter(topic -> client.principal().mayViewTopic(topic.name()))
+                            .map(topic -> sizes(topic, wanted, byShard))
+                            .filter(topic -> !topic.partitions().isEmpty())
+                            .toList();
+                    var directory = new Directory(
+                            KafkaError.NONE, volume.path(), sizes, volume.totalBytes(), volume.usableBytes());
+                    exchange.respond(new Response(0, KafkaError.NONE, List.of(directory)));
+                })));
     }
 
     /** A shard that fails is left out, like Kafka's offline partitions. */
-    private void measure(KafkaConnection client, int shard, PartitionSelection wanted, Consumer<Optional<Map<String, List<Long>>>> result) {
+    private void measure(
+            KafkaConnection client,
+            int shard,
+            PartitionSelection wanted,
+            Consumer<Optional<Map<String, List<Long>>>> result) {
         if (!brokers.replicas(client, shard).all().contains(brokers.own(client).id())) {
             result.accept(Optional.empty());
             return;
         }
-        storage.queueBytes(client, shard, wanted.topics(), Callback.of(bytes -> result.accept(Optional.of(bytes)), failure -> {
-            client.warn("log directories", "shard " + shard + " did not report its sizes: " + failure.detail());
-            result.accept(Optional.empty());
-        }));
+        storage.queueBytes(
+                client, shard, wanted.topics(), Callback.of(bytes -> result.accept(Optional.of(bytes)), failure -> {
+                    client.warn("log directories", "shard " + shard + " did not report its sizes: " + failure.detail());
+                    result.accept(Optional.empty());
+                }));
     }
 
-    private static Topic sizes(TopicPartitions topic, PartitionSelection wanted, List<Optional<Map<String, List<Long>>>> byShard) {
+    private static Topic sizes(
+            TopicPartitions topic, PartitionSelection wanted, List<Optional<Map<String, List<Long>>>> byShard) {
         List<Partition> partitions = new ArrayList<>();
-        wanted.in(topic).filter(number -> topic.shard(number) < byShard.size()).forEach(number -> byShard.get(topic.shard(number)).ifPresent(shard -> {
-            List<Long> queues = shard.getOrDefault(topic.name(), List.of());
-            int queue = topic.queue(number);
-            partitions.add(new Partition(number, queue < queues.size() ? queues.get(queue) : 0, 0, false));
-        }));
+        wanted.in(topic)
+                .filter(number -> topic.shard(number) < byShard.size())
+                .forEach(number -> byShard.get(topic.shard(number)).ifPresent(shard -> {
+                    List<Long> queues = shard.getOrDefault(topic.name(), List.of());
+                    int queue = topic.queue(number);
+                    partitions.add(new Partition(number, queue < queues.size() ? queues.get(queue) : 0, 0, false));
+                }));
         return new Topic(KafkaTopics.kafkaName(topic), partitions);
     }
 }

@@ -21,7 +21,8 @@ import org.agrona.concurrent.EpochClock;
 /** Reports the Raft group of the metadata shard as Kafka's controller quorum. */
 record DescribeQuorumHandler(KafkaBrokers brokers, EpochClock clock) implements ApiHandler<Request, Response> {
     private static final String TOPIC = "__cluster_metadata";
-    private static final List<WantedTopic> METADATA_PARTITION = List.of(new WantedTopic(TOPIC, List.of(new WantedPartition(0))));
+    private static final List<WantedTopic> METADATA_PARTITION =
+            List.of(new WantedTopic(TOPIC, List.of(new WantedPartition(0))));
 
     @Override
     public void handle(Request request, KafkaExchange<Response> exchange) {
@@ -34,7 +35,8 @@ record DescribeQuorumHandler(KafkaBrokers brokers, EpochClock clock) implements 
         } else if (quorum == null) {
             exchange.respond(new Response(KafkaError.NOT_LEADER_OR_FOLLOWER, List.of()));
         } else {
-            exchange.respond(new Response(KafkaError.NONE, List.of(new Topic(TOPIC, List.of(describe(client, quorum))))));
+            exchange.respond(new Response(
+                    KafkaError.NONE, List.of(new Topic(TOPIC, List.of(describe(client, quorum))))));
         }
     }
 
@@ -44,7 +46,11 @@ record DescribeQuorumHandler(KafkaBrokers brokers, EpochClock clock) implements 
         List<Replica> voters = new ArrayList<>();
         List<Replica> observers = new ArrayList<>();
         for (ReplicaProgress each : quorum.replicas()) {
-            var replica = new Replica(each.id() == quorum.leader() ? leader : each.id(), each.end(), nowMs - each.silentMs(), nowMs - Math.max(each.silentMs(), each.behindMs()));
+            var replica = new Replica(
+                    each.id() == quorum.leader() ? leader : each.id(),
+                    each.end(),
+                    nowMs - each.silentMs(),
+                    nowMs - Math.max(each.silentMs(), each.behindMs()));
             (brokers.isVoter(each.id()) ? voters : observers).add(replica);
         }
         return new Partition(0, KafkaError.NONE, leader, (int) quorum.term(), quorum.committed(), voters, observers);

@@ -18,12 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 record PartitionSelection(@Nullable Map<String, Set<Integer>> byTopic) {
 
-    static <T> PartitionSelection of(@Nullable List<T> wanted, Function<T, String> name, Function<T, List<Integer>> partitions) {
+    static <T> PartitionSelection of(
+            @Nullable List<T> wanted, Function<T, String> name, Function<T, List<Integer>> partitions) {
         if (wanted == null) {
             return new PartitionSelection(null);
         }
         Map<String, Set<Integer>> all = new HashMap<>();
-        wanted.forEach(topic -> all.computeIfAbsent(NameEscaping.escape(name.apply(topic)), absent -> new HashSet<>()).addAll(partitions.apply(topic)));
+        wanted.forEach(topic -> all.computeIfAbsent(NameEscaping.escape(name.apply(topic)), absent -> new HashSet<>())
+                .addAll(partitions.apply(topic)));
         return new PartitionSelection(all);
     }
 
@@ -34,6 +36,11 @@ record PartitionSelection(@Nullable Map<String, Set<Integer>> byTopic) {
     }
 
     IntStream in(TopicPartitions topic) {
-        return byTopic == null ? IntStream.range(0, topic.count()) : byTopic.getOrDefault(topic.name(), Set.of()).stream().mapToInt(Integer::intValue).filter(topic::has).sorted();
+        return byTopic == null
+                ? IntStream.range(0, topic.count())
+                : byTopic.getOrDefault(topic.name(), Set.of()).stream()
+                        .mapToInt(Integer::intValue)
+                        .filter(topic::has)
+                        .sorted();
     }
 }

@@ -14,11 +14,19 @@ public interface AlterPartitionReassignmentsApi {
 
     record Topic(String name, List<Partition> partitions) {}
 
-    record Partition(int partitionIndex, @NullSince(0) @Nullable List<Integer> replicas) {}
+    record Partition(
+            int partitionIndex, @NullSince(0) @Nullable List<Integer> replicas) {}
 
-    record Response(int throttleTimeMs, KafkaError errorCode, @NullSince(0) @Nullable String errorMessage, List<TopicResult> responses) {}
+    record Response(
+            int throttleTimeMs,
+            KafkaError errorCode,
+            @NullSince(0) @Nullable String errorMessage,
+            List<TopicResult> responses) {}
 
     record TopicResult(String name, List<Result> partitions) {}
 
-    record Result(int partitionIndex, KafkaError errorCode, @NullSince(0) @Nullable String errorMessage) {}
+    record Result(
+            int partitionIndex,
+            KafkaError errorCode,
+            @NullSince(0) @Nullable String errorMessage) {}
 }

@@ -12,9 +12,16 @@ public interface DescribeClientQuotasApi {
 
     record Request(List<Component> components, boolean strict) {}
 
-    record Component(String entityType, byte matchType, @NullSince(0) @Nullable String match) {}
+    record Component(
+            String entityType,
+            byte matchType,
+            @NullSince(0) @Nullable String match) {}
 
-    record Response(int throttleTimeMs, KafkaError errorCode, @NullSince(0) @Nullable String errorMessage, @NullSince(0) @Nullable List<Quota> entries) {}
+    record Response(
+            int throttleTimeMs,
+            KafkaError errorCode,
+            @NullSince(0) @Nullable String errorMessage,
+            @NullSince(0) @Nullable List<Quota> entries) {}
 
     record Quota(List<Entity> entity, List<Value> values) {}
 

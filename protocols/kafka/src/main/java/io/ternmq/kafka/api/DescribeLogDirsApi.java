@@ -17,7 +17,12 @@ public interface DescribeLogDirsApi {
 
     record Response(int throttleTimeMs, @Since(3) KafkaError errorCode, List<Directory> results) {}
 
-    record Directory(KafkaError errorCode, String logDir, List<Topic> topics, @Since(4) long totalBytes, @Since(4) long usableBytes) {}
+    record Directory(
+            KafkaError errorCode,
+            String logDir,
+            List<Topic> topics,
+            @Since(4) long totalBytes,
+            @Since(4) long usableBytes) {}
 
     record Topic(String name, List<Partition> partitions) {}
 

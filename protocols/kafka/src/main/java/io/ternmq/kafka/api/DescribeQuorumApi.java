@@ -19,7 +19,18 @@ public interface DescribeQuorumApi {
 
     record Topic(String topicName, List<Partition> partitions) {}
 
-    record Partition(int partitionIndex, KafkaError errorCode, int leaderId, int leaderEpoch, long highWatermark, List<Replica> currentVoters, List<Replica> observers) {}
+    record Partition(
+            int partitionIndex,
+            KafkaError errorCode,
+            int leaderId,
+            int leaderEpoch,
+            long highWatermark,
+            List<Replica> currentVoters,
+            List<Replica> observers) {}
 
-    record Replica(int replicaId, long logEndOffset, @Since(1) long lastFetchTimestamp, @Since(1) long lastCaughtUpTimestamp) {}
+    record Replica(
+            int replicaId,
+            long logEndOffset,
+            @Since(1) long lastFetchTimestamp,
+            @Since(1) long lastCaughtUpTimestamp) {}
 }

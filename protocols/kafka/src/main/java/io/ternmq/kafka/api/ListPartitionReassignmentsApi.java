@@ -14,9 +14,14 @@ public interface ListPartitionReassignmentsApi {
 
     record WantedTopic(String name, List<Integer> partitionIndexes) {}
 
-    record Response(int throttleTimeMs, KafkaError errorCode, @NullSince(0) @Nullable String errorMessage, List<Topic> topics) {}
+    record Response(
+            int throttleTimeMs,
+            KafkaError errorCode,
+            @NullSince(0) @Nullable String errorMessage,
+            List<Topic> topics) {}
 
     record Topic(String name, List<Partition> partitions) {}
 
-    record Partition(int partitionIndex, List<Integer> replicas, List<Integer> addingReplicas, List<Integer> removingReplicas) {}
+    record Partition(
+            int partitionIndex, List<Integer> replicas, List<Integer> addingReplicas, List<Integer> removingReplicas) {}
 }

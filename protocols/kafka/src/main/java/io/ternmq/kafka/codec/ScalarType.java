@@ -43,7 +43,7 @@ enum ScalarType implements FieldType {
             case INT16 -> in.int16();
             case INT32 -> in.int32();
             case INT64 -> in.int64();
-case FLOAT64 -> Double.longBitsToDouble(in.int64());
+            case FLOAT64 -> Double.longBitsToDouble(in.int64());
             case ERROR -> KafkaError.of(in.int16());
             case ID -> new UUID(in.int64(), in.int64());
             case STRING -> in.string(isFlexible);
@@ -74,7 +74,7 @@ case FLOAT64 -> Double.longBitsToDouble(in.int64());
                 case INT16 -> out.int16((Short) value);
                 case INT32 -> out.int32((Integer) value);
                 case INT64 -> out.int64((Long) value);
-case FLOAT64 -> out.int64(Double.doubleToLongBits((Double) value));
+                case FLOAT64 -> out.int64(Double.doubleToLongBits((Double) value));
                 case ERROR -> out.int16(((KafkaError) value).code());
                 case ID -> {
                     out.int64(((UUID) value).getMostSignificantBits());
@@ -97,7 +97,7 @@ case FLOAT64 -> out.int64(Double.doubleToLongBits((Double) value));
             case INT16 -> (short) number;
             case INT32 -> (int) number;
             case INT64 -> number;
-case FLOAT64 -> (double) number;
+            case FLOAT64 -> (double) number;
             case ERROR -> KafkaError.NONE;
             case ID -> new UUID(0, 0);
             case STRING -> "";

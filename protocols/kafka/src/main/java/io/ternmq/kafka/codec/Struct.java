@@ -30,7 +30,8 @@ public final class Struct implements FieldType {
     private final List<Field> fields;
     private final List<Field> tagged;
 
-    private record Field(Method accessor, FieldType type, int since, int until, int nullSince, long absentNumber, int tag) {
+    private record Field(
+            Method accessor, FieldType type, int since, int until, int nullSince, long absentNumber, int tag) {
 
         boolean isIn(int version) {
             return version >= since && version <= until;
@@ -50,7 +51,7 @@ public final class Struct implements FieldType {
     private Struct(Class<?> type) {
         RecordComponent[] components = type.getRecordComponents();
         this.fields = Arrays.stream(components).map(Struct::field).toList();
-this.tagged = fields.stream().filter(field -> field.tag != NO_TAG).toList();
+        this.tagged = fields.stream().filter(field -> field.tag != NO_TAG).toList();
         try {
             this.constructor = type.getConstructor(
                     Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new));
@@ -73,14 +74,15 @@ this.tagged = fields.stream().filter(field -> field.tag != NO_TAG).toList();
         Until until = component.getAnnotation(Until.class);
         NullSince nullSince = component.getAnnotation(NullSince.class);
         Absent absent = component.getAnnotation(Absent.class);
-Tagged tag = component.getAnnotation(Tagged.class);
+        Tagged tag = component.getAnnotation(Tagged.class);
         return new Field(
                 component.getAccessor(),
                 typeOf(component.getGenericType()),
                 since == null ? 0 : since.value(),
                 until == null ? Api.NEVER : until.value(),
                 nullSince == null ? Api.NEVER : nullSince.value(),
-                absent == null ? 0 : absent.value(), tag == null ? NO_TAG : tag.value());
+                absent == null ? 0 : absent.value(),
+                tag == null ? NO_TAG : tag.value());
     }
 
     private static FieldType typeOf(Type type) {
@@ -149,7 +151,9 @@ Tagged tag = component.getAnnotation(Tagged.class);
     }
 
     private void writeTagged(WireOutput out, Object record, int version) {
-        List<Field> present = tagged.stream().filter(field -> field.isIn(version) && !Objects.equals(get(field, record), field.absent())).toList();
+        List<Field> present = tagged.stream()
+                .filter(field -> field.isIn(version) && !Objects.equals(get(field, record), field.absent()))
+                .toList();
         out.unsignedVarint(present.size());
         for (Field field : present) {
             var content = new WireOutput();

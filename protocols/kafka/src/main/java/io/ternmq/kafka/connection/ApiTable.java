@@ -60,8 +60,15 @@ public final class ApiTable {
                         .map(api -> new ApiVersionsApi.Range(
                                 (short) api.key(), (short) api.versionMin(), (short) api.versionMax()))
                         .toList(),
-0,
-features.entrySet().stream().map(each -> new ApiVersionsApi.SupportedFeature(each.getKey(), each.getValue(), each.getValue())).toList(), 0,
-features.entrySet().stream().map(each -> new ApiVersionsApi.FinalizedFeature(each.getKey(), each.getValue(), each.getValue())).toList());
+                0,
+                features.entrySet().stream()
+                        .map(each ->
+                                new ApiVersionsApi.SupportedFeature(each.getKey(), each.getValue(), each.getValue()))
+                        .toList(),
+                0,
+                features.entrySet().stream()
+                        .map(each ->
+                                new ApiVersionsApi.FinalizedFeature(each.getKey(), each.getValue(), each.getValue()))
+                        .toList());
     }
 }

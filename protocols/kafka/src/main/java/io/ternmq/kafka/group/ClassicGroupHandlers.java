@@ -1,7 +1,6 @@
 package io.ternmq.kafka.group;
 
 import io.ternmq.admin.NameEscaping;
-import io.ternmq.protocol.member.GroupState;
 import io.ternmq.coordinator.ClassicMember.Protocol;
 import io.ternmq.coordinator.ClassicMember.Share;
 import io.ternmq.coordinator.CoordinatedGroups;
@@ -19,6 +18,7 @@ import io.ternmq.kafka.api.LeaveGroupApi;
 import io.ternmq.kafka.api.SyncGroupApi;
 import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.connection.KafkaExchange;
+import io.ternmq.protocol.member.GroupState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

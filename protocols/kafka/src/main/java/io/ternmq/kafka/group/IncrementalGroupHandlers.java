@@ -1,7 +1,6 @@
 package io.ternmq.kafka.group;
 
 import io.ternmq.admin.NameEscaping;
-import io.ternmq.protocol.member.GroupState;
 import io.ternmq.coordinator.AssignedPartition;
 import io.ternmq.coordinator.CoordinatedGroups;
 import io.ternmq.coordinator.GroupReply;
@@ -21,6 +20,7 @@ import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.kafka.connection.KafkaExchange;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.member.GroupState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -83,12 +83,15 @@ public final class KafkaBrokers {
     /** Returns null during an election. A standalone server is its own quorum, and has no Raft log. */
     public @Nullable Quorum quorum() {
         int id = directory.own().id();
-        return directory.isCluster() ? directory.replicas(METADATA_SHARD).quorum() : new Quorum(id, 0, 0, List.of(new ReplicaProgress(id, 0, 0, 0)), null);
+        return directory.isCluster()
+                ? directory.replicas(METADATA_SHARD).quorum()
+                : new Quorum(id, 0, 0, List.of(new ReplicaProgress(id, 0, 0, 0)), null);
     }
 
     /** Returns whether the broker votes in the {@link #quorum}. */
     public boolean isVoter(int id) {
-        return !directory.isCluster() || directory.replicas(METADATA_SHARD).members().contains(id);
+        return !directory.isCluster()
+                || directory.replicas(METADATA_SHARD).members().contains(id);
     }
 
     /** Returns the number of nodes that store each partition. */

@@ -188,7 +188,7 @@ class KafkaClientsCodecTest {
             case INT16 -> (short) random.nextInt();
             case INT32 -> random.nextInt();
             case INT64 -> random.nextLong();
-case FLOAT64 -> random.nextDouble();
+            case FLOAT64 -> random.nextDouble();
             case ERROR -> ERRORS.get(random.nextInt(ERRORS.size()));
             case ID -> new UUID(random.nextLong(), random.nextLong());
             case STRING -> STRINGS.get(random.nextInt(STRINGS.size()));

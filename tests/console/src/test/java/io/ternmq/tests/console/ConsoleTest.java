@@ -179,9 +179,19 @@ class ConsoleTest {
 
     @Test
     void aKafkaGroupShowsItsStateAndOwnersAndNoRetrySettings() throws Exception {
-        Map<String, Object> settings = Map.of("bootstrap.servers", "127.0.0.1:" + console.kafkaPort(), "group.id", "weighing", "client.id", "scale-7", "auto.offset.reset", "earliest");
+        assumeTrue(console.kafkaPort() > 0, "this setup has no Kafka port");
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers",
+                "127.0.0.1:" + console.kafkaPort(),
+                "group.id",
+                "weighing",
+                "client.id",
+                "scale-7",
+                "auto.offset.reset",
+                "earliest");
         try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
-                var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+                var consumer =
+                        new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             producer.send(new ProducerRecord<>("weights", new byte[1])).get();
             consumer.subscribe(List.of("weights"));
             assertThat(consumer.poll(Duration.ofSeconds(WAIT_S_MAX))).hasSize(1);
@@ -190,7 +200,10 @@ class ConsoleTest {
             page.go(console.page("groups/weighing"));
             page.sees("Stable");
             page.sees("scale-7");
-            await().atMost(Duration.ofSeconds(WAIT_S_MAX)).until(() -> page.eval("document.querySelector('td[data-title=Owner]')?.innerText").asText().startsWith("scale-7\n"));
+            await().atMost(Duration.ofSeconds(WAIT_S_MAX))
+                    .until(() -> page.eval("document.querySelector('td[data-title=Owner]')?.innerText")
+                            .asText()
+                            .startsWith("scale-7\n"));
             page.click("Edit");
             page.sees("Consumption enabled");
             assertThat(page.text()).contains("classic", "range").doesNotContain("Maximum retries", "Retry delays");
@@ -201,6 +214,7 @@ class ConsoleTest {
 
     @Test
     void aKafkaRecordShowsItsBinaryKeyAndHeaders() throws Exception {
+        assumeTrue(console.kafkaPort() > 0, "this setup has no Kafka port");
         Map<String, Object> settings = Map.of("bootstrap.servers", "127.0.0.1:" + console.kafkaPort());
         try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
             var record = new ProducerRecord<byte[], byte[]>("tombstones", new byte[] {0, -1}, null);

@@ -199,20 +199,31 @@ class KafkaGroupsTest {
         Installation at = withTopic(2);
         List<String> sent = new ArrayList<>(send(at.setup, 0, 20));
         try (var first = GroupConsumer.of(at.setup, topic, classic.settings(group))) {
-            await().until(() -> first.values.size() == 20 && at.tern().groups().get(storedGroup).lagMessages() == 0);
+            await().until(() -> first.values.size() == 20
+                    && at.tern().groups().get(storedGroup).lagMessages() == 0);
             var upgraded = GroupConsumer.of(at.setup, topic, Protocol.UNIFORM.settings(group));
             try (upgraded) {
                 awaitOwners(first, upgraded);
-                assertThat(at.describe(group).members()).extracting(member -> member.upgraded().orElseThrow()).containsExactlyInAnyOrder(false, true);
+                assertThat(at.describe(group).members())
+                        .extracting(member -> member.upgraded().orElseThrow())
+                        .containsExactlyInAnyOrder(false, true);
                 sent.addAll(send(at.setup, 20, 40));
-                await().until(() -> values(first, upgraded).size() >= sent.size() && at.tern().groups().get(storedGroup).lagMessages() == 0);
+                await().until(() -> values(first, upgraded).size() >= sent.size()
+                        && at.tern().groups().get(storedGroup).lagMessages() == 0);
             }
             try (var downgraded = GroupConsumer.of(at.setup, topic, classic.settings(group))) {
-                await().ignoreExceptions().untilAsserted(() -> assertThat(at.tern().groups().get(storedGroup).kafka())
-                        .isEqualTo(new GroupView.KafkaGroup("Stable", "classic", classic == Protocol.EAGER ? "range" : "cooperative-sticky", 2)));
+                await().ignoreExceptions()
+                        .untilAsserted(() -> assertThat(
+                                        at.tern().groups().get(storedGroup).kafka())
+                                .isEqualTo(new GroupView.KafkaGroup(
+                                        "Stable",
+                                        "classic",
+                                        classic == Protocol.EAGER ? "range" : "cooperative-sticky",
+                                        2)));
                 awaitOwners(first, downgraded);
                 sent.addAll(send(at.setup, 40, 60));
-                await().untilAsserted(() -> assertThat(values(first, upgraded, downgraded)).containsExactlyInAnyOrderElementsOf(sent));
+                await().untilAsserted(() ->
+                        assertThat(values(first, upgraded, downgraded)).containsExactlyInAnyOrderElementsOf(sent));
             }
         }
     }

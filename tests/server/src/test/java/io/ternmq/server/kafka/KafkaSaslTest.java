@@ -206,8 +206,10 @@ class KafkaSaslTest {
         var change = List.of(new AlterConfigOp(new ConfigEntry("retention.ms", "1000"), AlterConfigOp.OpType.SET));
         try (Admin shop = Admin.create(server.clientSettings(login("PLAIN", "shop", SECRET)))) {
             shop.describeConfigs(List.of(orders)).all().get();
-            assertThatThrownBy(shop.describeLogDirs(List.of(0)).allDescriptions()::get).hasCauseInstanceOf(ClusterAuthorizationException.class);
-            assertThatThrownBy(shop.describeMetadataQuorum().quorumInfo()::get).hasCauseInstanceOf(ClusterAuthorizationException.class);
+            assertThatThrownBy(shop.describeLogDirs(List.of(0)).allDescriptions()::get)
+                    .hasCauseInstanceOf(ClusterAuthorizationException.class);
+            assertThatThrownBy(shop.describeMetadataQuorum().quorumInfo()::get)
+                    .hasCauseInstanceOf(ClusterAuthorizationException.class);
             assertThatThrownBy(shop.createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
                             .all()::get)
                     .hasCauseInstanceOf(TopicExistsException.class);

@@ -180,7 +180,9 @@ class KafkaTopicSettingsTest {
                     .until(() -> read(cluster, "table").size() == 2);
             var tool = new ToolCalls(cluster, client, "inspected");
             tool.prepare();
-            await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> tool.run("log-dirs quorum reassign reassignments groups-v0"));
+            await().atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> tool.run("log-dirs quorum reassign reassignments groups-v0"));
             Node leader = awaitInSync(client, 3).leader();
 
             cluster.stop(leader.port());

@@ -34,28 +34,60 @@ record ToolCalls(KafkaSetup setup, Admin admin, String name) {
 
     /** Creates three partitions, of which only the second has records. */
     void prepare() throws Exception {
-        admin.createTopics(List.of(new NewTopic(name, 3, (short) 1).configs(Map.of("retention.ms", "86400000")))).all().get();
+        admin.createTopics(List.of(new NewTopic(name, 3, (short) 1).configs(Map.of("retention.ms", "86400000"))))
+                .all()
+                .get();
         try (var producer = setup.producer()) {
             for (int i = 0; i < RECORDS; i++) {
                 var unused = producer.send(new ProducerRecord<>(name, 1, null, new byte[RECORD_BYTES]));
             }
         }
-        admin.alterConsumerGroupOffsets(name, Map.of(filled(), new OffsetAndMetadata(4))).all().get();
+        admin.alterConsumerGroupOffsets(name, Map.of(filled(), new OffsetAndMetadata(4)))
+                .all()
+                .get();
     }
 
     /** @param calls separated by blanks */
     void run(String calls) throws Exception {
         for (String call : calls.split(" ", -1)) {
             switch (call) {
-                case "cluster" -> assertThat(brokers()).contains(admin.describeCluster().controller().get().id());
-                case "topics" -> assertThat(admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get()).contains(name);
+                case "cluster" ->
+                    assertThat(brokers())
+                            .contains(admin.describeCluster().controller().get().id());
+                case "topics" ->
+                    assertThat(admin.listTopics(new ListTopicsOptions().listInternal(true))
+                                    .names()
+                                    .get())
+                            .contains(name);
                 case "replicas" -> assertThat(replicas()).containsExactlyInAnyOrderElementsOf(brokers());
-                case "topic-configs" -> assertThat(config(ConfigResource.Type.TOPIC, name, "retention.ms")).isEqualTo("86400000");
-                case "broker-configs" -> assertThat(config(ConfigResource.Type.BROKER, brokers().get(0).toString(), "inter.broker.protocol.version")).isEqualTo("3.9");
-                case "offsets" -> assertThat(admin.listOffsets(Map.of(filled(), OffsetSpec.latest())).partitionResult(filled()).get().offset()).isEqualTo(RECORDS);
-                case "features" -> assertThat(admin.describeFeatures().featureMetadata().get().finalizedFeatures()).containsKeys("group.version", "share.version");
-                case "quotas" -> assertThat(admin.describeClientQuotas(ClientQuotaFilter.all()).entities().get()).isEmpty();
-                case "reassignments" -> assertThat(admin.listPartitionReassignments(Set.of(filled())).reassignments().get()).isEmpty();
+                case "topic-configs" ->
+                    assertThat(config(ConfigResource.Type.TOPIC, name, "retention.ms"))
+                            .isEqualTo("86400000");
+                case "broker-configs" ->
+                    assertThat(config(
+                                    ConfigResource.Type.BROKER,
+                                    brokers().get(0).toString(),
+                                    "inter.broker.protocol.version"))
+                            .isEqualTo("3.9");
+                case "offsets" ->
+                    assertThat(admin.listOffsets(Map.of(filled(), OffsetSpec.latest()))
+                                    .partitionResult(filled())
+                                    .get()
+                                    .offset())
+                            .isEqualTo(RECORDS);
+                case "features" ->
+                    assertThat(admin.describeFeatures().featureMetadata().get().finalizedFeatures())
+                            .containsKeys("group.version", "share.version");
+                case "quotas" ->
+                    assertThat(admin.describeClientQuotas(ClientQuotaFilter.all())
+                                    .entities()
+                                    .get())
+                            .isEmpty();
+                case "reassignments" ->
+                    assertThat(admin.listPartitionReassignments(Set.of(filled()))
+                                    .reassignments()
+                                    .get())
+                            .isEmpty();
                 case "groups" -> groups();
                 case "groups-v0" -> groupsInOldestVersions();
                 case "log-dirs" -> logDirs();
@@ -75,51 +107,94 @@ record ToolCalls(KafkaSetup setup, Admin admin, String name) {
     }
 
     private List<Integer> replicas() throws Exception {
-        return admin.describeTopics(List.of(name)).allTopicNames().get().get(name).partitions().get(1).replicas().stream().map(Node::id).toList();
+        return admin
+                .describeTopics(List.of(name))
+                .allTopicNames()
+                .get()
+                .get(name)
+                .partitions()
+                .get(1)
+                .replicas()
+                .stream()
+                .map(Node::id)
+                .toList();
     }
 
     private String config(ConfigResource.Type type, String resourceName, String key) throws Exception {
         var resource = new ConfigResource(type, resourceName);
         var options = new DescribeConfigsOptions().includeSynonyms(true).includeDocumentation(true);
-        return admin.describeConfigs(List.of(resource), options).all().get().get(resource).get(key).value();
+        return admin.describeConfigs(List.of(resource), options)
+                .all()
+                .get()
+                .get(resource)
+                .get(key)
+                .value();
     }
 
     private void groups() throws Exception {
         assertThat(admin.listGroups().all().get()).map(GroupListing::groupId).containsOnlyOnce(name);
-        assertThat(admin.describeConsumerGroups(List.of(name)).all().get().get(name).groupState()).hasToString("Empty");
-        assertThat(admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata().get()).isEqualTo(Map.of(filled(), new OffsetAndMetadata(4)));
+        assertThat(admin.describeConsumerGroups(List.of(name))
+                        .all()
+                        .get()
+                        .get(name)
+                        .groupState())
+                .hasToString("Empty");
+        assertThat(admin.listConsumerGroupOffsets(name)
+                        .partitionsToOffsetAndMetadata()
+                        .get())
+                .isEqualTo(Map.of(filled(), new OffsetAndMetadata(4)));
     }
 
     /** kafka_exporter describes groups at the broker that lists them, without finding their coordinator. */
     private void groupsInOldestVersions() throws Exception {
-        try (var client = new WireClient(admin.describeCluster().controller().get().port())) {
-            assertThat(client.call(ListGroupsApi.API, 0, new ListGroupsApi.Request(List.of(), List.of())).groups()).map(ListGroupsApi.Group::groupId).contains(name);
-            assertThat(client.call(DescribeGroupsApi.API, 0, new DescribeGroupsApi.Request(List.of(name), false)).groups()).map(DescribeGroupsApi.Group::groupState).containsExactly("Empty");
+        try (var client =
+                new WireClient(admin.describeCluster().controller().get().port())) {
+            assertThat(client.call(ListGroupsApi.API, 0, new ListGroupsApi.Request(List.of(), List.of()))
+                            .groups())
+                    .map(ListGroupsApi.Group::groupId)
+                    .contains(name);
+            assertThat(client.call(DescribeGroupsApi.API, 0, new DescribeGroupsApi.Request(List.of(name), false))
+                            .groups())
+                    .map(DescribeGroupsApi.Group::groupState)
+                    .containsExactly("Empty");
         }
     }
 
     private void logDirs() throws Exception {
         var byBroker = admin.describeLogDirs(brokers()).allDescriptions().get();
         assertThat(byBroker).hasSameSizeAs(setup.kafkaPorts());
-        byBroker.values().forEach(directories -> assertThat(directories).hasSize(1).allSatisfy((path, directory) -> {
-            assertThat(Path.of(path)).isDirectory();
-            assertThat(directory.usableBytes().orElseThrow()).isBetween(1L, directory.totalBytes().orElseThrow());
-            assertThat(directory.replicaInfos().get(new TopicPartition(name, 2)).size()).isZero();
-            assertThat(directory.replicaInfos().get(filled()).size() / RECORDS).isBetween((long) RECORD_BYTES, RECORD_BYTES + 500L);
-        }));
+        byBroker.values()
+                .forEach(directories -> assertThat(directories).hasSize(1).allSatisfy((path, directory) -> {
+                    assertThat(Path.of(path)).isDirectory();
+                    assertThat(directory.usableBytes().orElseThrow())
+                            .isBetween(1L, directory.totalBytes().orElseThrow());
+                    assertThat(directory
+                                    .replicaInfos()
+                                    .get(new TopicPartition(name, 2))
+                                    .size())
+                            .isZero();
+                    assertThat(directory.replicaInfos().get(filled()).size() / RECORDS)
+                            .isBetween((long) RECORD_BYTES, RECORD_BYTES + 500L);
+                }));
     }
 
     private void quorum() throws Exception {
         QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get();
-        assertThat(quorum.leaderId()).isEqualTo(admin.describeCluster().controller().get().id());
-        assertThat(quorum.voters()).map(QuorumInfo.ReplicaState::replicaId).containsExactlyInAnyOrderElementsOf(brokers());
+        assertThat(quorum.leaderId())
+                .isEqualTo(admin.describeCluster().controller().get().id());
+        assertThat(quorum.voters())
+                .map(QuorumInfo.ReplicaState::replicaId)
+                .containsExactlyInAnyOrderElementsOf(brokers());
         assertThat(quorum.voters()).anyMatch(voter -> voter.logEndOffset() >= quorum.highWatermark());
-        assertThat(quorum.highWatermark() > 0 && quorum.leaderEpoch() > 0).isEqualTo(setup.kafkaPorts().size() > 1);
+        assertThat(quorum.highWatermark() > 0 && quorum.leaderEpoch() > 0)
+                .isEqualTo(setup.kafkaPorts().size() > 1);
     }
 
     private void reassign() throws Exception {
         alter(Optional.of(new NewPartitionReassignment(replicas())));
-        assertThatThrownBy(() -> alter(Optional.of(new NewPartitionReassignment(List.of(7, 8))))).hasCauseInstanceOf(InvalidReplicaAssignmentException.class).hasMessageContaining("replicas: [7, 8]");
+        assertThatThrownBy(() -> alter(Optional.of(new NewPartitionReassignment(List.of(7, 8)))))
+                .hasCauseInstanceOf(InvalidReplicaAssignmentException.class)
+                .hasMessageContaining("replicas: [7, 8]");
         assertThatThrownBy(() -> alter(Optional.empty())).hasCauseInstanceOf(NoReassignmentInProgressException.class);
     }
 
