@@ -61,6 +61,45 @@ public interface AccountAdmin {
     @Requires(Role.ADMIN)
     AccountView revoke(String name, Grant.Resource resource);
 
+    /** Returns the users' grants as Kafka's ACLs, sorted by user. Roles and MQTT grants are left out. */
+    @Requires(Role.ADMIN)
+    default List<UserAcl> acls() {
+        throw AdminException.unsupported("Kafka's ACLs");
+    }
+
+    /** Adds operations, and creates a user without credentials if necessary. Throws if no grant equals the result. */
+    @Audited(
+            value = "user grant",
+            parameters = {"subject", "what"})
+    @Requires(Role.ADMIN)
+    default void addAcl(String name, Acl acl) {
+        throw AdminException.unsupported("Kafka's ACLs");
+    }
+
+    /** Removes those of the operations that the user has. Throws if no grant equals the rest. */
+    @Audited(
+            value = "user revoke",
+            parameters = {"subject", "what"})
+    @Requires(Role.ADMIN)
+    default void removeAcl(String name, Acl acl) {
+        throw AdminException.unsupported("Kafka's ACLs");
+    }
+
+    /** Returns the SCRAM mechanisms that each user has credentials for, sorted by user. A secret serves both. */
+    @Requires(Role.ADMIN)
+    default List<ScramView> scramCredentials() {
+        throw AdminException.unsupported("SCRAM credentials");
+    }
+
+    /** Changes the SCRAM credentials of a user without a secret, all or none. Creates the user if necessary. */
+    @Audited(
+            value = "user put",
+            parameters = {"subject", "what", "removed"})
+    @Requires(Role.ADMIN)
+    default void alterScramCredentials(String name, List<ScramCredential> added, List<Integer> removedHashBits) {
+        throw AdminException.unsupported("SCRAM credentials");
+    }
+
     /** Deletes a user and the user's tokens, and returns the deleted user. */
     @Audited("user delete")
     @Requires(Role.ADMIN)
@@ -81,6 +120,10 @@ public interface AccountAdmin {
     @Audited("token delete")
     @Requires(Role.ADMIN)
     TokenView deleteToken(String id);
+
+    record UserAcl(String user, Acl acl) {}
+
+    record ScramView(String user, int hashBits, int iterations) {}
 
     record NamedChange(String name, AccountChange change) {
         /** Omits the credentials. */

@@ -24,8 +24,17 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
          * applies to MQTT clients only.
          */
         MQTT,
-        /** The {@code transactional.id} of a Kafka producer. Its only right is {@link Right#SEND}. */
+        /** The {@code transactional.id} of a Kafka producer. Using it needs {@link Right#SEND}. */
         TRANSACTION;
+
+        private Set<Right> applicable() {
+            return switch (this) {
+                case TOPIC -> EnumSet.allOf(Right.class);
+                case GROUP -> EnumSet.of(Right.RECEIVE, Right.MANAGE, Right.VIEW);
+                case MQTT -> EnumSet.of(Right.SEND, Right.RECEIVE);
+                case TRANSACTION -> EnumSet.of(Right.SEND, Right.VIEW);
+            };
+        }
 
         /** Returns whether patterns of this kind are stored as {@link NameEscaping} says, instead of verbatim. */
         public boolean isEscaped() {
@@ -76,11 +85,15 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
         if (kind == Kind.MQTT && rights.contains(Right.MANAGE)) {
             throw new IllegalArgumentException("rights on mqtt " + pattern + ": manage (expected: send or receive)");
         }
-        if (kind == Kind.TRANSACTION && !rights.equals(Set.of(Right.SEND))) {
-            throw new IllegalArgumentException(
-                    "rights on transaction " + pattern + ": " + labels(rights) + " (expected: send)");
+        if (!kind.applicable().containsAll(rights)) {
+            throw new IllegalArgumentException("rights on " + kind.label() + " " + pattern + ": " + labels(rights)
+                    + " (expected: some of " + labels(kind.applicable()) + ")");
         }
         rights = Collections.unmodifiableSet(EnumSet.copyOf(rights));
+    }
+
+    public Resource resource() {
+        return new Resource(kind, pattern);
     }
 
     public boolean matches(String name) {
@@ -100,7 +113,7 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
     /** Returns the format that {@link #parse} reads, such as {@code topic:orders*=receive,send}. */
     @Override
     public String toString() {
-        return new Resource(kind, pattern) + "=" + labels(rights);
+        return resource() + "=" + labels(rights);
     }
 
     private static String labels(Set<Right> rights) {

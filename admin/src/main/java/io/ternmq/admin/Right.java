@@ -10,7 +10,11 @@ public enum Right {
     /** Read a topic, or consume as a member of a group. */
     RECEIVE(2),
     /** Create, update and delete a topic or group. */
-    MANAGE(4);
+    MANAGE(4),
+    /** Create a topic. {@link #MANAGE} includes it. */
+    CREATE(8),
+    /** See a resource and its settings, but no messages. Every other right includes it. */
+    VIEW(16);
 
     private final int bit;
 

@@ -103,7 +103,24 @@ final class GrantCommands extends HelpOption {
                             split = ",",
                             description = "allow Kafka producers to use these transactional ids")
                     @Nullable
-                    List<String> transactionalIds) {
+                    List<String> transactionalIds,
+            @Option(names = "--create", paramLabel = "TOPICS", split = ",", description = "allow creating these topics")
+                    @Nullable
+                    List<String> create,
+            @Option(
+                            names = "--view",
+                            paramLabel = "TOPICS",
+                            split = ",",
+                            description = "allow seeing these topics, but not their messages")
+                    @Nullable
+                    List<String> view,
+            @Option(
+                            names = "--view-group",
+                            paramLabel = "GROUPS",
+                            split = ",",
+                            description = "allow seeing these groups and their offsets")
+                    @Nullable
+                    List<String> viewGroups) {
         Map<Grant.Resource, Set<Right>> rights = new LinkedHashMap<>();
         put(rights, Grant.Kind.TOPIC, send, Right.SEND);
         put(rights, Grant.Kind.TOPIC, receive, Right.RECEIVE);
@@ -113,10 +130,13 @@ final class GrantCommands extends HelpOption {
         put(rights, Grant.Kind.MQTT, publish, Right.SEND);
         put(rights, Grant.Kind.MQTT, subscribe, Right.RECEIVE);
         put(rights, Grant.Kind.TRANSACTION, transactionalIds, Right.SEND);
+        put(rights, Grant.Kind.TOPIC, create, Right.CREATE);
+        put(rights, Grant.Kind.TOPIC, view, Right.VIEW);
+        put(rights, Grant.Kind.GROUP, viewGroups, Right.VIEW);
         if (rights.isEmpty()) {
             throw new UsageException(
                     "no rights (expected: --send, --receive, --group, --manage, --manage-group, --publish, "
-                            + "--subscribe or --transactional-id)");
+                            + "--subscribe, --transactional-id, --create, --view or --view-group)");
         }
         List<Grant> grants = new ArrayList<>();
         rights.forEach((resource, set) -> grants.add(new Grant(resource.kind(), resource.pattern(), set)));

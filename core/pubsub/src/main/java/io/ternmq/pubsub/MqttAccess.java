@@ -8,7 +8,6 @@ import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import java.security.cert.X509Certificate;
-import javax.naming.InvalidNameException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +52,7 @@ public final class MqttAccess {
         } else if (name != null) {
             principal = authentication.login(from, name, password == null ? "" : password);
         } else {
-            principal = certificate == null ? Principal.UNAUTHENTICATED : userOf(certificate);
+            principal = certificate == null ? Principal.UNAUTHENTICATED : authentication.byCertificate(certificate);
         }
         principal.requireAuthenticated();
         return principal;
@@ -65,15 +64,6 @@ public final class MqttAccess {
                 && password != null
                 && !password.startsWith(AccessToken.PREFIX)
                 && authentication.needsPasswordHash(name);
-    }
-
-    private Principal userOf(X509Certificate certificate) {
-        String name = commonName(certificate);
-        Principal user = authentication.currentPrincipal(name);
-        if (!user.isAuthenticated()) {
-            throw unauthenticated("certificate: common name '" + name + "' (expected: the name of an enabled user)");
-        }
-        return user;
     }
 
     /** Returns the current principal for the owner identity that was stored with a session. */
@@ -95,13 +85,5 @@ public final class MqttAccess {
 
     private static RejectedException unauthenticated(String detail) {
         return new RejectedException(ErrorCode.UNAUTHENTICATED, detail);
-    }
-
-    private static String commonName(X509Certificate certificate) {
-        try {
-            return CommonName.of(certificate.getSubjectX500Principal());
-        } catch (InvalidNameException e) {
-            throw unauthenticated("certificate: " + e.getMessage());
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.kafka;
 
+import io.ternmq.kafka.access.AccessApis;
 import io.ternmq.kafka.admin.AdminApis;
 import io.ternmq.kafka.admin.ClusterApis;
 import io.ternmq.kafka.admin.GroupConfigs;
@@ -46,6 +47,7 @@ final class KafkaApis {
         table.add(ListOffsetsApi.API, new ListOffsetsHandler(messaging, topics));
         table.add(OffsetForLeaderEpochApi.API, new OffsetForLeaderEpochHandler(messaging, topics));
         AdminApis.addTo(table, backend.admin(), topics, brokers, settings.newTopicPartitions(), new GroupConfigs());
+        AccessApis.addTo(table, backend.admin(), messaging.node().authentication());
         SaslHandler.addTo(table, messaging.node().authentication());
         GroupApis.addTo(table, messaging, backend.admin(), brokers, shareMembers::isActive);
         ShareApis.addTo(table, messaging, topics, brokers, shareMembers);

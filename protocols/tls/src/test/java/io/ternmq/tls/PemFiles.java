@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -16,7 +17,16 @@ import java.util.Optional;
 public record PemFiles(Path certificate, Path key) {
     /** Makes a new pair. */
     public static PemFiles make(Path folder, String name, long nowMs) throws IOException, GeneralSecurityException {
-        ServerIdentity self = SelfSigned.generate(nowMs);
+        return of(folder, name, SelfSigned.generate(nowMs));
+    }
+
+    /** Makes a new pair whose common name is the user's. */
+    public static PemFiles ofUser(Path folder, String user, long nowMs) throws IOException, GeneralSecurityException {
+        return of(folder, user, SelfSigned.generate(nowMs, key -> List.of(user)));
+    }
+
+    private static PemFiles of(Path folder, String name, ServerIdentity self)
+            throws IOException, GeneralSecurityException {
         return new PemFiles(
                 write(
                         folder.resolve(name + ".pem"),

@@ -1,5 +1,6 @@
 package io.ternmq.broker.account;
 
+import io.ternmq.admin.Acl;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Role;
 import io.ternmq.broker.legacy.AccountText;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param grants permissions in addition to the role
  * @param secretChanges how often the secret has changed; a login by secret remembers this count
  * @param previous the secret that the last change replaced, if that change was a rotation
+ * @param acls the ACLs as Kafka's clients wrote them, for the grants that were made from ACLs
+ * @param scram at most one for each hash function; empty if there is a secret
  */
 public record Account(
         String name,
@@ -30,7 +33,9 @@ public record Account(
         List<Grant> grants,
         long createdMs,
         long secretChanges,
-        @Nullable PreviousSecret previous) {
+        @Nullable PreviousSecret previous,
+        List<Acl> acls,
+        List<ScramKeys> scram) {
     public static final StateType<Account> TYPE = StateType.of(StateKind.ACCOUNT, Account.class, new AccountText());
     public static final int GRANTS_MAX = 256;
 
@@ -45,10 +50,66 @@ public record Account(
     public Account {
         checkName(name);
         grants = List.copyOf(grants);
+        acls = List.copyOf(acls);
+        scram = List.copyOf(scram);
         if (grants.size() > GRANTS_MAX) {
             throw new IllegalArgumentException(
                     "grants of user " + name + ": " + grants.size() + " (expected: at most " + GRANTS_MAX + ")");
         }
+    }
+
+    public Account(
+            String name,
+            Role role,
+            boolean enabled,
+            @Nullable String passwordHash,
+            @Nullable String sealedSecret,
+            List<Grant> grants,
+            long createdMs,
+            long secretChanges,
+            @Nullable PreviousSecret previous) {
+        this(
+                name,
+                role,
+                enabled,
+                passwordHash,
+                sealedSecret,
+                grants,
+                createdMs,
+                secretChanges,
+                previous,
+                List.of(),
+                List.of());
+    }
+
+    Account withGrants(List<Grant> newGrants, List<Acl> newAcls) {
+        return new Account(
+                name,
+                role,
+                enabled,
+                passwordHash,
+                sealedSecret,
+                newGrants,
+                createdMs,
+                secretChanges,
+                previous,
+                newAcls,
+                scram);
+    }
+
+    /** Replacing or removing keys counts as a change of the secret, which ends the connections that used them. */
+    Account withScram(List<ScramKeys> keys) {
+        long changes = secretChanges + (keys.containsAll(scram) ? 0 : 1);
+        return new Account(
+                name, role, enabled, passwordHash, sealedSecret, grants, createdMs, changes, previous, acls, keys);
+    }
+
+    @Nullable
+    ScramKeys scramKeys(int hashBits) {
+        return scram.stream()
+                .filter(keys -> keys.hashBits() == hashBits)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns the previous secret if it is still valid at that time. */

@@ -3,8 +3,10 @@ package io.ternmq.broker.account;
 import static java.util.Objects.requireNonNullElse;
 
 import io.ternmq.admin.AccountChange;
+import io.ternmq.admin.Acl;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Role;
+import io.ternmq.broker.legacy.AccountText;
 import io.ternmq.protocol.access.PasswordHashing;
 import io.ternmq.protocol.access.SecretKeys;
 import io.ternmq.protocol.access.SettingStore;
@@ -204,10 +206,16 @@ public final class AccountRecords {
                 requireNonNullElse(change.enabled(), before == null || before.enabled()),
                 changed(prepared.passwordHash, before == null ? null : before.passwordHash()),
                 changed(prepared.sealedSecret, before == null ? null : before.sealedSecret()),
-                requireNonNullElse(change.grants(), before == null ? List.of() : before.grants()),
+                before == null ? List.of() : before.grants(),
                 before == null ? edit.nowMs() : before.createdMs(),
                 before == null ? 0 : before.secretChanges() + (changesSecret ? 1 : 0),
-                before == null || changesSecret ? replaced : before.previous());
+                before == null || changesSecret ? replaced : before.previous(),
+                before == null ? List.of() : before.acls(),
+                before == null ? List.of() : before.scram());
+        updated = AclMapping.withGrants(updated, requireNonNullElse(change.grants(), updated.grants()));
+        if (change.secret() != null) {
+            updated = updated.withScram(List.of());
+        }
         if (before == null) {
             requireCapacity(edit, Account.TYPE, "users");
         }
@@ -231,7 +239,7 @@ public final class AccountRecords {
         for (Grant grant : added) {
             List<Grant> grants = without(account, grant.kind(), grant.pattern());
             grants.add(grant);
-            account = with(account, grants);
+            account = AclMapping.withGrants(account, grants);
         }
         return store(edit, account);
     }
@@ -245,7 +253,7 @@ public final class AccountRecords {
                     "grant: " + kind.label() + " " + pattern + " of user " + name
                             + " (expected: one that the user has)");
         }
-        return store(edit, with(before, grants));
+        return store(edit, AclMapping.withGrants(before, grants));
     }
 
     private static List<Grant> without(Account account, Grant.Kind kind, String pattern) {
@@ -254,17 +262,45 @@ public final class AccountRecords {
         return grants;
     }
 
-    private static Account with(Account before, List<Grant> grants) {
-        return new Account(
-                before.name(),
-                before.role(),
-                before.enabled(),
-                before.passwordHash(),
-                before.sealedSecret(),
-                grants,
-                before.createdMs(),
-                before.secretChanges(),
-                before.previous());
+    /** Adds or removes the operations of a Kafka ACL. */
+    public Account changeAcl(SettingStore.Edit edit, String name, Acl change, boolean isAdded) {
+        edit.featureLevel().require(FeatureLevel.V0_2, "changing an ACL");
+        Account before = isAdded ? existingOrNew(edit, name) : requireExisting(edit, name);
+        return store(edit, AclMapping.changed(before, change, isAdded));
+    }
+
+    public Account changeScram(
+            SettingStore.Edit edit, String name, List<ScramKeys> added, List<Integer> removedHashBits) {
+        edit.featureLevel().require(FeatureLevel.V0_2, "changing a SCRAM credential");
+        Account before = existingOrNew(edit, name);
+        if (before.sealedSecret() != null) {
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL,
+                    "user: " + name
+                            + " (expected: one without a secret; a secret serves all protocols, so change it with 'tern user set')");
+        }
+        List<ScramKeys> scram = new ArrayList<>(before.scram());
+        for (int bits : removedHashBits) {
+            if (!scram.removeIf(old -> old.hashBits() == bits)) {
+                throw new RejectedException(
+                        ErrorCode.UNKNOWN_NAME,
+                        "credential: SCRAM-SHA-" + bits + " of user " + name + " (expected: one that exists)");
+            }
+        }
+        for (ScramKeys each : added) {
+            scram.removeIf(old -> old.hashBits() == each.hashBits());
+            scram.add(each);
+        }
+        return store(edit, before.withScram(scram));
+    }
+
+    private static Account existingOrNew(SettingStore.Edit edit, String name) {
+        Account account = find(edit, name);
+        if (account != null) {
+            return account;
+        }
+        requireCapacity(edit, Account.TYPE, "users");
+        return new Account(name, Role.APPLICATION, true, null, null, List.of(), edit.nowMs(), 0, null);
     }
 
     /** Deletes a user and the user's tokens. */
@@ -283,7 +319,7 @@ public final class AccountRecords {
 
     private Account store(SettingStore.Edit edit, Account account) {
         for (Grant grant : account.grants()) {
-            if (grant.kind() == Grant.Kind.TRANSACTION) {
+            if (AccountText.isUnknownToLevel2(grant)) {
                 edit.featureLevel().require(FeatureLevel.V0_2, "grant: " + grant);
             }
         }

@@ -18,13 +18,16 @@ import io.ternmq.shard.catalog.Catalog;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.crypto.Mac;
+import javax.naming.InvalidNameException;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -189,15 +192,20 @@ public final class Authentication implements Authenticator {
     public ScramProof.Accepted byScram(HostAddress from, String name, ScramProof proof) {
         loginThrottle.admit(from, name);
         retryUnreadableSecret(name);
-        List<UserSecret> secrets = validSecrets(find(name));
+        CachedUser user = find(name);
+        ScramKeys stored = user == null ? null : user.account.scramKeys(proof.hashBits());
+        byte[] storedSignature = stored == null ? null : Scram.verify(proof, stored);
+        if (user != null && storedSignature != null) {
+            return accepted(from, user.principal().withSecret(user.account.secretChanges()), storedSignature);
+        }
+        List<UserSecret> secrets = validSecrets(user);
         if (secrets.isEmpty()) { // so that the duration does not tell whether the user exists
             byte[] unused = Scram.verify(proof, new byte[1]);
         }
         for (UserSecret secret : secrets) {
             byte[] signature = secret.verify(proof);
             if (signature != null) {
-                loginThrottle.succeeded(from, name);
-                return new ScramProof.Accepted(isRequired() ? secret.principal() : Principal.ANONYMOUS, signature);
+                return accepted(from, secret.principal(), signature);
             }
         }
         throw failed(
@@ -205,6 +213,36 @@ public final class Authentication implements Authenticator {
                 name,
                 LoginThrottle.NO_DIGEST,
                 "user or secret is wrong (SCRAM needs a user with a secret; use PLAIN for a password)");
+    }
+
+    private ScramProof.Accepted accepted(HostAddress from, Principal user, byte[] signature) {
+        loginThrottle.succeeded(from, user.name());
+        return new ScramProof.Accepted(isRequired() ? user : Principal.ANONYMOUS, signature);
+    }
+
+    @Override
+    public ScramProof.@Nullable Salting scramSalting(String name, int hashBits) {
+        CachedUser user = find(name);
+        ScramKeys stored = user == null ? null : user.account.scramKeys(hashBits);
+        return stored == null
+                ? null
+                : new ScramProof.Salting(Base64.getDecoder().decode(stored.salt()), stored.iterations());
+    }
+
+    @Override
+    public Principal byCertificate(X509Certificate certificate) {
+        try {
+            String name = CommonName.of(certificate.getSubjectX500Principal());
+            Principal user = currentPrincipal(name);
+            if (!user.isAuthenticated()) {
+                throw new RejectedException(
+                        ErrorCode.UNAUTHENTICATED,
+                        "certificate: common name '" + name + "' (expected: the name of an enabled user)");
+            }
+            return user;
+        } catch (InvalidNameException e) {
+            throw new RejectedException(ErrorCode.UNAUTHENTICATED, "certificate: " + e.getMessage());
+        }
     }
 
     @Override
@@ -358,7 +396,7 @@ public final class Authentication implements Authenticator {
             this.key = Account.key(name);
             this.stored = stored;
             this.account = stored.decode(key);
-            this.principal = new Principal(name, account.createdMs(), account.role(), account.grants());
+            this.principal = new Principal(name, account.createdMs(), account.role(), account.grants(), account.acls());
             this.currentSecret = listed(reader.secret(account, account.sealedSecret()), account.secretChanges());
             this.secrets = new ArrayList<>(currentSecret);
             Account.PreviousSecret previous = account.previous();

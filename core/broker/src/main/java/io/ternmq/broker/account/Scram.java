@@ -1,10 +1,12 @@
 package io.ternmq.broker.account;
 
+import io.ternmq.admin.ScramCredential;
 import io.ternmq.protocol.access.ScramProof;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.util.Base64;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -16,18 +18,52 @@ final class Scram {
     /** Returns the server signature; null if the proof was not made with this secret. */
     static byte @Nullable [] verify(ScramProof proof, byte[] secret) {
         try {
-            Mac mac = Mac.getInstance("HmacSHA" + proof.hashBits());
-            byte[] transcript = proof.transcript().getBytes(StandardCharsets.UTF_8);
-            byte[] salted = salted(mac, secret, proof);
-            byte[] clientKey = hmac(mac, salted, "Client Key".getBytes(StandardCharsets.US_ASCII));
-            byte[] storedKey =
-                    MessageDigest.getInstance("SHA-" + proof.hashBits()).digest(clientKey);
-            xor(clientKey, hmac(mac, storedKey, transcript));
-            byte[] serverKey = hmac(mac, salted, "Server Key".getBytes(StandardCharsets.US_ASCII));
-            return Secrets.areEqual(clientKey, proof.proof()) ? hmac(mac, serverKey, transcript) : null;
+            byte[] salted = salted(Mac.getInstance("HmacSHA" + proof.hashBits()), secret, proof);
+            return verify(proof, keys(new ScramCredential(proof.hashBits(), proof.iterations(), proof.salt(), salted)));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Returns the server signature; null if the proof was not made with the password of these keys. */
+    static byte @Nullable [] verify(ScramProof proof, ScramKeys keys) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA" + keys.hashBits());
+            if (proof.proof().length != mac.getMacLength()) {
+                return null;
+            }
+            byte[] transcript = proof.transcript().getBytes(StandardCharsets.UTF_8);
+            byte[] storedKey = Base64.getDecoder().decode(keys.storedKey());
+            byte[] clientKey = hmac(mac, storedKey, transcript);
+            xor(clientKey, proof.proof());
+            return Secrets.areEqual(hash(keys.hashBits(), clientKey), storedKey)
+                    ? hmac(mac, Base64.getDecoder().decode(keys.serverKey()), transcript)
+                    : null;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    static ScramKeys keys(ScramCredential credential) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA" + credential.hashBits());
+            byte[] salted = credential.saltedPassword();
+            byte[] clientKey = hmac(mac, salted, "Client Key".getBytes(StandardCharsets.US_ASCII));
+            byte[] serverKey = hmac(mac, salted, "Server Key".getBytes(StandardCharsets.US_ASCII));
+            Base64.Encoder base64 = Base64.getEncoder();
+            return new ScramKeys(
+                    credential.hashBits(),
+                    credential.iterations(),
+                    base64.encodeToString(credential.salt()),
+                    base64.encodeToString(hash(credential.hashBits(), clientKey)),
+                    base64.encodeToString(serverKey));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static byte[] hash(int bits, byte[] content) throws GeneralSecurityException {
+        return MessageDigest.getInstance("SHA-" + bits).digest(content);
     }
 
     /** The first block of PBKDF2. */

@@ -3,12 +3,16 @@ package io.ternmq.broker.admin;
 import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.AccountView;
+import io.ternmq.admin.Acl;
 import io.ternmq.admin.Grant;
+import io.ternmq.admin.ScramCredential;
 import io.ternmq.admin.TokenView;
 import io.ternmq.broker.account.AccessToken;
 import io.ternmq.broker.account.Account;
 import io.ternmq.broker.account.AccountRecords;
+import io.ternmq.broker.account.AclMapping;
 import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.account.ScramKeys;
 import io.ternmq.broker.account.Secrets;
 import io.ternmq.protocol.access.MqttRights;
 import io.ternmq.protocol.access.Principal;
@@ -23,6 +27,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,11 +53,12 @@ public final class Accounts implements AccountAdmin {
 
     @Override
     public List<AccountView> list() {
+        return all().map(this::view).toList();
+    }
+
+    private Stream<Account> all() {
         caller.requireAdmin();
-        List<AccountView> found = new ArrayList<>();
-        store.committed().all(Account.TYPE).forEach((key, account) -> found.add(view(account)));
-        found.sort(Comparator.comparing(AccountView::name));
-        return found;
+        return store.committed().all(Account.TYPE).values().stream().sorted(Comparator.comparing(Account::name));
     }
 
     @Override
@@ -134,6 +140,47 @@ public final class Accounts implements AccountAdmin {
     }
 
     @Override
+    public List<UserAcl> acls() {
+        return all().flatMap(user -> AclMapping.aclsOf(user).stream().map(acl -> new UserAcl(user.name(), acl)))
+                .toList();
+    }
+
+    @Override
+    public void addAcl(String name, Acl acl) {
+        caller.requireAdmin();
+        Account.checkName(name);
+        if (acl.resource() != null) {
+            checkResource(acl.resource());
+        }
+        store.change(edit -> records.changeAcl(edit, name, acl, true));
+    }
+
+    @Override
+    public void removeAcl(String name, Acl acl) {
+        caller.requireAdmin();
+        store.change(edit -> records.changeAcl(edit, name, acl, false));
+    }
+
+    @Override
+    public List<ScramView> scramCredentials() {
+        return all().flatMap(Accounts::scramViews).toList();
+    }
+
+    private static Stream<ScramView> scramViews(Account user) {
+        return user.sealedSecret() == null
+                ? user.scram().stream().map(keys -> new ScramView(user.name(), keys.hashBits(), keys.iterations()))
+                : Stream.of(256, 512).map(bits -> new ScramView(user.name(), bits, ScramCredential.ITERATIONS_MIN));
+    }
+
+    @Override
+    public void alterScramCredentials(String name, List<ScramCredential> added, List<Integer> removedHashBits) {
+        caller.requireAdmin();
+        Account.checkName(name);
+        List<ScramKeys> keys = added.stream().map(ScramKeys::of).toList();
+        store.change(edit -> records.changeScram(edit, name, keys, removedHashBits));
+    }
+
+    @Override
     public AccountView delete(String name) {
         caller.requireAdmin();
         return view(store.change(edit -> records.delete(edit, name)));
@@ -199,17 +246,21 @@ public final class Accounts implements AccountAdmin {
     }
 
     private static void checkPattern(Grant grant) {
-        String pattern = grant.pattern();
-        if (grant.kind() == Grant.Kind.MQTT) {
+        checkResource(grant.resource());
+    }
+
+    private static void checkResource(Grant.Resource resource) {
+        String pattern = resource.pattern();
+        if (resource.kind() == Grant.Kind.MQTT) {
             MqttRights.check(pattern);
-        } else if (grant.kind() == Grant.Kind.TRANSACTION) {
+        } else if (resource.kind() == Grant.Kind.TRANSACTION) {
             if (!TRANSACTIONAL_IDS.matcher(pattern).matches()) {
                 throw AdminErrors.illegal("transactional id: '" + pattern + "' (expected: 1 to "
                         + TRANSACTIONAL_ID_CHARS_MAX + " characters, no control characters, and * only at the end)");
             }
         } else if (!pattern.equals("*")) {
             String name = pattern.endsWith("*") ? pattern.substring(0, pattern.length() - 1) : pattern;
-            if (grant.kind() == Grant.Kind.TOPIC) {
+            if (resource.kind() == Grant.Kind.TOPIC) {
                 Names.checkTopic(name);
             } else {
                 Names.checkGroup(name);

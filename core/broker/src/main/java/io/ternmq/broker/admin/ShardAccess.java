@@ -226,6 +226,12 @@ public final class ShardAccess {
         return execute(command, true);
     }
 
+    /** Executes a command that creates the topic, and changes no existing one. */
+    <T> T createTopic(String name, Function<Outcome<T>, Command> command) {
+        principal.requireCreateTopic(name);
+        return execute(command, true);
+    }
+
     /** Executes a command that requires the manage right on the group. */
     <T> T changeGroup(String name, Function<Outcome<T>, Command> command) {
         principal.requireManageGroup(name);

@@ -211,7 +211,7 @@ public final class Topics implements TopicAdmin {
         requireNoSystemTopic(name);
         requireQuorum(config);
         // The shard checks again, because another request may have created the topic since.
-        Optional<Topic> created = shard.changeTopic(name, outcome -> command.apply(config, outcome));
+        Optional<Topic> created = shard.createTopic(name, outcome -> command.apply(config, outcome));
         return view(created.orElseThrow(() -> alreadyExists(name)), backlog.recent());
     }
 

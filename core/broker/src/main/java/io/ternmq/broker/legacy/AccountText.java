@@ -1,6 +1,7 @@
 package io.ternmq.broker.legacy;
 
 import io.ternmq.admin.Grant;
+import io.ternmq.admin.Right;
 import io.ternmq.admin.Role;
 import io.ternmq.broker.account.Account;
 import io.ternmq.protocol.legacy.LegacyText;
@@ -37,17 +38,21 @@ public final class AccountText implements LegacyText<Account> {
             fields.put("previous", value.previous().sealed());
             fields.put("until", Long.toString(value.previous().untilMs()));
         }
-        // Later kinds go in separate fields, because older versions cannot parse them but ignore unknown fields.
+        // Later kinds and rights go in separate fields, because older versions cannot parse them but ignore unknown
+        // fields.
         for (Grant grant : value.grants()) {
             fields.merge(
-                    switch (grant.kind()) {
-                        case TOPIC, GROUP -> "grants";
-                        case MQTT, TRANSACTION -> grant.kind().label();
-                    },
+                    isUnknownToLevel2(grant) ? "later" : grant.kind() == Grant.Kind.MQTT ? "mqtt" : "grants",
                     grant.toString(),
                     (all, one) -> all + " " + one);
         }
         return new String(MessageProperties.format(fields), StandardCharsets.UTF_8);
+    }
+
+    public static boolean isUnknownToLevel2(Grant grant) {
+        return grant.kind() == Grant.Kind.TRANSACTION
+                || grant.rights().contains(Right.CREATE)
+                || grant.rights().contains(Right.VIEW);
     }
 
     @Override
@@ -55,7 +60,7 @@ public final class AccountText implements LegacyText<Account> {
 
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         Map<String, String> fields = MessageProperties.parse(new UnsafeBuffer(bytes), 0, bytes.length);
-        String grants = Stream.of("grants", "mqtt", "transaction")
+        String grants = Stream.of("grants", "mqtt", "later")
                 .map(fields::get)
                 .filter(Objects::nonNull)
                 .collect(Collectors.joining(" "));

@@ -75,7 +75,7 @@ public final class CoordinatedTransactions {
     }
 
     public static boolean mayView(Principal principal, String transactionalId) {
-        return principal.mayRead() || principal.mayUseTransactionalId(transactionalId);
+        return principal.mayViewTransactionalId(transactionalId);
     }
 
     /** Returns why there can be no transactions until an operator acts; null if there can. */

@@ -2,8 +2,10 @@ package io.ternmq.protocol.access;
 
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.request.RejectedException;
+import java.security.cert.X509Certificate;
 import java.util.function.Consumer;
 import javax.crypto.Mac;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates clients. While authentication is not required, every client is {@link Principal#ANONYMOUS}, whatever
@@ -42,6 +44,16 @@ public interface Authenticator {
      * @throws RejectedException if the proof is wrong, even while authentication is not required
      */
     ScramProof.Accepted byScram(HostAddress from, String name, ScramProof proof);
+
+    /** Returns what a proof for the user must be made with; null if any salt will do, or the user does not exist. */
+    ScramProof.@Nullable Salting scramSalting(String name, int hashBits);
+
+    /**
+     * Authenticates a client as the user in the common name of its certificate, which TLS has verified.
+     *
+     * @throws RejectedException if that is no enabled user
+     */
+    Principal byCertificate(X509Certificate certificate);
 
     /**
      * Authenticates a client by token.

@@ -1,5 +1,7 @@
 package io.ternmq.protocol.access;
 
+import io.ternmq.admin.Acl;
+import io.ternmq.admin.AclOperation;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Right;
 import io.ternmq.admin.Role;
@@ -10,6 +12,7 @@ import io.ternmq.protocol.state.StateId;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +49,7 @@ public final class Principal {
     private final Role role;
     private final boolean mayUseAll;
     private final List<Grant> grants;
+    private final List<Acl> acls;
     private final MqttRights mqttRights;
     private final Map<String, Integer> topicRights;
     private final Map<String, Integer> groupRights;
@@ -54,6 +58,11 @@ public final class Principal {
     public record TokenLogin(StateId key, long expiresMs) {}
 
     public Principal(String name, long createdMs, Role role, List<Grant> grants) {
+        this(name, createdMs, role, grants, List.of());
+    }
+
+    /** @param acls the ACLs that some of the grants were made from */
+    public Principal(String name, long createdMs, Role role, List<Grant> grants, List<Acl> acls) {
         this.name = name;
         this.identity = name.isEmpty() ? "" : name + IDENTITY_SEPARATOR + createdMs;
         this.token = null;
@@ -63,6 +72,7 @@ public final class Principal {
         this.role = role;
         this.mayUseAll = role.includes(Role.OPERATOR);
         this.grants = List.copyOf(grants);
+        this.acls = List.copyOf(acls);
         this.mqttRights = new MqttRights(name, grants);
     }
 
@@ -76,6 +86,7 @@ public final class Principal {
         this.role = user.role;
         this.mayUseAll = user.mayUseAll;
         this.grants = user.grants;
+        this.acls = user.acls;
         this.mqttRights = user.mqttRights;
     }
 
@@ -175,15 +186,11 @@ public final class Principal {
 
     /** @param id a Kafka producer's {@code transactional.id}, exactly as the client has sent it */
     public boolean mayUseTransactionalId(String id) {
-        if (mayUseAll) {
-            return true;
-        }
-        for (int i = 0; i < grants.size(); i++) {
-            if (grants.get(i).kind() == Grant.Kind.TRANSACTION && grants.get(i).matches(id)) {
-                return true;
-            }
-        }
-        return false;
+        return mayUseAll || has(Right.SEND, rights(Grant.Kind.TRANSACTION, id));
+    }
+
+    public boolean mayViewTransactionalId(String id) {
+        return mayRead() || rights(Grant.Kind.TRANSACTION, id) != 0;
     }
 
     /** Requires permission to consume the topic as a member of the group. */
@@ -277,7 +284,12 @@ public final class Principal {
     }
 
     public boolean mayViewTopic(String topic) {
-        return mayRead() || mayUse(Right.SEND, topic) || mayUse(Right.RECEIVE, topic) || mayUse(Right.MANAGE, topic);
+        return mayRead()
+                || mayUse(Right.SEND, topic)
+                || mayUse(Right.RECEIVE, topic)
+                || mayUse(Right.MANAGE, topic)
+                || mayUse(Right.CREATE, topic)
+                || mayUse(Right.VIEW, topic);
     }
 
     /** Requires permission to read the topic's messages without consuming them. */
@@ -310,9 +322,23 @@ public final class Principal {
 
     /** Requires permission to create, update or delete the topic. */
     public void requireManageTopic(String topic) {
-        if (!mayUseAll && !has(Right.MANAGE, topicRights(topic))) {
+        if (!mayManageTopic(topic)) {
             throw denied("manage the topic", topic);
         }
+    }
+
+    public boolean mayManageTopic(String topic) {
+        return mayUseAll || has(Right.MANAGE, topicRights(topic));
+    }
+
+    public void requireCreateTopic(String topic) {
+        if (!has(Right.CREATE, topicRights(topic))) {
+            requireManageTopic(topic);
+        }
+    }
+
+    public boolean mayCreateTopic(String topic) {
+        return mayManageTopic(topic) || has(Right.CREATE, topicRights(topic));
     }
 
     /** Requires permission to create, update or delete the group. */
@@ -324,6 +350,34 @@ public final class Principal {
         if (!mayManageGroup(group)) {
             throw denied("manage the group", group);
         }
+    }
+
+    // ---- Kafka: a grant that was made from ACLs implies no more than they do
+
+    public boolean mayAutoCreateInKafka(String topic) {
+        return maySend(topic)
+                && (mayCreateTopic(topic)
+                        || grantsOn(Grant.Kind.TOPIC, topic)
+                                .anyMatch(grant ->
+                                        grant.rights().contains(Right.SEND) && aclsAllow(grant, AclOperation.CREATE)));
+    }
+
+    public boolean mayDescribeConfigs(Grant.Kind kind, String resource) {
+        if (kind == Grant.Kind.TOPIC && !isOrdinary(resource)) {
+            return mayViewTopic(resource);
+        }
+        return mayRead() || grantsOn(kind, resource).anyMatch(grant -> aclsAllow(grant, AclOperation.DESCRIBE_CONFIGS));
+    }
+
+    private Stream<Grant> grantsOn(Grant.Kind kind, String resource) {
+        return grants.stream().filter(grant -> grant.kind() == kind && grant.matches(resource));
+    }
+
+    private boolean aclsAllow(Grant grant, AclOperation operation) {
+        return grant.rights().contains(Right.MANAGE)
+                || acls.stream()
+                        .filter(acl -> grant.resource().equals(acl.resource()))
+                        .allMatch(acl -> acl.operations().contains(operation));
     }
 
     // ---- server-wide
@@ -387,6 +441,14 @@ public final class Principal {
         if (cached != null) {
             return cached;
         }
+        int rights = rights(kind, resource);
+        if (cache.size() < CACHED_MAX) {
+            cache.put(resource, rights);
+        }
+        return rights;
+    }
+
+    private int rights(Grant.Kind kind, String resource) {
         boolean isInternal = kind == Grant.Kind.TOPIC && Names.isInternalTopic(resource);
         int rights = 0;
         for (Grant grant : grants) {
@@ -394,9 +456,6 @@ public final class Principal {
             if (grant.kind() == kind && applies && grant.matches(resource)) {
                 rights |= grant.bits();
             }
-        }
-        if (cache.size() < CACHED_MAX) {
-            cache.put(resource, rights);
         }
         return rights;
     }

@@ -9,6 +9,9 @@ package io.ternmq.protocol.access;
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record ScramProof(int hashBits, byte[] salt, int iterations, String transcript, byte[] proof) {
 
+    /** How a stored password was hashed. */
+    public record Salting(byte[] salt, int iterations) {}
+
     /** @param serverSignature proves to the client that the server knows the secret too */
     public record Accepted(Principal principal, byte[] serverSignature) {}
 }

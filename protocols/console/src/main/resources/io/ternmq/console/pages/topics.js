@@ -24,7 +24,7 @@ export const Topics = defineComponent(() => {
   return () => {
     const { text = '', sort = 'name', all } = route.query;
     return [
-      head(t('Topics'), null, may('manage', 'topic') && button(t('Create topic'), create, { kind: 'primary' })),
+      head(t('Topics'), null, mayCreate() && button(t('Create topic'), create, { kind: 'primary' })),
       h('div', { class: 'filters' }, [
         filterField(t('Name contains'), 'text', { isWide: true }),
         hasRole('reader') && h('label', { class: 'check' }, [
@@ -37,7 +37,7 @@ export const Topics = defineComponent(() => {
         none: text
           ? empty(t('No topics match “{text}”', { text }), null, button(t('Show all'), () => change({ text: '' })))
           : !hasRole('reader') ? empty(t('No topics'), t('Ask an administrator for a grant on a topic.'))
-            : empty(t('No topics yet'), t('Create a topic here, or send a message to create one automatically.'), may('manage', 'topic') && button(t('Create topic'), create)),
+            : empty(t('No topics yet'), t('Create a topic here, or send a message to create one automatically.'), mayCreate() && button(t('Create topic'), create)),
       })),
     ];
   };
@@ -77,4 +77,8 @@ function create() {
       go(['topics', values.name]);
     },
   });
+}
+
+function mayCreate() {
+  return may('manage', 'topic') || may('create', 'topic');
 }

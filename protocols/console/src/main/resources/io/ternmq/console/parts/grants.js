@@ -4,10 +4,10 @@ import { phrase, t } from '../core/text.js';
 import { button, mono, tag } from './basics.js';
 
 const KINDS = { topic: phrase('Topic'), group: phrase('Group'), mqtt: phrase('MQTT filter'), transaction: phrase('Transactional id') };
-const RIGHTS = { send: phrase('Send'), receive: phrase('Receive'), manage: phrase('Manage') };
+const RIGHTS = { send: phrase('Send'), receive: phrase('Receive'), manage: phrase('Manage'), create: phrase('Create'), view: phrase('View') };
 
 const EXAMPLES = { topic: 'orders*', group: 'billing', mqtt: 'devices/${user}/#', transaction: 'shop-*' };
-const APPLICABLE = { topic: Object.keys(RIGHTS), group: ['receive', 'manage'], mqtt: ['send', 'receive'], transaction: ['send'] };
+const APPLICABLE = { topic: Object.keys(RIGHTS), group: ['receive', 'manage', 'view'], mqtt: ['send', 'receive'], transaction: ['send', 'view'] };
 const rightsOf = (kind) => APPLICABLE[kind];
 
 export function grantSummary({ kind, pattern, rights }) {

@@ -63,6 +63,7 @@ export default {
   'Send': '发送',
   'Receive': '接收',
   'Manage': '管理',
+  'View': '查看',
   'Grants': '授权',
   'Transactional id': '事务 ID',
   'MQTT filter': 'MQTT 主题过滤器',

@@ -6,18 +6,15 @@ import io.ternmq.kafka.api.CreatePartitionsApi;
 import io.ternmq.kafka.api.CreateTopicsApi;
 import io.ternmq.kafka.api.DeleteRecordsApi;
 import io.ternmq.kafka.api.DeleteTopicsApi;
-import io.ternmq.kafka.api.DescribeAclsApi;
 import io.ternmq.kafka.api.DescribeClusterApi;
 import io.ternmq.kafka.api.DescribeConfigsApi;
 import io.ternmq.kafka.api.IncrementalAlterConfigsApi;
-import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.connection.ApiTable;
 import io.ternmq.kafka.metadata.KafkaBrokers;
 import io.ternmq.kafka.metadata.KafkaTopics;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.AdminEntry;
 import io.ternmq.protocol.upgrade.FeatureLevel;
-import java.util.List;
 import java.util.stream.Stream;
 
 /** Connects the administration APIs to their handlers. */
@@ -48,14 +45,6 @@ public final class AdminApis {
         table.add(AlterConfigsApi.API, configs::replace);
         table.add(IncrementalAlterConfigsApi.API, configs::alter);
         table.add(DescribeClusterApi.API, new DescribeClusterHandler(brokers));
-        // Tools such as MirrorMaker skip ACLs after this error.
-        table.add(
-                DescribeAclsApi.API,
-                (request, exchange) -> exchange.respond(new DescribeAclsApi.Response(
-                        0,
-                        KafkaError.SECURITY_DISABLED,
-                        "TernMQ has no Kafka ACLs; manage rights with 'tern user'",
-                        List.of())));
     }
 
     /** Admin threads only. */

@@ -74,7 +74,7 @@ final class CreateTopicsHandler implements ApiHandler<Request, Response> {
                 .toList();
         UUID id = TopicsHandler.NO_ID;
         if (validateOnly) {
-            caller.principal().requireManageTopic(name);
+            caller.principal().requireCreateTopic(name);
         } else {
             id = store(admin, name, partitions, wanted.attributes());
         }

@@ -4,11 +4,11 @@ import io.ternmq.kafka.api.DescribeClusterApi;
 import io.ternmq.kafka.api.DescribeClusterApi.Broker;
 import io.ternmq.kafka.api.DescribeClusterApi.Request;
 import io.ternmq.kafka.api.DescribeClusterApi.Response;
-import io.ternmq.kafka.api.MetadataApi;
 import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.connection.ApiHandler;
 import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.kafka.connection.KafkaExchange;
+import io.ternmq.kafka.metadata.AuthorizedOperations;
 import io.ternmq.kafka.metadata.KafkaBrokers;
 
 /** Lists the brokers, as Metadata does. */
@@ -33,6 +33,6 @@ final class DescribeClusterHandler implements ApiHandler<Request, Response> {
                 brokers.all(client).stream()
                         .map(broker -> new Broker(broker.id(), broker.host(), broker.port(), broker.zone(), false))
                         .toList(),
-                MetadataApi.OPERATIONS_OMITTED));
+                AuthorizedOperations.ofCluster(client.principal(), request.includeClusterAuthorizedOperations())));
     }
 }

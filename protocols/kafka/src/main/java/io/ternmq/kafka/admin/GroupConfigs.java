@@ -1,6 +1,7 @@
 package io.ternmq.kafka.admin;
 
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.Grant;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.ServerAdmin;
@@ -37,7 +38,7 @@ public final class GroupConfigs implements ConfigResource {
     @Override
     public List<Entry> describe(ServerAdmin admin, AdminCaller caller, String name) {
         String group = NameEscaping.escapeGroup(name);
-        require(caller.principal().mayViewGroup(group), name);
+        require(caller.principal().mayDescribeConfigs(Grant.Kind.GROUP, group), name);
         Map<String, String> values = values(admin, group);
         return DEFAULTS.entrySet().stream()
                 .map(setting -> new Entry(

@@ -18,18 +18,18 @@ import java.util.function.Consumer;
  * Runs the parts of a request on the admin threads, with the client's rights. They run one after the other, so that a
  * long request neither occupies those threads nor outlives its connection. Thread-safe.
  */
-final class PartRunner {
+public final class PartRunner {
     /** The topics, partitions or resources that one request may name. The connection of a larger one is closed. */
     static final int PARTS_MAX = 10_000;
 
     private final AdminEntry entry;
 
-    PartRunner(AdminEntry entry) {
+    public PartRunner(AdminEntry entry) {
         this.entry = entry;
     }
 
     /** The work for each part of a request. */
-    interface Work<P, R> {
+    public interface Work<P, R> {
         /** Runs on an admin thread, and may throw {@link AdminRejection} or {@link AdminException}. */
         R run(ServerAdmin admin, AdminCaller caller, P part);
     }
@@ -38,16 +38,14 @@ final class PartRunner {
      * @param ifInvalid the error for a part that the server rejects as invalid
      * @param completion gets the results in the order of the parts, on the client's event loop
      */
-    <P, R> void run(
+    public <P, R> void run(
             KafkaConnection client,
             List<P> parts,
             Work<P, R> work,
             KafkaError ifInvalid,
             BiFunction<P, AdminRejection, R> rejected,
             Consumer<List<R>> completion) {
-        if (parts.size() > PARTS_MAX) {
-            throw new MalformedRequestException("parts of an admin request", parts.size(), "at most " + PARTS_MAX);
-        }
+        checkCount(parts);
         List<R> results = new ArrayList<>();
         new Runnable() {
             @Override
@@ -64,6 +62,12 @@ final class PartRunner {
                 }
             }
         }.run();
+    }
+
+    public static void checkCount(List<?> parts) {
+        if (parts.size() > PARTS_MAX) {
+            throw new MalformedRequestException("parts of an admin request", parts.size(), "at most " + PARTS_MAX);
+        }
     }
 
     private <P, R> CompletableFuture<R> submit(

@@ -1,5 +1,6 @@
 package io.ternmq.kafka.admin;
 
+import io.ternmq.admin.Grant;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicAdmin;
@@ -62,7 +63,14 @@ final class TopicConfigs implements ConfigResource {
 
     @Override
     public List<Entry> describe(ServerAdmin admin, AdminCaller caller, String name) {
-        return entries(admin.topics().settings(NameEscaping.escape(name)).attributes());
+        String stored = NameEscaping.escape(name);
+        Map<String, String> attributes = admin.topics().settings(stored).attributes();
+        if (!caller.principal().mayDescribeConfigs(Grant.Kind.TOPIC, stored)) {
+            throw new AdminRejection(
+                    KafkaError.TOPIC_AUTHORIZATION_FAILED,
+                    "no ACL allows DESCRIBE_CONFIGS on the topic '" + name + "'");
+        }
+        return entries(attributes);
     }
 
     List<Entry> entries(Map<String, String> attributes) {

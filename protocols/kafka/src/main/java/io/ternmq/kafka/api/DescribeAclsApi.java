@@ -8,7 +8,7 @@ import io.ternmq.kafka.codec.Since;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Lists Kafka's access control entries, of which TernMQ has none. */
+/** Lists the access control entries that match a filter. */
 public interface DescribeAclsApi {
     Api<Request, Response> API = new Api<>(29, "DescribeAcls", 0, 3, 2, Request.class, Response.class);
 

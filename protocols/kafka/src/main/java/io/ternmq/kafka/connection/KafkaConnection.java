@@ -17,8 +17,10 @@ import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.net.ProxyProtocol;
 import io.ternmq.protocol.net.WriteProgress;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.tls.PeerCertificate;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -53,6 +55,9 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private String clientId = "";
     private Principal login = Principal.ANONYMOUS;
     private Principal principal = Principal.UNAUTHENTICATED;
+    private @Nullable X509Certificate certificate;
+    private boolean hasRead;
+    private String loginAdvice = "configure SASL in the client";
     private @Nullable Future<?> sweeps;
     private volatile boolean isClosed;
     private boolean isDisconnected;
@@ -111,7 +116,26 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     /** Applies changes to the user's rights. Returns whether the client is authenticated, or need not be. */
     boolean refreshLogin() {
         principal = context.authenticator.current(login);
+        X509Certificate presented = certificate;
+        if (presented != null && !principal.isAuthenticated()) {
+            certificate = null;
+            try {
+                logIn(context.authenticator.byCertificate(presented));
+            } catch (RejectedException unknown) {
+                loginAdvice = String.valueOf(unknown.getMessage());
+            }
+        }
         return principal.isAuthenticated();
+    }
+
+    /** From now on, only SASL decides who the client is. */
+    public void ignoreCertificate() {
+        certificate = null;
+        logIn(Principal.ANONYMOUS);
+    }
+
+    String loginAdvice() {
+        return loginAdvice;
     }
 
     /** Passes the next request to the handler as bare bytes, as SASL needs after version 0 of its handshake. */
@@ -249,6 +273,10 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         ByteBuf bytes = (ByteBuf) message;
         try {
             idleMs = 0;
+            if (!hasRead) {
+                hasRead = true;
+                certificate = PeerCertificate.of(channel);
+            }
             if (!isClosed) {
                 pipeline.onBytes(bytes);
             }

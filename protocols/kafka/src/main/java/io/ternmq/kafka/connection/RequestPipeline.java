@@ -202,7 +202,7 @@ final class RequestPipeline {
         Api<?, ?> api = entry.api();
         if (!connection.refreshLogin() && entry.mode() != ApiTable.Mode.PUBLIC) {
             connection.close(
-                    api.name() + " requires a login, since this server has users; configure SASL in the client");
+                    api.name() + " requires a login, since this server has users; " + connection.loginAdvice());
         } else if (api.serves(version)) {
             connection.beginRequest(Objects.requireNonNullElse(in.string(false), ""));
             dispatch(entry, in, version, correlationId, request.length);

@@ -8,6 +8,7 @@ import io.ternmq.kafka.api.MetadataApi;
 import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.kafka.connection.KafkaExchange;
+import io.ternmq.kafka.metadata.AuthorizedOperations;
 import io.ternmq.protocol.access.Principal;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,11 +33,6 @@ public final class GroupReplies {
             GroupError.GROUP_ID_NOT_FOUND,
             GroupError.GROUP_MAX_SIZE_REACHED,
             GroupError.INCONSISTENT_GROUP_PROTOCOL);
-
-    // The bits of Kafka's ACL operations.
-    private static final int READ = 1 << 3;
-    private static final int DELETE = 1 << 6;
-    private static final int DESCRIBE = 1 << 8;
 
     private GroupReplies() {}
 
@@ -94,8 +90,6 @@ public final class GroupReplies {
 
     /** Returns what a client that may see the group may do with it. */
     public static int operations(Principal principal, String group, boolean isWanted) {
-        return isWanted
-                ? DESCRIBE | (principal.mayReceive(group) ? READ : 0) | (principal.mayManageGroup(group) ? DELETE : 0)
-                : MetadataApi.OPERATIONS_OMITTED;
+        return isWanted ? AuthorizedOperations.ofGroup(principal, group) : MetadataApi.OPERATIONS_OMITTED;
     }
 }

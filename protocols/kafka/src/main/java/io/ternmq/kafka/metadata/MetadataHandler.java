@@ -47,7 +47,7 @@ public final class MetadataHandler implements ApiHandler<Request, Response> {
     @Override
     public void handle(Request request, KafkaExchange<Response> exchange) {
         KafkaConnection client = exchange.connection();
-        var view = new View(client);
+        var view = new View(client, request.includeTopicAuthorizedOperations());
         var results = new PartialResults();
         List<Topic> found = new ArrayList<>();
         List<WantedTopic> wanted = request.topics();
@@ -76,7 +76,7 @@ public final class MetadataHandler implements ApiHandler<Request, Response> {
                 brokers.clusterId(),
                 brokers.controller(client).id(),
                 found,
-                MetadataApi.OPERATIONS_OMITTED)));
+                AuthorizedOperations.ofCluster(client.principal(), request.includeClusterAuthorizedOperations()))));
     }
 
     private static Topic failed(KafkaError error, @Nullable String name, UUID id) {
@@ -87,9 +87,11 @@ public final class MetadataHandler implements ApiHandler<Request, Response> {
     private final class View {
 
         private final KafkaConnection client;
+        private final boolean withOperations;
         private final Map<Integer, KafkaBrokers.Replicas> replicasByShard = new HashMap<>();
 
-        View(KafkaConnection client) {
+        View(KafkaConnection client, boolean withOperations) {
+            this.withOperations = withOperations;
             this.client = client;
         }
 
@@ -116,7 +118,7 @@ public final class MetadataHandler implements ApiHandler<Request, Response> {
                 result.accept(describe(topic, name));
             } else if (mayCreate
                     && Names.isShardedTopic(stored)
-                    && client.principal().maySend(stored)) {
+                    && client.principal().mayAutoCreateInKafka(stored)) {
                 create(name, result);
             } else {
                 result.accept(failed(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, name, NO_ID));
@@ -178,7 +180,14 @@ public final class MetadataHandler implements ApiHandler<Request, Response> {
                         replicas.offline()));
             }
             return new Topic(
-                    KafkaError.NONE, name, topic.id(), topic.isInternal(), partitions, MetadataApi.OPERATIONS_OMITTED);
+                    KafkaError.NONE,
+                    name,
+                    topic.id(),
+                    topic.isInternal(),
+                    partitions,
+                    withOperations
+                            ? AuthorizedOperations.ofTopic(client.principal(), topic.name())
+                            : MetadataApi.OPERATIONS_OMITTED);
         }
     }
 }

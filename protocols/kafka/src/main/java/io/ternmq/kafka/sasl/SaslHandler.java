@@ -71,6 +71,7 @@ public final class SaslHandler {
             exchange.respond(new SaslHandshakeApi.Response(KafkaError.UNSUPPORTED_SASL_MECHANISM, MECHANISMS));
         } else {
             login.hasStarted = true;
+            client.ignoreCertificate();
             login.mechanism = request.mechanism().equals(PLAIN)
                     ? new PlainMechanism(authenticator, client.address())
                     : new ScramMechanism(

@@ -1,5 +1,6 @@
 package io.ternmq.kafka.sasl;
 
+import io.ternmq.admin.ScramCredential;
 import io.ternmq.protocol.access.Authenticator;
 import io.ternmq.protocol.access.ScramProof;
 import io.ternmq.protocol.message.HostAddress;
@@ -14,12 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The messages of SCRAM (RFC 5802) without channel binding. Each exchange gets a new salt, so the first response is the
- * same whether or not the user exists.
+ * same whether or not the user exists. Only a password that was stored in salted form has a fixed salt.
  */
 final class ScramMechanism implements Mechanism {
-    /** The least that Kafka's clients accept. No hash is stored, so more would protect little. */
-    private static final int ITERATIONS = 4_096;
-
     private static final int RANDOM_BYTES = 18;
     private static final Pattern FIRST = Pattern.compile("([ny],(?:a=([^,]*+))?,)(n=([^,]++),r=([^,]++)(?:,.*+)?)");
     private static final Pattern FINAL = Pattern.compile("c=([^,]*+),r=([^,]++)(?:,.*+)?");
@@ -33,7 +31,7 @@ final class ScramMechanism implements Mechanism {
     private @Nullable Opening opening;
 
     /** What the first two messages have fixed. */
-    private record Opening(String header, String user, String nonce, String transcript) {}
+    private record Opening(String header, String user, String nonce, ScramProof.Salting salting, String transcript) {}
 
     ScramMechanism(Authenticator authenticator, HostAddress from, int hashBits, Random random) {
         this.authenticator = authenticator;
@@ -58,8 +56,11 @@ final class ScramMechanism implements Mechanism {
         Mechanism.requireOwnIdentity(Objects.requireNonNullElse(first.group(2), ""), first.group(4));
         String user = first.group(4).replace("=2C", ",").replace("=3D", "=");
         String nonce = first.group(5) + serverNonce;
-        String challenge = "r=" + nonce + ",s=" + base64(salt) + ",i=" + ITERATIONS;
-        opening = new Opening(first.group(1), user, nonce, first.group(3) + "," + challenge);
+        ScramProof.Salting salting = Objects.requireNonNullElse(
+                authenticator.scramSalting(user, hashBits),
+                new ScramProof.Salting(salt, ScramCredential.ITERATIONS_MIN));
+        String challenge = "r=" + nonce + ",s=" + base64(salting.salt()) + ",i=" + salting.iterations();
+        opening = new Opening(first.group(1), user, nonce, salting, first.group(3) + "," + challenge);
         return new Step(challenge, null);
     }
 
@@ -81,7 +82,12 @@ final class ScramMechanism implements Mechanism {
         ScramProof.Accepted accepted = authenticator.byScram(
                 from,
                 opened.user,
-                new ScramProof(hashBits, salt, ITERATIONS, opened.transcript + "," + last.group(), proof));
+                new ScramProof(
+                        hashBits,
+                        opened.salting.salt(),
+                        opened.salting.iterations(),
+                        opened.transcript + "," + last.group(),
+                        proof));
         return new Step("v=" + base64(accepted.serverSignature()), accepted.principal());
     }
 

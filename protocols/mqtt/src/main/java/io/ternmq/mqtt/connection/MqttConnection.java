@@ -16,9 +16,9 @@ import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.net.WriteProgress;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.tls.PeerCertificate;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /** An MQTT client's connection. Confined to the MQTT event loop, except for {@link #close}. */
@@ -232,17 +232,9 @@ final class MqttConnection implements SessionConnection {
     /** Returns the verified client certificate from the TLS handshake, or null if there is none. */
     @Nullable
     X509Certificate certificate() {
-        SslHandler tls = channel.pipeline().get(SslHandler.class);
-        if (tls == null) {
-            return Tunnels.certificate(channel);
-        }
-        try {
-            return tls.engine().getSession().getPeerCertificates()[0] instanceof X509Certificate certificate
-                    ? certificate
-                    : null;
-        } catch (SSLPeerUnverifiedException none) {
-            return null;
-        }
+        return channel.pipeline().get(SslHandler.class) == null
+                ? Tunnels.certificate(channel)
+                : PeerCertificate.of(channel);
     }
 
     void later(long delayMs, Runnable step) {

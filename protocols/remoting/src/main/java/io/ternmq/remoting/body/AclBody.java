@@ -93,7 +93,7 @@ public final class AclBody {
                 case "all" ->
                     rights.addAll(
                             kind == Grant.Kind.TOPIC
-                                    ? EnumSet.allOf(Right.class)
+                                    ? EnumSet.of(Right.SEND, Right.RECEIVE, Right.MANAGE)
                                     : EnumSet.of(Right.RECEIVE, Right.MANAGE));
                 default ->
                     throw new BodyFormatException(
@@ -117,6 +117,7 @@ public final class AclBody {
                                 grant.rights().stream()
                                         .sorted()
                                         .flatMap(right -> actions(right).stream())
+                                        .distinct()
                                         .toList())
                         .with("sourceIps", List.of())
                         .with("decision", "Allow"))
@@ -138,6 +139,8 @@ public final class AclBody {
             case SEND -> List.of("Pub");
             case RECEIVE -> List.of("Sub");
             case MANAGE -> List.of("Create", "Update", "Delete");
+            // Create would be copied back as the manage right.
+            case CREATE, VIEW -> List.of("Get");
         };
     }
 }

@@ -62,7 +62,8 @@ final class GrantChecks {
             case "topics.get", "topics.partitions", "topics.settings" -> principal.requireViewTopic(name(call));
             case "groups.get", "groups.lanes", "groups.settings", "members.ofGroup" ->
                 principal.requireViewGroup(name(call));
-            case "topics.create", "topics.put", "topics.update", "topics.delete", "topics.remove", "topics.replace" ->
+            case "topics.create" -> principal.requireCreateTopic(name(call));
+            case "topics.put", "topics.update", "topics.delete", "topics.remove", "topics.replace" ->
                 principal.requireManageTopic(name(call));
             case "groups.put", "groups.delete", "groups.remove", "groups.replace" ->
                 principal.requireManageGroup(name(call));

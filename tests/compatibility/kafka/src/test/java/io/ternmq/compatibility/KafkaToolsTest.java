@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,5 +61,34 @@ class KafkaToolsTest {
                         "Cluster ID:",
                         "Produce(0): 0 to",
                         "SUCCESS.");
+    }
+
+    @Test
+    void theToolsManageAclsAndScramCredentials() throws Exception {
+        List<String> login = KafkaServers.login();
+        Path config = Files.writeString(folder.resolve("admin.properties"), """
+            security.protocol=SASL_PLAINTEXT
+            sasl.mechanism=PLAIN
+            sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="%s" password="%s";
+            """.formatted(login.get(1), login.get(2)));
+        String producer = "--allow-principal User:shop --producer --topic orders --transactional-id shop --idempotent";
+        String script = """
+            ConfigCommand SERVER --alter --user shop --add-config SCRAM-SHA-512=[iterations=8192,password=the-secret]
+            AclCommand SERVER --add PRODUCER
+            AclCommand SERVER --add --allow-principal User:billing --consumer --topic orders --group billing
+            AclCommand SERVER --remove --force PRODUCER
+            AclCommand SERVER --list
+            """.replace("PRODUCER", producer)
+                .replace("SERVER", "--bootstrap-server " + login.get(0) + " --command-config " + config);
+
+        String output = ClientProcesses.output(ClientProcesses.java(
+                ClientProcesses.CLASS_PATH,
+                ToolScript.class.getName(),
+                script.lines().toList()));
+
+        assertThat(output).contains("Completed updating config for user shop");
+        assertThat(output.substring(output.lastIndexOf("--list")))
+                .contains("name=orders", "name=billing", "User:billing, host=*, operation=READ", "operation=DESCRIBE")
+                .doesNotContain("User:shop");
     }
 }

@@ -8,7 +8,6 @@ import io.ternmq.kafka.api.MetadataApi;
 import io.ternmq.kafka.api.SaslAuthenticateApi;
 import io.ternmq.kafka.api.SaslHandshakeApi;
 import io.ternmq.kafka.codec.KafkaError;
-import io.ternmq.server.cli.CommandRun;
 import io.ternmq.tls.PemFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -84,15 +83,10 @@ class KafkaSaslTest {
     }
 
     private static String tern(String commandLine) {
-        Path credentials = folder.resolve("root");
-        String all = commandLine + " --timeout 30 --connect 127.0.0.1:"
-                + server.clientPorts().get(0) + (Files.exists(credentials) ? " --credentials " + credentials : "");
-        var run = new CommandRun();
-        assertThat(run.run(all.split(" ", -1))).as(run::err).isZero();
-        return run.out();
+        return server.tern(commandLine, folder.resolve("root"));
     }
 
-    private static String[] login(String mechanism, String user, String password, String... more) {
+    static String[] login(String mechanism, String user, String password, String... more) {
         String module = mechanism.equals("PLAIN") ? "plain.PlainLoginModule" : "scram.ScramLoginModule";
         return Stream.concat(
                         Stream.of(

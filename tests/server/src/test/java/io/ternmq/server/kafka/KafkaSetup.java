@@ -1,13 +1,17 @@
 package io.ternmq.server.kafka;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ternmq.server.ClusteredServer;
 import io.ternmq.server.Clusters;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerFixture;
 import io.ternmq.server.TernServer;
+import io.ternmq.server.cli.CommandRun;
 import io.ternmq.server.settings.ServerConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -92,6 +96,15 @@ final class KafkaSetup implements AutoCloseable {
 
     List<Integer> clientPorts() {
         return clientPorts;
+    }
+
+    /** Runs a command, with the credentials once their file exists, and returns its output. */
+    String tern(String commandLine, Path credentials) {
+        String all = commandLine + " --timeout 30 --connect 127.0.0.1:" + clientPorts.get(0)
+                + (Files.exists(credentials) ? " --credentials " + credentials : "");
+        var run = new CommandRun();
+        assertThat(run.run(all.split(" ", -1))).as(run::err).isZero();
+        return run.out();
     }
 
     /** Returns the URL for the Java API. */

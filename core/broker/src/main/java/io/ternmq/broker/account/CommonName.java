@@ -1,4 +1,4 @@
-package io.ternmq.pubsub;
+package io.ternmq.broker.account;
 
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.ternmq.pubsub;
+package io.ternmq.broker.account;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

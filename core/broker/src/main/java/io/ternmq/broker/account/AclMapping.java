@@ -1,0 +1,141 @@
+package io.ternmq.broker.account;
+
+import static io.ternmq.admin.AclOperation.ALL;
+import static io.ternmq.admin.AclOperation.ALTER;
+import static io.ternmq.admin.AclOperation.ALTER_CONFIGS;
+import static io.ternmq.admin.AclOperation.CREATE;
+import static io.ternmq.admin.AclOperation.DELETE;
+import static io.ternmq.admin.AclOperation.DESCRIBE;
+import static io.ternmq.admin.AclOperation.DESCRIBE_CONFIGS;
+import static io.ternmq.admin.AclOperation.IDEMPOTENT_WRITE;
+import static io.ternmq.admin.AclOperation.READ;
+import static io.ternmq.admin.AclOperation.WRITE;
+
+import io.ternmq.admin.Acl;
+import io.ternmq.admin.AclOperation;
+import io.ternmq.admin.Grant;
+import io.ternmq.admin.Right;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Translates between grants and Kafka's ACLs. Several sets of operations give the same grant, and tools expect to read
+ * back what they wrote, so an account keeps that set until the grant is changed in another way.
+ */
+public final class AclMapping {
+    private AclMapping() {}
+
+    public static List<Acl> aclsOf(Account account) {
+        Map<Grant.@Nullable Resource, Acl> acls = new LinkedHashMap<>();
+        for (Grant grant : account.grants()) {
+            if (grant.kind() != Grant.Kind.MQTT) {
+                Acl earlier = acls.get(grant.resource());
+                Set<AclOperation> operations = new HashSet<>(earlier == null ? Set.of() : earlier.operations());
+                grant.rights().forEach(right -> operations.addAll(operations(grant.kind(), right)));
+                acls.put(grant.resource(), new Acl(grant.resource(), operations));
+            }
+        }
+        account.acls().forEach(acl -> acls.put(acl.resource(), acl));
+        return List.copyOf(acls.values());
+    }
+
+    /** Replaces the grants, and forgets the ACLs of those that change. */
+    static Account withGrants(Account account, List<Grant> grants) {
+        return account.withGrants(
+                grants,
+                account.acls().stream()
+                        .filter(acl -> on(acl.resource(), grants).equals(on(acl.resource(), account.grants())))
+                        .toList());
+    }
+
+    private static List<Grant> on(Grant.@Nullable Resource resource, List<Grant> grants) {
+        return grants.stream()
+                .filter(grant -> grant.resource().equals(resource))
+                .toList();
+    }
+
+    /** Adds or removes operations. Throws {@link RejectedException} if no grant equals the result. */
+    static Account changed(Account account, Acl change, boolean isAdded) {
+        Grant.Resource resource = change.resource();
+        Predicate<Acl> isSame = acl -> Objects.equals(acl.resource(), resource);
+        Set<AclOperation> operations = EnumSet.noneOf(AclOperation.class);
+        aclsOf(account).stream().filter(isSame).forEach(acl -> operations.addAll(acl.operations()));
+        if (!(isAdded ? operations.addAll(change.operations()) : operations.removeAll(change.operations()))) {
+            return account;
+        }
+        List<Acl> acls = new ArrayList<>(account.acls());
+        acls.removeIf(isSame);
+        List<Grant> grants = new ArrayList<>(account.grants());
+        grants.removeAll(on(resource, grants));
+        if (!operations.isEmpty()) {
+            var acl = new Acl(resource, operations);
+            acls.add(acl);
+            if (resource != null) {
+                grants.add(new Grant(resource.kind(), resource.pattern(), rights(resource.kind(), acl)));
+            } else if (!operations.equals(Set.of(IDEMPOTENT_WRITE))) {
+                throw rejected(acl, "IDEMPOTENT_WRITE; for rights on the cluster, use 'tern user set --role'");
+            }
+        }
+        if (grants.size() > Account.GRANTS_MAX) {
+            throw rejected(change, "at most " + Account.GRANTS_MAX + " resources for a user; use prefixes");
+        }
+        return account.withGrants(grants, acls);
+    }
+
+    private static Set<Right> rights(Grant.Kind kind, Acl acl) {
+        Set<AclOperation> applicable = applicable(kind);
+        if (!applicable.containsAll(acl.operations())) {
+            throw rejected(acl, "some of " + applicable);
+        }
+        Set<AclOperation> allowed = acl.operations().contains(ALL) ? applicable : acl.operations();
+        Set<Right> rights = EnumSet.of(Right.SEND, Right.RECEIVE, Right.MANAGE, Right.CREATE);
+        rights.removeIf(right -> !allowed.containsAll(operations(kind, right)));
+        if (rights.contains(Right.MANAGE)) {
+            rights.remove(Right.CREATE);
+        } else if (!Collections.disjoint(allowed, Set.of(DELETE, ALTER, ALTER_CONFIGS))) {
+            throw rejected(
+                    acl,
+                    "ALL, or " + operations(kind, Right.MANAGE)
+                            + " added or removed in one request, because they are one right, manage");
+        }
+        return rights.isEmpty() ? Set.of(Right.VIEW) : rights;
+    }
+
+    private static Set<AclOperation> operations(Grant.Kind kind, Right right) {
+        return switch (right) {
+            case SEND -> EnumSet.of(WRITE);
+            case RECEIVE -> EnumSet.of(READ);
+            case CREATE -> EnumSet.of(CREATE);
+            case VIEW -> EnumSet.of(DESCRIBE);
+            case MANAGE ->
+                kind == Grant.Kind.TOPIC
+                        ? EnumSet.of(CREATE, DELETE, ALTER, ALTER_CONFIGS)
+                        : EnumSet.of(DELETE, ALTER_CONFIGS);
+        };
+    }
+
+    private static Set<AclOperation> applicable(Grant.Kind kind) {
+        return switch (kind) {
+            case TOPIC ->
+                EnumSet.of(ALL, READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS);
+            case GROUP -> EnumSet.of(ALL, READ, DELETE, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS);
+            case TRANSACTION -> EnumSet.of(ALL, WRITE, DESCRIBE);
+            case MQTT -> Set.of();
+        };
+    }
+
+    private static RejectedException rejected(Acl acl, String expected) {
+        return new RejectedException(ErrorCode.ILLEGAL, "ACL: " + acl + " (expected: " + expected + ")");
+    }
+}

@@ -1,0 +1,385 @@
+package io.ternmq.server.kafka;
+
+import static io.ternmq.server.kafka.KafkaSaslTest.login;
+import static org.apache.kafka.clients.admin.ScramMechanism.SCRAM_SHA_256;
+import static org.apache.kafka.clients.admin.ScramMechanism.SCRAM_SHA_512;
+import static org.apache.kafka.common.acl.AclOperation.ALL;
+import static org.apache.kafka.common.acl.AclOperation.ALTER;
+import static org.apache.kafka.common.acl.AclOperation.ALTER_CONFIGS;
+import static org.apache.kafka.common.acl.AclOperation.CREATE;
+import static org.apache.kafka.common.acl.AclOperation.DELETE;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
+import static org.apache.kafka.common.acl.AclOperation.IDEMPOTENT_WRITE;
+import static org.apache.kafka.common.acl.AclOperation.READ;
+import static org.apache.kafka.common.acl.AclOperation.WRITE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ternmq.tls.PemFiles;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
+import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.DuplicateResourceException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnacceptableCredentialException;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** ACLs, SCRAM credentials and certificates, through Kafka's admin client. */
+class KafkaAclTest {
+    private static final String SECRET = "the-secret";
+
+    @TempDir
+    private static Path folder;
+
+    private static KafkaSetup server;
+    private static Admin root;
+    private static PemFiles own;
+    private static PemFiles device;
+    private static PemFiles stranger;
+
+    @BeforeAll
+    static void start() throws Exception {
+        long nowMs = System.currentTimeMillis();
+        own = PemFiles.make(folder, "localhost", nowMs);
+        device = PemFiles.ofUser(folder, "device", nowMs);
+        stranger = PemFiles.ofUser(folder, "stranger", nowMs);
+        Path authorities = Files.writeString(
+                folder.resolve("authorities"),
+                Files.readString(device.certificate()) + Files.readString(stranger.certificate()));
+        server = KafkaSetup.server(
+                folder,
+                2,
+                "tls.certificate=" + own.certificate(),
+                "tls.key=" + own.key(),
+                "tls.client-authorities=" + authorities);
+        tern("user create root --role admin --save " + folder.resolve("root") + " --secret-file "
+                + Files.writeString(folder.resolve("secret"), SECRET));
+        root = admin("root");
+        root.createTopics(List.of(topic("orders"), topic("salaries"))).all().get();
+    }
+
+    @AfterAll
+    static void stop() {
+        root.close();
+        server.close();
+    }
+
+    @Test
+    void singleAclsReadBackAsWrittenAndAreDeletedOneByOne() throws Exception {
+        List<AclBinding> written = new ArrayList<>();
+        written.addAll(acls("tf", "TOPIC LITERAL a.b", DESCRIBE, ALL, CREATE, READ, WRITE, DESCRIBE_CONFIGS));
+        written.addAll(acls("tf", "TOPIC PREFIXED a.", READ));
+        written.addAll(acls("tf", "TOPIC LITERAL *", DESCRIBE));
+        written.addAll(acls("tf", "GROUP PREFIXED my group/", DESCRIBE, READ));
+        written.addAll(acls("tf", "TRANSACTIONAL_ID LITERAL 100% a.b", WRITE, DESCRIBE));
+        written.addAll(acls("tf", "CLUSTER LITERAL kafka-cluster", IDEMPOTENT_WRITE));
+        for (Future<?> result :
+                written.stream().map(acl -> root.createAcls(List.of(acl)).all()).toList()) {
+            result.get();
+        }
+        for (PatternType type :
+                List.of(PatternType.ANY, PatternType.MATCH, PatternType.LITERAL, PatternType.PREFIXED)) {
+            for (String name : Arrays.asList(null, "a.b", "a.", "*", "other")) {
+                var filter = new AclBindingFilter(
+                        new ResourcePatternFilter(ResourceType.TOPIC, name, type),
+                        ofUser("tf").entryFilter());
+                assertThat(root.describeAcls(filter).values().get())
+                        .containsExactlyInAnyOrderElementsOf(
+                                written.stream().filter(filter::matches).toList());
+            }
+        }
+        while (!written.isEmpty()) {
+            assertThat(listed("tf")).containsExactlyInAnyOrderElementsOf(written);
+            AclBinding next = written.remove(0);
+            assertThat(root.deleteAcls(List.of(next.toFilter())).all().get()).containsExactly(next);
+        }
+        assertThat(listed("tf")).isEmpty();
+    }
+
+    @Test
+    void aclsAllowNoMoreThanTheySay() throws Exception {
+        alter(password("shop", SCRAM_SHA_256, 4_096, SECRET)).get();
+        allow("shop", "TOPIC PREFIXED shop.", WRITE, DESCRIBE, CREATE);
+        allow("shop", "TOPIC LITERAL orders", DESCRIBE);
+        try (Admin shop = admin("shop");
+                var producer = server.producer(login("SCRAM-SHA-256", "shop", SECRET))) {
+            shop.createTopics(List.of(topic("shop.carts"))).all().get();
+            producer.send(new ProducerRecord<>("shop.carts", new byte[1])).get();
+            assertThat(shop.listTopics().names().get()).containsExactlyInAnyOrder("orders", "shop.carts");
+            assertThat(operations(shop, "shop.carts")).containsExactlyInAnyOrder(WRITE, DESCRIBE, CREATE);
+            assertThat(operations(shop, "orders")).containsExactly(DESCRIBE);
+            assertThat(clusterOperations(shop)).containsExactly(IDEMPOTENT_WRITE);
+            assertFail(
+                    TopicAuthorizationException.class,
+                    producer.send(new ProducerRecord<>("orders", new byte[1])),
+                    shop.deleteTopics(List.of("shop.carts")).all(),
+                    shop.createTopics(List.of(topic("shopping"))).all(),
+                    shop.describeConfigs(List.of(new ConfigResource(ConfigResource.Type.TOPIC, "orders")))
+                            .all());
+            assertFail(
+                    ClusterAuthorizationException.class,
+                    shop.describeAcls(AclBindingFilter.ANY).values(),
+                    shop.createAcls(acls("shop", "TOPIC LITERAL *", ALL)).all(),
+                    shop.deleteAcls(List.of(AclBindingFilter.ANY)).all(),
+                    shop.describeUserScramCredentials().all(),
+                    shop.alterUserScramCredentials(List.of(password("x", SCRAM_SHA_256, 4_096, SECRET)))
+                            .all());
+        }
+        assertThat(operations(root, "orders")).hasSize(8);
+        assertThat(clusterOperations(root)).contains(ALTER, CREATE, DESCRIBE);
+    }
+
+    @Test
+    void aGroupIsDescribedWithWhatItsAclsAllow() throws Exception {
+        alter(password("monitor", SCRAM_SHA_256, 4_096, SECRET)).get();
+        allow("monitor", "GROUP LITERAL billing", DESCRIBE);
+        root.alterConsumerGroupOffsets("billing", Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0)))
+                .all()
+                .get();
+        var options = new DescribeConsumerGroupsOptions().includeAuthorizedOperations(true);
+        try (Admin monitor = admin("monitor")) {
+            var groups = monitor.describeConsumerGroups(List.of("billing"), options)
+                    .all()
+                    .get();
+            assertThat(groups.get("billing").authorizedOperations()).containsExactly(DESCRIBE);
+        }
+    }
+
+    @Test
+    void grantsAndAclsAreTheSameRights() throws Exception {
+        allow("both", "TOPIC LITERAL orders", READ, DESCRIBE);
+        assertThat(tern("grant add both --transactional-id pay-* --publish a/b"))
+                .contains("topic:orders=receive", "transaction:pay-*=send");
+        assertThat(listed("both")).hasSize(3).containsAll(acls("both", "TRANSACTIONAL_ID PREFIXED pay-", WRITE));
+
+        tern("grant remove both --transactional-id pay-*");
+        tern("grant add both --manage orders");
+        var manage = acls("both", "TOPIC LITERAL orders", CREATE, DELETE, ALTER, ALTER_CONFIGS);
+        assertThatThrownBy(root.deleteAcls(List.of(manage.get(1).toFilter())).all()::get)
+                .hasMessageContaining("one right, manage");
+        assertThat(root.deleteAcls(List.of(ofUser("both"))).all().get()).containsExactlyInAnyOrderElementsOf(manage);
+        assertThat(tern("grant add both --view v --create c --view-group g"))
+                .contains("has mqtt:a/b=send topic:c=create topic:v=view group:g=view");
+        assertThat(tern("audit")).containsPattern("root.*user grant.*both.*READ, DESCRIBE");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "User:no, 10.0.0.1, TOPIC LITERAL a, READ, host: 10.0.0.1",
+        "User:*, *, TOPIC LITERAL a, READ, principal: User:*",
+        "Group:no, *, TOPIC LITERAL a, READ, principal: Group:no",
+        "User:CN=no, *, TOPIC LITERAL a, READ, common name",
+        "User:a/b, *, TOPIC LITERAL a, READ, a/b",
+        "User:no, *, TOPIC LITERAL a*, READ, resource name",
+        "User:no, *, TOPIC PREFIXED *, READ, resource name",
+        "User:no, *, GROUP PREFIXED a%, READ, resource name",
+        "User:no, *, TOPIC LITERAL a b, READ, a b",
+        "User:no, *, TOPIC LITERAL a, DELETE, one right",
+        "User:no, *, GROUP LITERAL a, WRITE, some of",
+        "User:no, *, CLUSTER LITERAL kafka-cluster, ALTER, --role",
+        "User:no, *, DELEGATION_TOKEN LITERAL a, DESCRIBE, of type 6"
+    })
+    void aRuleThatNoGrantEqualsIsRejected(
+            String principal, String host, String resource, AclOperation operation, String reason) throws Exception {
+        var acl = new AclBinding(
+                resource(resource), new AccessControlEntry(principal, host, operation, AclPermissionType.ALLOW));
+        assertThatThrownBy(root.createAcls(List.of(acl)).all()::get)
+                .hasCauseInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining(reason);
+        assertThat(listed("no")).isEmpty();
+    }
+
+    @Test
+    void anAllowIsNotStoredWithoutTheDenyNextToIt() throws Exception {
+        AclBinding allow = acls("no", "TOPIC LITERAL *", READ).get(0);
+        var deny = new AclBinding(
+                resource("TOPIC LITERAL salaries"),
+                new AccessControlEntry("User:no", "*", READ, AclPermissionType.DENY));
+        assertThatThrownBy(root.createAcls(List.of(allow, deny)).values().get(allow)::get)
+                .hasMessageContaining("permission type: DENY");
+        assertThat(listed("no")).isEmpty();
+    }
+
+    @Test
+    void aScramCredentialIsSetReplacedAndDeleted() throws Exception {
+        alter(password("app", SCRAM_SHA_512, 4_096, "first")).get();
+        allow("app", "TOPIC LITERAL orders", READ);
+        alter(password("app", SCRAM_SHA_512, 8_192, "second")).get();
+        var users = root.describeUserScramCredentials().all().get();
+        assertThat(users.get("app").credentialInfos()).containsExactly(new ScramCredentialInfo(SCRAM_SHA_512, 8_192));
+        assertThat(users.get("root").credentialInfos()).hasSize(2);
+        assertThat(topics(login("SCRAM-SHA-512", "app", "second"))).containsExactly("orders");
+        assertNoLogin(login("SCRAM-SHA-512", "app", "first"));
+
+        var deletion = new UserScramCredentialDeletion("app", SCRAM_SHA_512);
+        alter(deletion).get();
+        assertNoLogin(login("SCRAM-SHA-512", "app", "second"));
+        assertFail(
+                ResourceNotFoundException.class,
+                alter(deletion),
+                root.describeUserScramCredentials(List.of("app")).description("app"));
+        assertFail(DuplicateResourceException.class, alter(deletion, deletion));
+        assertFail(
+                UnacceptableCredentialException.class,
+                alter(password("app", SCRAM_SHA_256, 100, SECRET)),
+                alter(password("root", SCRAM_SHA_256, 4_096, "another")));
+    }
+
+    @Test
+    void aSecretReplacesScramCredentials() throws Exception {
+        alter(password("moved", SCRAM_SHA_256, 4_096, "earlier")).get();
+        tern("user set moved --secret-file " + folder.resolve("secret"));
+        assertThat(topics(login("SCRAM-SHA-256", "moved", SECRET))).isEmpty();
+        assertNoLogin(login("SCRAM-SHA-256", "moved", "earlier"));
+    }
+
+    @Test
+    void aCertificateLogsInUnlessTheClientUsesSasl() throws Exception {
+        allow("device", "TOPIC LITERAL orders", WRITE);
+        assertThat(topics(tls("SSL", device))).containsExactly("orders");
+        assertThat(topics(login("PLAIN", "root", SECRET, tls("SASL_SSL", device))))
+                .contains("salaries");
+        assertThat(topics(login("PLAIN", "root", SECRET, tls("SASL_SSL", stranger))))
+                .contains("salaries");
+        assertNoLogin(login("PLAIN", "device", "wrong-secret", tls("SASL_SSL", device)));
+    }
+
+    @Test
+    void aCertificateOfNoUserGetsNoAnswer() throws Exception {
+        try (Admin admin = Admin.create(server.clientSettings(tls("SSL", stranger)))) {
+            assertFail(
+                    TimeoutException.class,
+                    admin.describeCluster(new DescribeClusterOptions().timeoutMs(1_500))
+                            .clusterId());
+        }
+    }
+
+    private static String[] tls(String protocol, PemFiles client) throws Exception {
+        return new String[] {
+            "security.protocol=" + protocol,
+            "ssl.truststore.type=PEM",
+            "ssl.truststore.location=" + own.certificate(),
+            "ssl.keystore.type=PEM",
+            "ssl.keystore.key=" + Files.readString(client.key()),
+            "ssl.keystore.certificate.chain=" + Files.readString(client.certificate())
+        };
+    }
+
+    private static String tern(String commandLine) {
+        return server.tern(commandLine, folder.resolve("root"));
+    }
+
+    private static Admin admin(String user) {
+        return Admin.create(server.clientSettings(login("SCRAM-SHA-256", user, SECRET)));
+    }
+
+    private static NewTopic topic(String name) {
+        return new NewTopic(name, 2, (short) 1);
+    }
+
+    private static Set<String> topics(String... settings) throws Exception {
+        try (Admin admin = Admin.create(server.clientSettings(settings))) {
+            return admin.listTopics().names().get();
+        }
+    }
+
+    private static Set<AclOperation> operations(Admin admin, String topic) throws Exception {
+        var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
+        return admin.describeTopics(List.of(topic), options)
+                .allTopicNames()
+                .get()
+                .get(topic)
+                .authorizedOperations();
+    }
+
+    private static Set<AclOperation> clusterOperations(Admin admin) throws Exception {
+        return admin.describeCluster(new DescribeClusterOptions().includeAuthorizedOperations(true))
+                .authorizedOperations()
+                .get();
+    }
+
+    private static ResourcePattern resource(String text) {
+        String[] words = text.split(" ", 3);
+        return new ResourcePattern(ResourceType.valueOf(words[0]), words[2], PatternType.valueOf(words[1]));
+    }
+
+    private static List<AclBinding> acls(String user, String resource, AclOperation... operations) {
+        return Stream.of(operations)
+                .map(operation -> new AccessControlEntry("User:" + user, "*", operation, AclPermissionType.ALLOW))
+                .map(entry -> new AclBinding(resource(resource), entry))
+                .toList();
+    }
+
+    private static void allow(String user, String resource, AclOperation... operations) throws Exception {
+        root.createAcls(acls(user, resource, operations)).all().get();
+    }
+
+    private static AclBindingFilter ofUser(String user) {
+        return new AclBindingFilter(
+                ResourcePatternFilter.ANY,
+                new AccessControlEntryFilter("User:" + user, null, AclOperation.ANY, AclPermissionType.ANY));
+    }
+
+    private static Collection<AclBinding> listed(String user) throws Exception {
+        return root.describeAcls(ofUser(user)).values().get();
+    }
+
+    private static UserScramCredentialAlteration password(
+            String user, ScramMechanism mechanism, int iterations, String password) {
+        return new UserScramCredentialUpsertion(user, new ScramCredentialInfo(mechanism, iterations), password);
+    }
+
+    private static Future<Void> alter(UserScramCredentialAlteration... changes) {
+        return root.alterUserScramCredentials(List.of(changes)).all();
+    }
+
+    private static void assertNoLogin(String... settings) {
+        assertThatThrownBy(() -> topics(settings)).hasCauseInstanceOf(SaslAuthenticationException.class);
+    }
+
+    private static void assertFail(Class<? extends Exception> cause, Future<?>... results) {
+        assertThat(results).allSatisfy(result -> assertThatThrownBy(result::get).hasCauseInstanceOf(cause));
+    }
+}
