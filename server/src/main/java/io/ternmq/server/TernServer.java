@@ -6,6 +6,7 @@ import io.ternmq.http.HttpServer;
 import io.ternmq.log.DataFormat;
 import io.ternmq.log.recovery.RecoveryReport;
 import io.ternmq.mqtt.MqttServer;
+import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.registry.RegistryRegistration;
@@ -138,6 +139,10 @@ public final class TernServer implements AutoCloseable {
 
     public ServerConfig settings() {
         return serverConfig;
+    }
+
+    Node node() {
+        return runtime.node();
     }
 
     public int nameServerPort() {

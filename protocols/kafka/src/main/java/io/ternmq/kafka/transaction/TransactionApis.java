@@ -23,6 +23,7 @@ public final class TransactionApis {
         var transactions = new CoordinatedTransactions(messaging);
         var producers = new TransactionHandlers(transactions, topics);
         var administration = new TransactionAdminHandlers(transactions, brokers, messaging.node()::timeMs);
+        table.addFeature("transaction.version", 2);
         table.add(InitProducerIdApi.API, producers::init);
         table.add(AddPartitionsToTxnApi.API, producers::addPartitions);
         table.add(AddOffsetsToTxnApi.API, producers::addGroup);

@@ -237,6 +237,12 @@ class KafkaTransactionCoordinatorTest {
             }
             assertThat(consumer.committed(Set.copyOf(partitions)).values())
                     .containsOnly(new OffsetAndMetadata(2, "round 2"));
+            assertThat(admin.describeTransactions(List.of(name))
+                            .description(name)
+                            .get()
+                            .producerEpoch())
+                    .as("an epoch for each transaction")
+                    .isEqualTo(4);
         }
         assertCommitted("0a", "0b", "0c", "2a", "2b", "2c");
     }
