@@ -166,6 +166,8 @@ public interface BackupAdmin {
      * @param keyFingerprint identifies the key that encrypts secrets; empty if there are none
      * @param clock how the shard's time relates to the system clock; empty if they are equal, null if the server is
      *     too old to know
+     * @param coordinatesTransactions whether the log may hold decisions of Kafka transactions, whose records are in other
+     *     shards
      */
     record PinnedLog(
             long pin,
@@ -175,7 +177,20 @@ public interface BackupAdmin {
             List<Extent> segments,
             List<Base> bases,
             String keyFingerprint,
-            @Nullable String clock) {}
+            @Nullable String clock,
+            boolean coordinatesTransactions) {
+        public PinnedLog(
+                long pin,
+                int dataFormat,
+                long logId,
+                long timeMs,
+                List<Extent> segments,
+                List<Base> bases,
+                String keyFingerprint,
+                @Nullable String clock) {
+            this(pin, dataFormat, logId, timeMs, segments, bases, keyFingerprint, clock, false);
+        }
+    }
 
     record Extent(long begin, long end) {}
 

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  *   ternmq-backup 1
  *   backup ID SERIES KEY_FINGERPRINT COPIED_BYTES [RESTORE_ID]   the fingerprint is "-" without a key
  *   shard LOG_ID TIME_MS LAST_ENTRY_POSITION ITS_CHECKSUM [CLOCK] for each shard, followed by:
+ *   extension POSITION                                           only if there are Kafka transactions
  *   base POSITION LOG_START EARLIEST_TIME_MS                     a checkpoint; position 0 is the empty state
  *   checkpoint PIECE
  *   segment PIECE [corrupt]                                      a piece that begins a segment
@@ -77,9 +78,27 @@ record BackupManifest(
      * @param clock converts the log times of the image
      * @param bases the starting points for replay, sorted by position; at least one
      * @param log the pieces of the log, sorted by position
+     * @param extensionPosition the log's end at {@code timeMs}, if more was copied for the {@link ConsistentCut};
+     *     otherwise {@link #NO_EXTENSION}
      */
     record ShardImage(
-            long logId, long timeMs, Tail tail, List<StoredBase> bases, List<BackupPiece> log, ClockHistory clock) {
+            long logId,
+            long timeMs,
+            Tail tail,
+            List<StoredBase> bases,
+            List<BackupPiece> log,
+            ClockHistory clock,
+            long extensionPosition) {
+        static final long NO_EXTENSION = Long.MAX_VALUE;
+
+        ShardImage extendedAt(long position, Tail newTail, List<BackupPiece> newLog) {
+            return new ShardImage(logId, timeMs, newTail, bases, newLog, clock, position);
+        }
+
+        boolean isExtended() {
+            return extensionPosition != NO_EXTENSION;
+        }
+
         /**
          * Returns the newest replay starting point (base) that allows a restore to the given time. If none does,
          * returns the oldest one.
@@ -166,7 +185,13 @@ record BackupManifest(
                 copiedBytes,
                 shards.stream()
                         .map(shard -> new ShardImage(
-                                shard.logId, shard.timeMs, shard.tail, shard.bases, List.of(), shard.clock))
+                                shard.logId,
+                                shard.timeMs,
+                                shard.tail,
+                                shard.bases,
+                                List.of(),
+                                shard.clock,
+                                shard.extensionPosition))
                         .toList());
     }
 
@@ -236,6 +261,9 @@ record BackupManifest(
                     shard.timeMs,
                     shard.tail.position,
                     (shard.tail.checksum + " " + shard.clock.text()).strip());
+            if (shard.isExtended()) {
+                line(text, "extension", shard.extensionPosition);
+            }
             for (StoredBase base : shard.bases) {
                 line(text, "base", base.position, base.startPosition, base.timeMs);
                 base.pieces.forEach(piece -> line(text, "checkpoint", piece.name()));
@@ -320,7 +348,12 @@ record BackupManifest(
                             new Tail(Long.parseLong(words[3]), Long.parseLong(words[4])),
                             new ArrayList<>(),
                             new ArrayList<>(),
-                            ClockHistory.parse(words.length > 5 ? words[5] : null)));
+                            ClockHistory.parse(words.length > 5 ? words[5] : null),
+                            ShardImage.NO_EXTENSION));
+                case "extension" -> {
+                    ShardImage shard = shards.remove(shards.size() - 1);
+                    shards.add(shard.extendedAt(Long.parseLong(words[1]), shard.tail, shard.log));
+                }
                 case "base" ->
                     last(shards)
                             .bases

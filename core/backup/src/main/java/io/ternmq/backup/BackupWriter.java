@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -147,38 +148,49 @@ public final class BackupWriter {
         Map<String, Long> stored = store.list(BackupPiece.PREFIX);
         var corrupt = new CorruptPieces(store, previous);
         corrupt.exclude(stored, pacer);
-        ShardImage[] images = new ShardImage[brokers.size()];
-        boolean continues = true;
-        long copiedBytes = 0;
-        String keyFingerprint = "";
-        // Back up the metadata shard last. The other shards copy their topics from it, so its backup must not be older
-        // than theirs.
-        for (int number = images.length - 1; number >= 0; number--) {
-            int step = images.length - number;
-            var shard = new ShardBackup(
-                    source.shard(brokers.get(number)).backups(), number, store, stored, pacer, previous);
-            images[number] =
-                    shard.copy((done, total) -> onProgress(new BackupProgress(step, images.length, done, total)));
-            ShardImage image = images[number];
-            confirmations.add(() -> shard.confirm(image));
-            continues &= shard.continuesPrevious();
-            copiedBytes += shard.copiedBytes();
-            keyFingerprint = shard.keyFingerprint();
-        }
+        List<ShardBackup> shards = IntStream.range(0, brokers.size())
+                .mapToObj(number -> new ShardBackup(
+                        source.shard(brokers.get(number)).backups(), number, store, stored, pacer, previous))
+                .toList();
+        List<ShardImage> images = copyShards(shards);
+        boolean continues = shards.stream().allMatch(ShardBackup::continuesPrevious);
         // The metadata shard's image might name partitions in a shard that this backup lacks.
         if (source.shards().size() != brokers.size()) {
             throw new IOException("a shard was added during the backup; repeat the backup");
         }
         warnings.addAll(corrupt.settle(stored));
-        long timeMs = BackupManifest.timeMs(List.of(images));
+        long timeMs = BackupManifest.timeMs(images);
         String id = BackupManifest.newId(timeMs, ids.isEmpty() ? null : ids.get(0));
         return new BackupManifest(
                 id,
                 previous != null && continues ? previous.series() : id,
                 history.restoreId(),
-                keyFingerprint,
-                copiedBytes,
-                List.of(images));
+                shards.get(0).keyFingerprint(),
+                shards.stream().mapToLong(ShardBackup::copiedBytes).sum(),
+                images);
+    }
+
+    private List<ShardImage> copyShards(List<ShardBackup> shards) throws IOException {
+        int count = shards.size();
+        ShardImage[] images = new ShardImage[count];
+        // Back up the metadata shard last. The other shards copy their topics from it, so its backup must not be older
+        // than theirs.
+        for (int number = count - 1; number >= 0; number--) {
+            images[number] = shards.get(number).copy(listener(count - number, count));
+        }
+        // It may have committed transactions whose records the other shards stored after they were pinned.
+        if (shards.get(0).coordinatesTransactions()) {
+            for (int number = count - 1; number > 0; number--) {
+                images[number] = shards.get(number).extend(images[number], listener(count, count));
+            }
+        }
+        IntStream.range(0, count)
+                .forEach(number -> confirmations.add(() -> shards.get(number).confirm(images[number])));
+        return List.of(images);
+    }
+
+    private ShardBackup.Listener listener(int step, int count) {
+        return (done, total) -> onProgress(new BackupProgress(step, count, done, total));
     }
 
     /**

@@ -67,7 +67,13 @@ final class LogPins implements AutoCloseable {
             // Retry if the log start has moved: a segment may already be gone although its deletion is not committed
             // yet.
             if (source.stats().startPosition() == start) {
-                return describe(add(log), log, timeMs);
+                long id = add(log);
+                try {
+                    return describe(id, log, timeMs);
+                } catch (RuntimeException e) {
+                    release(id);
+                    throw e;
+                }
             }
             close(log);
         }
@@ -88,7 +94,16 @@ final class LogPins implements AutoCloseable {
                         .toList(),
                 Objects.requireNonNullElse(
                         Authentication.keyFingerprintInUse(shard.broker().catalog()), ""),
-                shard.broker().shard().clockHistory().text());
+                shard.broker().shard().clockHistory().text(),
+                coordinatesTransactions());
+    }
+
+    /** Call after pinning, since the first transaction may be decided just before that. */
+    private boolean coordinatesTransactions() {
+        return shard.number() == 0
+                && new ShardAccess(shard.broker())
+                        .<Boolean>execute(outcome -> StateCommand.read(
+                                outcome, decision -> decision.state().table().count(CoordinatorRows.IDS) > 0));
     }
 
     private synchronized long add(LogPin log) {

@@ -40,6 +40,8 @@ final class LostTopics {
     private final Catalog catalog;
     /** The numbers of the queues that exist, were deleted, or have messages. */
     private final BitSet used = new BitSet();
+    /** The numbers of the queues in which a transaction's marker has taken an offset. */
+    private final BitSet marked = new BitSet();
     /** By queue number. */
     private final NavigableMap<Integer, Orphan> orphans = new TreeMap<>();
 
@@ -67,6 +69,10 @@ final class LostTopics {
             timerTargets.add(TimerKey.of(message).topic());
         }
         return isOrphan;
+    }
+
+    void onMarker(int queueNo) {
+        marked.set(queueNo);
     }
 
     void onDeleted(TopicDeleted deleted) {
@@ -97,6 +103,7 @@ final class LostTopics {
             }
         });
         queuesByTopic.forEach((name, queues) -> missing.add(put(name, queues)));
+        marked.stream().filter(queueNo -> !used.get(queueNo)).forEach(this::discard);
         timerTargets.stream()
                 .filter(name -> catalog.topic(name) == null && !queuesByTopic.containsKey(name))
                 .forEach(name -> missing.add(

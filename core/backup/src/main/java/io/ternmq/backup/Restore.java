@@ -34,9 +34,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -56,6 +58,9 @@ public final class Restore {
 
     static final String MARKER = DataFormat.RESTORING;
 
+    /** A cut that is later than the restore point by more than this causes a warning. */
+    private static final long LATE_MS_MAX = 500;
+
     private static final String SHARD = "shard-0";
     private static final String SHARDS = "shards";
     private static final String KEY = "access.key";
@@ -67,7 +72,7 @@ public final class Restore {
     private final BackupManifest manifest;
     private final RestorePoint point;
     private final BackupHistory history;
-    private final List<String> warnings;
+    private final Set<String> warnings;
     /** By shard number; filled as the shards are restored. */
     private final List<Catalog> catalogs = new ArrayList<>();
 
@@ -77,6 +82,8 @@ public final class Restore {
     /** Null unless the metadata shard is damaged. */
     private @Nullable LostTopics metadataLosses;
 
+    private CommitDecisions decisions = CommitDecisions.NONE;
+    private boolean hasReadDamage;
     private long doneBytes;
     private int shardCount;
 
@@ -102,6 +109,9 @@ public final class Restore {
     public record Request(
             @Nullable String history, @Nullable String backup, long untilMs, boolean isLogTime, long nowMs) {}
 
+    /** Where a log is cut: at a log time, but not before a position. */
+    private record End(long untilMs, long requiredPosition) {}
+
     interface Step {
         void run() throws IOException;
     }
@@ -112,7 +122,7 @@ public final class Restore {
         this.manifest = point.manifest();
         this.shardCount = point.usedShardCount();
         this.history = manifest.history().onTimeline(point.nextTimeline());
-        this.warnings = new ArrayList<>(point.warnings());
+        this.warnings = new LinkedHashSet<>(point.warnings());
     }
 
     /** @throws IOException if no backup fits, or the request is ambiguous; the message says what can be restored */
@@ -227,14 +237,28 @@ public final class Restore {
         BufferAccess.open();
         root.fsync();
         List<String> missing = new ArrayList<>();
+        List<ConsistentCut> cuts = new ArrayList<>();
+        long decisionsEnd = 0;
+        for (int number = 0; number < manifest.shards().size(); number++) {
+            ShardImage shard = manifest.shards().get(number);
+            cuts.add(new ConsistentCut(shard, point.logTimesMs().get(number), piece -> readLog(piece, shard.logId())));
+            decisionsEnd = Math.max(decisionsEnd, cuts.get(number).decisionsEnd());
+        }
         for (int number = 0; number < shardCount; number++) {
             LogDirectory node = number == 0 ? root : root.child(SHARDS).child(Integer.toString(number));
             long untilMs = point.logTimesMs().get(number);
+            var end = new End(
+                    untilMs, number == 0 ? decisionsEnd : cuts.get(number).requiredEnd(decisions));
             boolean isDamaged =
-                    assemble(manifest.shards().get(number), untilMs, untilMs, node.child(SHARD), options.progress);
+                    assemble(manifest.shards().get(number), untilMs, end, node.child(SHARD), options.progress);
             for (String loss : open(number, node.child(SHARD), options, isDamaged)) {
                 missing.add("shard " + number + ": " + loss);
             }
+        }
+        if ((hasReadDamage || !missing.isEmpty())
+                && (decisions.hasProducers() || manifest.shards().stream().anyMatch(ShardImage::isExtended))) {
+            missing.add(
+                    "possibly a part of each Kafka transaction that was open in a damaged range; the rest of it can be committed");
         }
         if (options.key.length > 0) {
             try (StorageFile file = root.open(KEY, OpenMode.CREATE)) {
@@ -272,7 +296,7 @@ public final class Restore {
             long afterMs = point.logTimeMs(number);
             if (timers != null && shard.timeMs() > afterMs) {
                 LogDirectory directory = DiskDirectory.open(scratch);
-                if (assemble(shard, afterMs, EVERYTHING, directory, bytes -> {})) {
+                if (assemble(shard, afterMs, new End(EVERYTHING, 0), directory, bytes -> {})) {
                     warnings.add(
                             "Backup " + later.id() + " is damaged, and may lack cancellations of delayed messages");
                 }
@@ -284,12 +308,13 @@ public final class Restore {
                 (id, dueMs) -> keys.contains(new TimerKey(topic, id, dueMs)), Instant.ofEpochMilli(later.timeMs()));
     }
 
-    /** Writes a log that covers the log times from {@code fromMs} to {@code untilMs}. Returns whether it is corrupt. */
-    private boolean assemble(ShardImage shard, long fromMs, long untilMs, LogDirectory directory, LongConsumer progress)
+    /** Writes a log that covers the log times from {@code fromMs} to its end. Returns whether it is corrupt. */
+    private boolean assemble(ShardImage shard, long fromMs, End end, LogDirectory directory, LongConsumer progress)
             throws IOException {
         StoredBase base = intactBase(shard, fromMs);
         boolean isDamaged = false;
-        try (var files = new LogAssembler(directory, untilMs)) {
+        long limit = Math.max(shard.extensionPosition(), end.requiredPosition);
+        try (var files = new LogAssembler(directory, end.untilMs, end.requiredPosition)) {
             if (base.position() > 0) {
                 files.beginCheckpoint(base.position());
             }
@@ -297,12 +322,12 @@ public final class Restore {
                 files.appendCheckpoint(piece.read(store));
             }
             for (BackupPiece piece : shard.log()) {
-                if (piece.end() > base.startPosition()) {
-                    if (piece.isCorrupt()) {
-                        requireSalvage("The server's log was corrupt when " + piece.name() + " was copied");
-                    }
+                if (piece.end() > base.startPosition() && piece.position() < limit) {
                     byte[] bytes = readLog(piece, shard.logId());
                     isDamaged |= piece.isCorrupt() || (isSalvage && !piece.matches(bytes));
+                    if (piece.end() > limit) {
+                        bytes = Arrays.copyOf(bytes, (int) (limit - piece.position()));
+                    }
                     if (!files.appendEntries(shard.logId(), piece.position(), bytes, piece.beginsSegment())) {
                         break;
                     }
@@ -337,6 +362,10 @@ public final class Restore {
     }
 
     private byte[] readLog(BackupPiece piece, long logId) throws IOException {
+        if (piece.isCorrupt()) {
+            requireSalvage("The server's log was corrupt when " + piece.name() + " was copied");
+            hasReadDamage = true;
+        }
         try {
             return piece.read(store);
         } catch (CorruptFileException e) {
@@ -344,6 +373,7 @@ public final class Restore {
             byte[] bytes = piece.readRemains(store);
             int difference = BackupPiece.checksum(bytes, bytes.length) ^ piece.checksum();
             boolean isRepaired = EntryRepair.repair(bytes, difference, logId, piece.position());
+            hasReadDamage |= !isRepaired;
             warnings.add(e.getMessage() + (isRepaired ? "; its one bad byte was corrected" : ""));
             return bytes;
         }
@@ -374,19 +404,24 @@ public final class Restore {
             opened.publishAll();
             catalogs.add(opened.catalog());
             if (number == 0) {
+                decisions = CommitDecisions.of(opened);
                 // The metadata can name a shard shortly before that shard's first entry.
                 shardCount =
                         Math.max(shardCount, Math.min(manifest.shards().size(), namedShardCount(opened.catalog())));
             }
             List<String> missing = new ArrayList<>();
             var lostTopics = new LostTopics(opened);
+            var lostOutcomes = new LostOutcomes(log);
             if (isDamaged || log.corruptionCount() > 0 || log.readOnlyReason() != null) {
                 requireSalvage("The backup lacks a part of the log of shard " + number);
-                missing.addAll(SalvageReport.of(opened, directory, shard.clock(), lostTopics));
+                missing.addAll(SalvageReport.of(opened, directory, shard.clock(), lostTopics, lostOutcomes, decisions));
                 log.acceptCorruption();
             }
             boolean unused = log.checkpointNow(log.lastTimeMs());
+            lostOutcomes.hide();
+            RestoredTransactions.end(opened, decisions);
             missing.addAll(lostTopics.rebuild());
+            warnIfLate(number, log.lastTimeMs());
             if (number == 0) {
                 metadataLosses = missing.isEmpty() ? null : lostTopics;
             } else if (metadataLosses != null) {
@@ -404,6 +439,14 @@ public final class Restore {
             return missing;
         } catch (LogFailedException | UncheckedIOException e) {
             throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private void warnIfLate(int number, long endMs) {
+        long lateMs = endMs - point.logTimesMs().get(number);
+        if (lateMs > LATE_MS_MAX) {
+            warnings.add("Shard " + number + " is restored until " + lateMs
+                    + " ms after the restore point, to keep Kafka's transactions atomic; the shards' clocks differed");
         }
     }
 

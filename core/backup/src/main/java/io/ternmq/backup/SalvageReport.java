@@ -2,6 +2,7 @@ package io.ternmq.backup;
 
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.log.CommitLog;
+import io.ternmq.log.index.Marker;
 import io.ternmq.log.recovery.LogDump;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.protocol.message.MessageRecord;
@@ -10,6 +11,7 @@ import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.TopicDeleted;
+import io.ternmq.shard.record.TransactionChange;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,6 +28,7 @@ final class SalvageReport implements LogDump.Visitor {
     private final CommitLog log;
     private final ClockHistory clock;
     private final LostTopics lostTopics;
+    private final LostOutcomes lostOutcomes;
     private final MessageRecord message = new MessageRecord();
     private final Map<Integer, String> partitions = new HashMap<>();
     private final Map<Integer, Long> nextOffsets = new HashMap<>();
@@ -34,7 +37,8 @@ final class SalvageReport implements LogDump.Visitor {
     private long nextPosition;
     private long timeMs;
 
-    private SalvageReport(ShardLog opened, ClockHistory clock, LostTopics lostTopics) {
+    private SalvageReport(ShardLog opened, ClockHistory clock, LostTopics lostTopics, LostOutcomes lostOutcomes) {
+        this.lostOutcomes = lostOutcomes;
         this.lostTopics = lostTopics;
         this.log = opened.log();
         this.clock = clock;
@@ -52,11 +56,17 @@ final class SalvageReport implements LogDump.Visitor {
 
     /**
      * @param opened with a published catalog
-     * @param lostTopics is shown the log too
+     * @param lostTopics is shown the log too, like {@code lostOutcomes}
      */
-    static List<String> of(ShardLog opened, LogDirectory directory, ClockHistory clock, LostTopics lostTopics)
+    static List<String> of(
+            ShardLog opened,
+            LogDirectory directory,
+            ClockHistory clock,
+            LostTopics lostTopics,
+            LostOutcomes lostOutcomes,
+            CommitDecisions decisions)
             throws IOException {
-        var report = new SalvageReport(opened, clock, lostTopics);
+        var report = new SalvageReport(opened, clock, lostTopics, lostOutcomes);
         try (LogDump dump = LogDump.open(directory, opened.log().logId())) {
             dump.visit(opened.log().startPosition(), report);
         }
@@ -64,6 +74,7 @@ final class SalvageReport implements LogDump.Visitor {
         report.partitions
                 .keySet()
                 .forEach(queueNo -> report.reach(queueNo, opened.log().nextOffset(queueNo)));
+        lostOutcomes.finish(decisions).forEach(report::add);
         if (report.omittedCount > 0) {
             report.lines.add("and " + report.omittedCount + " more losses");
         }
@@ -80,6 +91,7 @@ final class SalvageReport implements LogDump.Visitor {
 
     private void reach(long position, String before) {
         if (position > nextPosition) {
+            lostOutcomes.onGap(nextPosition);
             add((position - nextPosition) + " bytes of the log at position " + nextPosition + ", stored after "
                     + (timeMs == 0 ? "its start" : time(timeMs)) + before
                     + ", with any messages and changes of topics, groups and offsets in them");
@@ -105,6 +117,7 @@ final class SalvageReport implements LogDump.Visitor {
             partitions.put(record.queueNo(), name(message.topic(), message.queueId()));
         }
         if (record.kind() == MESSAGE_KIND) {
+            lostOutcomes.onMessage(record);
             reach(record.queueNo(), record.queueOffset());
             nextOffsets.put(record.queueNo(), record.queueOffset() + record.count());
         }
@@ -117,11 +130,21 @@ final class SalvageReport implements LogDump.Visitor {
 
     @Override
     public boolean control(LogDump.Row record, DirectBuffer buffer, int index, int length) {
+        lostOutcomes.onControl(record);
         if (!record.valid()) {
             add("possibly a change of topics, groups or offsets, stored at " + time(timeMs));
-        } else if (record.kind() <= Byte.MAX_VALUE
-                && ControlRecord.decode(record.kind(), buffer, index, length) instanceof TopicDeleted deleted) {
-            lostTopics.onDeleted(deleted);
+        } else if (record.kind() == Marker.KIND) {
+            Marker marker = Marker.decode(buffer, index);
+            reach(marker.queueNo(), marker.offset());
+            nextOffsets.put(marker.queueNo(), marker.offset() + 1);
+            lostTopics.onMarker(marker.queueNo());
+        } else if (record.kind() <= Byte.MAX_VALUE) {
+            ControlRecord change = ControlRecord.decode(record.kind(), buffer, index, length);
+            if (change instanceof TopicDeleted deleted) {
+                lostTopics.onDeleted(deleted);
+            } else if (change instanceof TransactionChange step) {
+                lostOutcomes.onChange(step, record.position());
+            }
         }
         return true;
     }
@@ -133,6 +156,15 @@ final class SalvageReport implements LogDump.Visitor {
 
     private String time(long logMs) {
         return Instant.ofEpochMilli(clock.clockMs(logMs)).toString();
+    }
+
+    private void add(LostOutcomes.Loss loss) {
+        LostOutcomes.Range range = loss.range();
+        if (partitions.containsKey(range.queueNo())) {
+            add("the outcome of the transaction in " + partitions.get(range.queueNo())
+                    + offsets(range.firstOffset(), range.count()) + "; it counts as "
+                    + (loss.isHidden() ? "aborted" : "committed, because a checkpoint does not list it as aborted"));
+        }
     }
 
     private void add(String line) {

@@ -50,6 +50,11 @@ final class ShardBackup {
     private boolean continuesPrevious;
     private String keyFingerprint = "";
     private boolean isSourceOutdated;
+    private boolean coordinatesTransactions;
+
+    private interface Pass {
+        ShardImage copy(PinnedLog log, ClockHistory clock) throws IOException;
+    }
 
     interface Listener {
         void onProgress(long doneBytes, long totalBytes);
@@ -84,6 +89,10 @@ final class ShardBackup {
         return keyFingerprint;
     }
 
+    boolean coordinatesTransactions() {
+        return coordinatesTransactions;
+    }
+
     /** Lets the shard free the segments that the image holds. Call once the manifest is written. */
     void confirm(ShardImage image) {
         if (!isSourceOutdated && image.tail().position() >= 0) {
@@ -92,6 +101,36 @@ final class ShardBackup {
     }
 
     ShardImage copy(Listener listener) throws IOException {
+        return withPin((log, clock) -> copy(log, clock, listener));
+    }
+
+    /** Adds what the log has gained since {@link #copy}, but no checkpoint, since a restore can need less of it. */
+    ShardImage extend(ShardImage image, Listener listener) throws IOException {
+        return withPin((log, clock) -> extend(image, log, listener));
+    }
+
+    private ShardImage extend(ShardImage image, PinnedLog log, Listener listener) throws IOException {
+        NavigableMap<Long, BackupPiece> pieces = new TreeMap<>();
+        image.log().forEach(piece -> pieces.put(piece.position(), piece));
+        long from = pieces.isEmpty() ? 0 : pieces.lastEntry().getValue().end();
+        Tail tail = laterTail(image);
+        if (log.logId() != image.logId() || (tail.position() >= 0 && !has(log, tail))) {
+            throw new IOException("shard " + number + " no longer has its log at position " + tail.position()
+                    + ", which the backup needs for Kafka's transactions. Repeat the backup; if retention has deleted"
+                    + " that part, raise the backup's rate, backup.grace or log.retention-size");
+        }
+        pieces.putAll(copied.tailMap(from));
+        List<Extent> added =
+                log.segments().stream().filter(segment -> segment.end() > from).toList();
+        copyMissing(log, missing(added, pieces), null, pieces, listener);
+        return image.extendedAt(from, laterTail(image), List.copyOf(pieces.values()));
+    }
+
+    private Tail laterTail(@Nullable ShardImage image) {
+        return image != null && image.tail().position() > copiedTail.position() ? image.tail() : copiedTail;
+    }
+
+    private ShardImage withPin(Pass pass) throws IOException {
         int failures = 0;
         while (true) {
             int countBefore = copied.size();
@@ -100,7 +139,7 @@ final class ShardBackup {
                 long beforeMs = pacer.nowMs();
                 log = source.pin();
                 ClockHistory clock = ClockHistory.parse(log.clock());
-                return copy(log, clock.comparedWith(log.timeMs(), beforeMs, pacer.nowMs()), listener);
+                return pass.copy(log, clock.comparedWith(log.timeMs(), beforeMs, pacer.nowMs()));
             } catch (RuntimeException failure) { // a remote source also throws the client's exceptions
                 failures = copied.size() > countBefore ? 1 : failures + 1;
                 if (failures == FAILURES_MAX || isFinal(failure)) {
@@ -136,6 +175,7 @@ final class ShardBackup {
         }
         keyFingerprint = log.keyFingerprint();
         isSourceOutdated = log.clock() == null;
+        coordinatesTransactions = log.coordinatesTransactions();
         long start = log.segments().isEmpty() ? 0 : log.segments().get(0).begin();
         boolean isAdded = previous != null && number >= previous.shards().size();
         ShardImage before =
@@ -163,8 +203,24 @@ final class ShardBackup {
                 .filter(piece -> !overlaps(pieces, piece))
                 .forEach(piece -> pieces.put(piece.position(), piece));
         addBases(log, first, shared, bases);
+        copyMissing(log, missing(log.segments(), pieces), shared, pieces, listener);
+        return new ShardImage(
+                log.logId(),
+                log.timeMs(),
+                laterTail(shared),
+                List.copyOf(bases.values()),
+                List.copyOf(pieces.values()),
+                clock,
+                ShardImage.NO_EXTENSION);
+    }
 
-        List<Extent> missing = missing(log.segments(), pieces);
+    private void copyMissing(
+            PinnedLog log,
+            List<Extent> missing,
+            @Nullable ShardImage shared,
+            Map<Long, BackupPiece> pieces,
+            Listener listener)
+            throws IOException {
         long totalBytes =
                 missing.stream().mapToLong(range -> range.end() - range.begin()).sum();
         long bytesBefore = copiedBytes;
@@ -183,9 +239,6 @@ final class ShardBackup {
                 listener.onProgress(copiedBytes - bytesBefore, totalBytes);
             }
         }
-        Tail tail = shared != null && shared.tail().position() > copiedTail.position() ? shared.tail() : copiedTail;
-        return new ShardImage(
-                log.logId(), log.timeMs(), tail, List.copyOf(bases.values()), List.copyOf(pieces.values()), clock);
     }
 
     private boolean has(PinnedLog log, Tail tail) {

@@ -8,6 +8,7 @@ import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.Capability;
 import io.ternmq.admin.ForwardingAdmin;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CreationRules;
 import io.ternmq.broker.member.Membership;
@@ -34,6 +35,8 @@ import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.command.AppendCommand;
+import io.ternmq.shard.command.AppendRule;
+import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.EncodedMessage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -114,10 +117,14 @@ final class BackedUpNode implements AutoCloseable {
 
     /** Stores a compressed batch in a topic's first partition, and returns its position. */
     long sendBatch(String topic, int count) {
+        return sendBatch(topic, count, AppendRule.NONE);
+    }
+
+    long sendBatch(String topic, int count, AppendRule rule) {
         var batch = TestBatches.whole(topic, 0, true, Collections.nCopies(count, new TestBatches.Item("k", "v", "")));
         var record = EncodedMessage.ofBatch(batch.buffer(), 0, batch.buffer().capacity(), batch.summary());
         var position = new CompletableFuture<Long>();
-        var command = new AppendCommand(shard.catalog().topic(topic).queueNo(0), record) {
+        var command = new AppendCommand(rule, shard.catalog().topic(topic).queueNo(0), record) {
             @Override
             protected void onCommitted() {
                 position.complete(record.position());
@@ -162,6 +169,10 @@ final class BackedUpNode implements AutoCloseable {
                 .until(() -> !log.isCheckpointing());
     }
 
+    void change(Consumer<Decision> rule) {
+        new ShardAccess(broker).change(rule);
+    }
+
     LocalShard local() {
         return node.router().metadata().local();
     }
@@ -181,6 +192,11 @@ final class BackedUpNode implements AutoCloseable {
 
     /** Returns the admin interface with a hook before each call. */
     ServerAdmin observed(Consumer<AdminCall> hook) {
+        return observed(hook, List.of(this));
+    }
+
+    /** Like {@link #observed(Consumer)}, for a server whose shards are these nodes. */
+    ServerAdmin observed(Consumer<AdminCall> hook, List<BackedUpNode> shards) {
         final class Observed extends ForwardingAdmin implements ServerAdmin {
             @Override
             protected Object invoke(AdminCall call) {
@@ -195,12 +211,14 @@ final class BackedUpNode implements AutoCloseable {
 
             @Override
             public List<String> shards() {
-                return admin.shards();
+                return IntStream.range(0, shards.size())
+                        .mapToObj(Integer::toString)
+                        .toList();
             }
 
             @Override
             public AdminAreas shard(String name) {
-                return this;
+                return shards.get(Integer.parseInt(name)).observed(hook);
             }
 
             @Override

@@ -6,6 +6,10 @@ import io.ternmq.protocol.state.StateKind;
 import io.ternmq.shard.legacy.LegacyState;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.RecordOutput;
+import io.ternmq.shard.record.TransactionEnded;
+import io.ternmq.shard.state.OpenTransaction;
+import java.util.Collection;
+import java.util.List;
 
 /** Writes state and topics into the log of a shard that is not running. */
 public final class OfflineSettings {
@@ -21,18 +25,40 @@ public final class OfflineSettings {
 
     /** Deletes the rows of a kind that the log had when it was opened, under the conditions of {@link #put}. */
     public static void deleteAll(ShardLog log, StateKind kind) {
-        log.table().ids(kind).forEach(id -> append(log.log(), LegacyState.delete(id, log.featureLevel())));
+        appendAll(
+                log.log(),
+                log.table().ids(kind).stream()
+                        .map(id -> LegacyState.delete(id, log.featureLevel()))
+                        .toList());
     }
 
     /** Appends any change of the state, under the conditions of {@link #put}. */
     public static void append(CommitLog log, ControlRecord record) {
+        appendAll(log, List.of(record));
+    }
+
+    /** Like {@link #append}, with one fsync for all records. */
+    public static void appendAll(CommitLog log, List<? extends ControlRecord> records) {
+        if (!records.isEmpty()) {
+            records.forEach(record -> write(log, record, List.of()));
+            log.fsync();
+        }
+    }
+
+    /** Appends a transaction's outcome and its markers, under the conditions of {@link #put}. */
+    public static void endTransaction(CommitLog log, OpenTransaction open, TransactionEnded outcome) {
+        write(log, outcome, open.partitions());
+        log.fsync();
+    }
+
+    private static void write(CommitLog log, ControlRecord record, Collection<OpenTransaction.Partition> marked) {
         RecordOutput payload = new RecordOutput();
         record.encode(payload);
         log.beginBatch(log.lastTimeMs());
         log.beginCommand();
         long unused = log.appendControl(record.kind(), payload.buffer(), 0, payload.length());
+        marked.forEach(partition -> log.appendMarker(partition.queueNo()));
         log.endCommand();
         log.publish(log.write());
-        log.fsync();
     }
 }

@@ -13,9 +13,11 @@ import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.dedup.RecentSends;
 import io.ternmq.shard.dedup.RetriedSends;
 import io.ternmq.shard.legacy.ReplicaVersions;
+import io.ternmq.shard.state.OpenTransaction;
 import io.ternmq.shard.state.Progress;
 import io.ternmq.shard.state.ShardState;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.OptionalLong;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
@@ -125,6 +127,16 @@ public final class ShardLog implements AutoCloseable {
     /** Returns how many queue numbers were assigned. Call before a shard is created from this log. */
     public int createdQueueCount() {
         return state.topics().createdQueueCount();
+    }
+
+    /** Returns the recovered open transactions. Call before a shard is created from this log. */
+    public Collection<OpenTransaction> openTransactions() {
+        return state.producerTransactions().all();
+    }
+
+    /** Returns whether the group has a recovered offset. Call before a shard is created from this log. */
+    public boolean hasOffsets(String group) {
+        return !state.progress().topics(group).isEmpty();
     }
 
     /** Publishes the whole state to the catalog. A follower calls this before it starts replicating. */

@@ -2,6 +2,7 @@ package io.ternmq.server.cli;
 
 import io.ternmq.cli.terminal.Fields;
 import io.ternmq.client.json.JsonText;
+import io.ternmq.log.index.Marker;
 import io.ternmq.log.index.Removal;
 import io.ternmq.log.recovery.LogDump;
 import io.ternmq.protocol.message.MessageRecord;
@@ -114,9 +115,11 @@ final class LogDumpPrinter implements LogDump.Visitor {
 
     private static String change(int kind, DirectBuffer buffer, int index, int length) {
         try {
-            return kind == Removal.KIND
-                    ? Removal.decode(buffer, index, length).toString()
-                    : ControlRecord.decode(kind, buffer, index, length).toString();
+            return switch (kind) {
+                case Removal.KIND -> Removal.decode(buffer, index, length).toString();
+                case Marker.KIND -> Marker.decode(buffer, index).toString();
+                default -> ControlRecord.decode(kind, buffer, index, length).toString();
+            };
         } catch (IllegalArgumentException unknown) {
             return "of a kind that this version does not read";
         }

@@ -11,6 +11,7 @@ import io.ternmq.log.storage.StorageFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +22,7 @@ public final class LogAssembler implements AutoCloseable {
     private final LogDirectory directory;
     private final LogDirectory segments;
     private final long untilMs;
-    private final EntryView entry = new EntryView();
+    private final long requiredEnd;
     private @Nullable StorageFile file;
     private long fileBytes;
     private long endPosition = -1;
@@ -31,6 +32,12 @@ public final class LogAssembler implements AutoCloseable {
      * @param untilMs later entries are left out
      */
     public LogAssembler(LogDirectory directory, long untilMs) throws IOException {
+        this(directory, untilMs, 0);
+    }
+
+    /** @param requiredEnd the entries that begin before this position are kept whatever their time */
+    public LogAssembler(LogDirectory directory, long untilMs, long requiredEnd) throws IOException {
+        this.requiredEnd = requiredEnd;
         this.directory = directory;
         this.segments = directory.child(Segment.DIRECTORY);
         this.untilMs = untilMs;
@@ -52,7 +59,10 @@ public final class LogAssembler implements AutoCloseable {
      * @return false if an entry is later than the time limit; the log is then complete
      */
     public boolean appendEntries(long logId, long position, byte[] bytes, boolean beginsSegment) throws IOException {
-        int length = untilMs == Long.MAX_VALUE ? bytes.length : bytesInTime(logId, position, bytes);
+        int length = untilMs == Long.MAX_VALUE
+                ? bytes.length
+                : takeWhile(
+                        logId, position, bytes, entry -> entry.timeMs() <= untilMs || entry.position() < requiredEnd);
         if (length > 0) {
             if (beginsSegment || position != endPosition) {
                 begin(segments, Segment.name(position));
@@ -63,7 +73,13 @@ public final class LogAssembler implements AutoCloseable {
         return length == bytes.length;
     }
 
-    private int bytesInTime(long logId, long position, byte[] bytes) {
+    /**
+     * Shows the valid entries among bytes of a log to a visitor, until it returns false.
+     *
+     * @return the number of bytes before that entry, or of all
+     */
+    public static int takeWhile(long logId, long position, byte[] bytes, Predicate<EntryView> visitor) {
+        var entry = new EntryView();
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         int at = 0;
         while (at + EntryLayout.HEADER_BYTES <= bytes.length) {
@@ -71,7 +87,7 @@ public final class LogAssembler implements AutoCloseable {
             boolean isValid = entry.headerProblem(position + at, logId) == null
                     && entry.totalBytes() <= bytes.length - at
                     && entry.problem() == null;
-            if (isValid && entry.timeMs() > untilMs) {
+            if (isValid && !visitor.test(entry)) {
                 return at;
             }
             at += isValid ? entry.totalBytes() : 1;
