@@ -44,6 +44,7 @@ import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.tail.FoundRecord;
 import io.ternmq.shard.tail.LogTail;
+import io.ternmq.shard.tail.TailCursor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -305,13 +306,13 @@ public final class ClusterNode implements AutoCloseable {
      * disk or network I/O.
      *
      * @param tail selects the messages; owned by one reader
-     * @param from the position to resume from
+     * @param from where to resume
      * @param consumer receives each message, in order within a queue; the record is valid only during the call
      * @param scratch the calling thread's buffers
-     * @return the next position; {@code from} if nothing new is available on this node; less if the log was truncated;
-     *     {@link #NOT_OPEN} if the read failed
+     * @return the next cursor; {@code from} if nothing new is available on this node; less if the log was truncated;
+     *     the position {@link #NOT_OPEN} if the read failed
      */
-    public long read(LogTail tail, long from, Consumer<MessageRecord> consumer, ReadScratch scratch) {
+    public TailCursor read(LogTail tail, TailCursor from, Consumer<MessageRecord> consumer, ReadScratch scratch) {
         RemoteShard shard = state.remote();
         return shard == null
                 ? reads.read(tail, from, consumer, scratch)

@@ -6,11 +6,10 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.request.Callback;
-import io.ternmq.protocol.state.StateKey;
-import io.ternmq.protocol.state.StateKind;
-import io.ternmq.protocol.state.StateType;
 import io.ternmq.shard.tail.LogTail;
+import io.ternmq.shard.tail.TailCursor;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -26,7 +25,6 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerShardTailer<M extends TailedMessage> implements TailSource {
     private static final Logger LOG = LoggerFactory.getLogger(PeerShardTailer.class);
-    private static final StateType<Long> CHECKPOINTS = StateType.of(StateKind.MQTT_FOLLOWED, Long.class);
     private static final long POLL_MS = 10;
 
     /** The poll interval for a shard that has no local replica. */
@@ -46,19 +44,19 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
     private final TailListener<M> listener;
     private final BooleanSupplier mayRead;
     private final LogTail tail;
-    private final StateKey<Long> checkpointKey;
+    private final TailCheckpoint checkpoint;
 
-    /** All messages before this position have been processed. */
-    private long processedTo = UNKNOWN;
+    /** All messages before this cursor have been processed. */
+    private TailCursor processedTo = TailCursor.at(UNKNOWN);
 
-    private long checkpointedTo = UNKNOWN;
+    private TailCursor checkpointedTo = TailCursor.at(UNKNOWN);
     private boolean isRunning;
 
     /** The chunk that is being read or processed; null between reads. */
     private @Nullable TailChunk<M> chunk;
 
-    /** True while messages are being routed; the checkpoint is then stored with them. */
-    private boolean isRouting;
+    /** The end of the messages that are being routed, if any; the checkpoint is then stored with them. */
+    private @Nullable TailCursor routingTo;
 
     private boolean isChunkCheckpointed;
 
@@ -84,7 +82,7 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
         this.listener = listener;
         this.mayRead = mayRead;
         this.tail = new LogTail(filters);
-        this.checkpointKey = CHECKPOINTS.key(Integer.toString(replica.number()));
+        this.checkpoint = new TailCheckpoint(replica.number());
         link.onAcknowledged(this::wake);
     }
 
@@ -98,7 +96,7 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
      * that this node's clients have published.
      */
     long endPosition() {
-        return Math.max(processedTo, Math.max(replica.position(), link.acknowledgedTo()));
+        return Math.max(processedTo.position(), Math.max(replica.position(), link.acknowledgedTo()));
     }
 
     /**
@@ -107,7 +105,7 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
      */
     BooleanSupplier catchingUp() {
         long position = link.acknowledgedTo();
-        return () -> !isRunning || processedTo >= position;
+        return () -> !isRunning || processedTo.position() >= position;
     }
 
     boolean isReading() {
@@ -118,7 +116,7 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
     void start() {
         if (!isRunning) {
             isRunning = true;
-            processedTo = endPosition();
+            processedTo = TailCursor.at(endPosition());
             idle(POLL_MS);
         }
     }
@@ -128,19 +126,19 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
      * and is then read from its beginning.
      */
     void resume() {
-        Long stored = context.catalog().table().get(checkpointKey);
+        TailCursor stored = checkpoint.load(context.catalog());
         if (stored == null && !context.catalog().isLaterShard(replica.number())) {
             start();
         } else if (!isRunning) {
             isRunning = true;
-            processedTo = stored == null ? 0 : stored;
+            processedTo = stored == null ? TailCursor.at(0) : stored;
             checkpointedTo = processedTo;
             idle(POLL_MS); // Deferred until all subscriptions are restored.
         }
     }
 
     private void wake() {
-        if (mayWake && link.acknowledgedTo() > processedTo) {
+        if (mayWake && link.acknowledgedTo() > processedTo.position()) {
             schedulePoll(0);
         }
     }
@@ -164,18 +162,22 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
     private void poll() {
         if (filters.isEmpty()) {
             isRunning = false;
-            processedTo = UNKNOWN;
-            checkpointedTo = UNKNOWN;
+            processedTo = TailCursor.at(UNKNOWN);
+            checkpointedTo = TailCursor.at(UNKNOWN);
             return;
         }
         long position = replica.position();
-        if (processedTo == UNKNOWN) {
-            processedTo = position;
+        if (processedTo.position() == UNKNOWN) {
+            processedTo = TailCursor.at(position);
         }
         // Read from the leader if this replica lacks an acknowledged message. A follower learns of a commit only with
         // the next batch or heartbeat, which would delay delivery on an idle topic.
-        boolean asksLeader = processedTo != UNKNOWN && position <= processedTo && link.acknowledgedTo() > processedTo;
-        if ((position == processedTo && !asksLeader) || !mayRead.getAsBoolean()) {
+        boolean asksLeader = processedTo.position() != UNKNOWN
+                && position <= processedTo.position()
+                && link.acknowledgedTo() > processedTo.position();
+        boolean isAtEnd =
+                position == processedTo.position() && processedTo.behind().isEmpty();
+        if ((isAtEnd && !asksLeader) || !mayRead.getAsBoolean()) {
             idle(POLL_MS);
             return;
         }
@@ -184,16 +186,18 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
         if (asksLeader) {
             readLeader(read);
         } else {
-            long from = processedTo;
+            TailCursor from = processedTo;
             submit(context.readers(replica), read, scratch -> replica.read(tail, from, read::add, scratch));
         }
     }
 
-    private void submit(Readers readers, TailChunk<M> read, Function<ReadScratch, Long> reading) {
+    private void submit(Readers readers, TailChunk<M> read, Function<ReadScratch, TailCursor> reading) {
+        TailCursor from = processedTo;
         boolean isSubmitted = readers.submit(
                 context.client().replies(),
                 scratch -> {
-                    long end = read.end(reading.apply(scratch));
+                    TailCursor next = reading.apply(scratch);
+                    TailCursor end = from.towards(next, read.end(next.position()));
                     List<M> messages = read.messages();
                     return () -> onRead(messages, end);
                 },
@@ -205,19 +209,20 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
 
     private void readLeader(TailChunk<M> read) {
         long version = filters.version();
-        ReadLog request = new ReadLog(processedTo, filters.names());
+        ReadLog request = new ReadLog(processedTo.position(), processedTo.behind(), filters.names());
         Consumer<ReadLog.LogChunk> onRead = found -> {
+            var next = new TailCursor(found.end(), found.behind());
             // The filters changed during the read, so the result may lack the messages of a new subscription.
             if (version != filters.version()) {
                 retry(0);
                 // The message was acknowledged before it was committed, so the leader cannot return it yet.
-            } else if (found.end() <= processedTo) {
+            } else if (next.position() < processedTo.position() || next.equals(processedTo)) {
                 retry(POLL_MS);
             } else {
                 submit(context.broker().readers(), read, scratch -> {
                     MessageRecord record = new MessageRecord();
                     found.records().forEach(each -> read.add(record.wrap(new UnsafeBuffer(each), 0, each.length)));
-                    return found.end();
+                    return next;
                 });
             }
         };
@@ -236,17 +241,17 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
         }
     }
 
-    private void onRead(List<M> messages, long end) {
-        if (end == PeerShardReader.NOT_OPEN) {
+    private void onRead(List<M> messages, TailCursor end) {
+        if (end.position() == PeerShardReader.NOT_OPEN) {
             retry(RETRY_MS);
         } else if (messages.isEmpty()) {
             // A forced recovery after the loss of a quorum has dropped the tail of the log.
-            if (end < processedTo) {
+            if (end.position() < processedTo.position()) {
                 LOG.warn(
                         "The log of shard {} was truncated; MQTT delivery continues from its new end",
                         replica.number());
             }
-            boolean hasAdvanced = end > processedTo;
+            boolean hasAdvanced = end.position() > processedTo.position();
             processedTo = end;
             endRead();
             long scanMs = tail.queueCount() / QUEUES_PER_MS;
@@ -255,15 +260,15 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
                 wake();
             }
         } else {
-            isRouting = true;
+            routingTo = end;
             // Route the messages only after pending writes of retained messages are acknowledged. If routing came
             // first, a client that subscribed in between would get neither the live message nor the retained one.
             link.afterRetained(() -> listener.onMessages(this, messages, () -> onRouted(end)));
         }
     }
 
-    private void onRouted(long end) {
-        isRouting = false;
+    private void onRouted(TailCursor end) {
+        routingTo = null;
         isChunkCheckpointed = false;
         processedTo = end;
         endRead();
@@ -277,23 +282,24 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
     @Override
     public void checkpointAfter(TailedMessage last, AtomicBatch batch) {
         isChunkCheckpointed = true;
-        checkpoint(MessageLocation.position(last.location()) + 1, batch);
+        long cut = MessageLocation.position(last.location()) + 1;
+        checkpoint(processedTo.towards(Objects.requireNonNull(routingTo), cut), batch);
     }
 
     /** Adds the checkpoint to the batch, unless a later one was already stored while messages were being routed. */
     void checkpoint(AtomicBatch batch) {
-        if (!isChunkCheckpointed && processedTo != UNKNOWN) {
+        if (!isChunkCheckpointed && processedTo.position() != UNKNOWN) {
             checkpoint(processedTo, batch);
         }
     }
 
-    private void checkpoint(long position, AtomicBatch batch) {
-        checkpointedTo = position;
-        batch.put(checkpointKey, position);
+    private void checkpoint(TailCursor cursor, AtomicBatch batch) {
+        checkpointedTo = cursor;
+        checkpoint.store(cursor, batch);
     }
 
-    /** Returns whether the position is past the checkpoint. */
+    /** Returns whether the cursor has moved since the checkpoint. */
     boolean hasAdvanced() {
-        return !isRouting && processedTo != UNKNOWN && processedTo > checkpointedTo;
+        return routingTo == null && processedTo.position() != UNKNOWN && !processedTo.equals(checkpointedTo);
     }
 }

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the tailed queues of the metadata shard in the order of its log, so that subscribers get the messages of
  * different topics and partitions in the order in which they were stored. One round reads all queues up to the same log
- * position and merges their messages. An idle queue costs no request and no object. Event loop only, except for the
- * reads.
+ * position and merges their messages. Those that an open transaction has held back follow when it ends.
+ * An idle queue costs no request and no object. Event loop only, except for the reads.
  */
 final class QueueReads<M extends TailedMessage> {
     private static final int ROUNDS_PER_TURN = 4;
@@ -229,9 +229,14 @@ final class QueueReads<M extends TailedMessage> {
             unresolved.add(queueNo);
             return null;
         }
-        return index.copy(queueNo, topic.offset(queueId), 1, entry) == 0
-                ? null
-                : new Run(topic, queueId, entry.firstOffset(), entry.position(0));
+        if (index.copy(queueNo, topic.offset(queueId), 1, entry) > 0) {
+            return new Run(topic, queueId, entry.firstOffset(), entry.position(0));
+        }
+        if (entry.firstOffset() > topic.offset(queueId)) { // the queue ends with holes
+            topic.offset(queueId, entry.firstOffset());
+            onAdvanced.accept(queueNo);
+        }
+        return null;
     }
 
     private void loadOffsets() {

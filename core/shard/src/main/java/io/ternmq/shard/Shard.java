@@ -28,6 +28,7 @@ import io.ternmq.shard.retention.HeldTopics;
 import io.ternmq.shard.retention.PeerGroups;
 import io.ternmq.shard.tail.LogTail;
 import io.ternmq.shard.tail.QueueWatch;
+import io.ternmq.shard.tail.TailCursor;
 import io.ternmq.shard.transaction.Transactions;
 import io.ternmq.shard.upgrade.Upgrade;
 import java.io.IOException;
@@ -299,8 +300,8 @@ public final class Shard implements AutoCloseable {
     }
 
     /** Reads the next chunk of committed messages, as {@link LogTail#read} does. May block on the disk. */
-    public long readTail(LogTail tail, long from, Consumer<MessageRecord> consumer, ReadScratch scratch) {
-        return tail.read(log, catalog, Math.min(from, log.committedPosition()), consumer, scratch);
+    public TailCursor readTail(LogTail tail, TailCursor from, Consumer<MessageRecord> consumer, ReadScratch scratch) {
+        return tail.read(log, catalog, from.atMost(log.committedPosition()), consumer, scratch);
     }
 
     /** Returns the queue index, with each queue's offset range. Thread-safe. */

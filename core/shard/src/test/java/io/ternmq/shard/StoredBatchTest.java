@@ -12,6 +12,7 @@ import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.lease.DeliveryPlan;
 import io.ternmq.shard.lease.LeasedMessageReader;
 import io.ternmq.shard.tail.LogTail;
+import io.ternmq.shard.tail.TailCursor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -125,7 +126,10 @@ class StoredBatchTest {
 
         for (long from = 0; from < shard.log().committedPosition(); ) {
             Map<Long, Integer> sizes = new TreeMap<>();
-            from = shard.shard().readTail(tail, from, record -> sizes.put(record.position(), record.length()), scratch);
+            from = shard.shard()
+                    .readTail(
+                            tail, TailCursor.at(from), record -> sizes.put(record.position(), record.length()), scratch)
+                    .position();
             assertThat(sizes.values().stream().reduce(0, Integer::sum)).isLessThanOrEqualTo(2 << 20);
             received.addAll(sizes.keySet());
         }

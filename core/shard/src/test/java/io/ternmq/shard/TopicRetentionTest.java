@@ -20,6 +20,7 @@ import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.retention.HeldTopics;
 import io.ternmq.shard.tail.LogTail;
+import io.ternmq.shard.tail.TailCursor;
 import io.ternmq.shard.tail.TopicSelection;
 import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 import java.io.IOException;
@@ -561,7 +562,9 @@ class TopicRetentionTest {
     private long tail(LogTail tail, long from, Consumer<MessageRecord> consumer) {
         try (ReadScratch scratch = new ReadScratch()) {
             while (from < shard.log().committedPosition()) {
-                from = shard.shard().readTail(tail, from, consumer, scratch);
+                from = shard.shard()
+                        .readTail(tail, TailCursor.at(from), consumer, scratch)
+                        .position();
             }
         }
         return from;

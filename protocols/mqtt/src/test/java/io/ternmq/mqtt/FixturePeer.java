@@ -17,6 +17,7 @@ import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.tail.FoundRecord;
 import io.ternmq.shard.tail.LogTail;
+import io.ternmq.shard.tail.TailCursor;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -126,12 +127,12 @@ final class FixturePeer implements PeerShardReader, ShardLeader {
     }
 
     @Override
-    public long read(LogTail tail, long from, Consumer<MessageRecord> taker, ReadScratch scratch) {
+    public TailCursor read(LogTail tail, TailCursor from, Consumer<MessageRecord> taker, ReadScratch scratch) {
         if (replicaEnd != NOT_LAGGING) {
             return from;
         }
         ShardLog open = leader.shardLog();
-        long[] end = {NOT_OPEN};
+        TailCursor[] end = {TailCursor.at(NOT_OPEN)};
         boolean unused = open != null
                 && open.log().readIfOpen(visited -> end[0] = tail.read(visited, open.catalog(), from, taker, scratch));
         return end[0];

@@ -19,6 +19,7 @@ import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.tail.FoundRecord;
 import io.ternmq.shard.tail.LogTail;
+import io.ternmq.shard.tail.TailCursor;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -123,7 +124,7 @@ public final class StandaloneShard implements MetadataShardView, PeerShardReader
     }
 
     @Override
-    public long read(LogTail tail, long from, Consumer<MessageRecord> consumer, ReadScratch scratch) {
+    public TailCursor read(LogTail tail, TailCursor from, Consumer<MessageRecord> consumer, ReadScratch scratch) {
         return reads().read(tail, from, consumer, scratch);
     }
 

@@ -4,6 +4,7 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.tail.FoundRecord;
 import io.ternmq.shard.tail.LogTail;
+import io.ternmq.shard.tail.TailCursor;
 import java.util.function.Consumer;
 
 /**
@@ -27,12 +28,12 @@ public interface PeerShardReader {
      * Reads the next committed messages. May block.
      *
      * @param tail selects the messages; must not be shared between readers
-     * @param from the position to resume at
+     * @param from where to resume
      * @param consumer receives each message, in order within a queue; the record is valid only during the call
-     * @return the next position; {@code from} if there is nothing new; a position before {@code from} if the log was
-     *     truncated; {@link #NOT_OPEN} if the read failed
+     * @return the next cursor; {@code from} if there is nothing new; a position before {@code from} if the log was
+     *     truncated; the position {@link #NOT_OPEN} if the read failed
      */
-    long read(LogTail tail, long from, Consumer<MessageRecord> consumer, ReadScratch scratch);
+    TailCursor read(LogTail tail, TailCursor from, Consumer<MessageRecord> consumer, ReadScratch scratch);
 
     /**
      * Looks up messages by position. May block.

@@ -9,6 +9,7 @@ import io.ternmq.cluster.replica.ShardReads;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.tail.FoundRecord;
 import io.ternmq.shard.tail.LogTail;
+import io.ternmq.shard.tail.TailCursor;
 import io.ternmq.shard.tail.TopicSelection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,26 +44,26 @@ public final class RemoteMessages implements AutoCloseable {
         this.cache = new PeerCache(identity, RESPONSE_TIMEOUT_MS);
     }
 
-    /** Returns the next position, as {@code ClusterNode.read} does. */
-    public long read(LogTail tail, long from, Consumer<MessageRecord> consumer) {
+    /** Returns the next cursor, as {@code ClusterNode.read} does. */
+    public TailCursor read(LogTail tail, TailCursor from, Consumer<MessageRecord> consumer) {
         TopicSelection wanted = tail.selection();
         long version = wanted.version();
-        long before = Math.max(from, position.getAsLong());
+        long before = Math.max(from.position(), position.getAsLong());
         try {
             ByteBuffer response = send(PeerMessagePages.request(from, wanted.names()));
-            long responseEnd = response.getLong();
+            TailCursor next = PeerMessagePages.readCursor(response);
             // If the subscribed topics changed during the request, the response may lack messages of a new topic. In
             // that case, advance only to the position that was known before the request.
-            long end = version == wanted.version() ? responseEnd : Math.min(responseEnd, before);
+            long end = version == wanted.version() ? next.position() : Math.min(next.position(), before);
             PeerMessagePages.read(response, record -> {
                 if (record.position() < end && wanted.include(record.topic())) {
                     consumer.accept(record);
                 }
             });
-            return end;
+            return from.towards(next, end);
         } catch (IOException e) {
             LOG.debug("Failed to read messages from the leader, retrying", e);
-            return ShardReads.NOT_OPEN;
+            return TailCursor.at(ShardReads.NOT_OPEN);
         }
     }
 

@@ -7,6 +7,7 @@ import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.tail.FoundRecord;
 import io.ternmq.shard.tail.LogTail;
+import io.ternmq.shard.tail.TailCursor;
 import io.ternmq.shard.tail.TopicSelection;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,9 +28,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Encodes a shard's messages for transfer from the leader to a node without a replica. Each message starts with its
  * size (4).
  * <pre>
- *   MESSAGES      from (8), one topic per line; none = all application topics ─► next position (8), messages
+ *   MESSAGES      cursor, one topic per line; none = all application topics   ─► next cursor, messages
  *   MESSAGES_AT   positions (8 each)                                          ─► as many messages as fit, in order; 0 (4) if deleted
  * </pre>
+ * A cursor is its position (8). If queues are behind, which takes a feature level with transactions, the position
+ * follows {@link #HAS_BEHIND} (8), their count (4), and the number (4) and position (8) of each.
  */
 public final class PeerMessagePages {
     /**
@@ -36,6 +40,8 @@ public final class PeerMessagePages {
      * it has read in each queue.
      */
     private static final int TAILS_MAX = 64;
+
+    private static final long HAS_BEHIND = Long.MIN_VALUE;
 
     private final ShardReads reads;
     private final ReadScratch scratch = new ReadScratch();
@@ -72,17 +78,39 @@ public final class PeerMessagePages {
     // ---- server side (the node with the replica); single-threaded
 
     ByteBuffer next(ByteBuffer request) throws IOException {
-        long from = request.getLong();
+        TailCursor from = readCursor(request);
         String topics = StandardCharsets.UTF_8.decode(request).toString();
         LogTail tail = tails.computeIfAbsent(
                 topics, text -> new LogTail(new RequestedTopics(text.isEmpty() ? Set.of() : Set.copyOf(lines(text)))));
         var response = new ByteArrayOutputStream();
-        response.writeBytes(new byte[Long.BYTES]);
-        long end = reads.read(tail, from, record -> write(record, response), scratch);
-        if (end == ShardReads.NOT_OPEN) {
+        TailCursor end = reads.read(tail, from, record -> write(record, response), scratch);
+        if (end.position() == ShardReads.NOT_OPEN) {
             throw new IOException("the log is being opened");
         }
-        return ByteBuffer.wrap(response.toByteArray()).putLong(0, end);
+        return encode(end, response.toByteArray());
+    }
+
+    private static ByteBuffer encode(TailCursor cursor, byte[] rest) {
+        int count = cursor.behind().size();
+        int behindBytes = count == 0 ? 0 : (count + 1) * (Long.BYTES + Integer.BYTES);
+        ByteBuffer bytes = ByteBuffer.allocate(behindBytes + Long.BYTES + rest.length);
+        if (count > 0) {
+            bytes.putLong(HAS_BEHIND).putInt(count);
+            cursor.behind().forEach((queueNo, position) -> bytes.putInt(queueNo).putLong(position));
+        }
+        return bytes.putLong(cursor.position()).put(rest).flip();
+    }
+
+    public static TailCursor readCursor(ByteBuffer bytes) {
+        long first = bytes.getLong();
+        if (first != HAS_BEHIND) {
+            return TailCursor.at(first);
+        }
+        Map<Integer, Long> behind = new HashMap<>();
+        for (int left = bytes.getInt(); left > 0; left--) {
+            behind.put(bytes.getInt(), bytes.getLong());
+        }
+        return new TailCursor(bytes.getLong(), behind);
     }
 
     private static List<String> lines(String text) {
@@ -115,10 +143,9 @@ public final class PeerMessagePages {
 
     // ---- requesting side
 
-    public static byte[] request(long from, Collection<String> topics) {
+    public static byte[] request(TailCursor from, Collection<String> topics) {
         byte[] text = String.join("\n", topics).getBytes(StandardCharsets.UTF_8);
-        return PeerRequest.MESSAGES.with(
-                ByteBuffer.allocate(Long.BYTES + text.length).putLong(from).put(text));
+        return PeerRequest.MESSAGES.with(encode(from, text));
     }
 
     public static byte[] request(long[] positions, int begin) {

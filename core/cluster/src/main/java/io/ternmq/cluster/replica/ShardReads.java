@@ -7,6 +7,7 @@ import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.tail.FoundRecord;
 import io.ternmq.shard.tail.LogTail;
+import io.ternmq.shard.tail.TailCursor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -28,14 +29,14 @@ public final class ShardReads {
         this.isLeading = isLeading;
     }
 
-    /** Implements {@code ClusterNode.read}. Returns the position at which the next read should start. */
-    public long read(LogTail tail, long from, Consumer<MessageRecord> consumer, ReadScratch scratch) {
+    /** Implements {@code ClusterNode.read}. Returns where the next read should start. */
+    public TailCursor read(LogTail tail, TailCursor from, Consumer<MessageRecord> consumer, ReadScratch scratch) {
         CommitLog current = log.get();
-        long[] end = {NOT_OPEN};
+        TailCursor[] end = {TailCursor.at(NOT_OPEN)};
         boolean unused = current != null
-                && current.readIfOpen(open -> end[0] = isLacking(open, from)
+                && current.readIfOpen(open -> end[0] = isLacking(open, from.position())
                         ? from
-                        : tail.read(open, catalog.get(), Math.min(from, open.committedPosition()), consumer, scratch));
+                        : tail.read(open, catalog.get(), from.atMost(open.committedPosition()), consumer, scratch));
         return end[0];
     }
 

@@ -18,11 +18,13 @@ import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.tail.TailCursor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,7 +81,7 @@ class MessagePagesTest {
 
     /** @return where to go on */
     private long read(long from, List<String> topics, List<String> bodies) throws IOException {
-        ByteBuffer request = ByteBuffer.wrap(PeerMessagePages.request(from, topics));
+        ByteBuffer request = ByteBuffer.wrap(PeerMessagePages.request(TailCursor.at(from), topics));
         assertThat(PeerRequest.of(request)).isEqualTo(PeerRequest.MESSAGES);
         ByteBuffer answer = pages.next(request);
         long end = answer.getLong();
@@ -107,6 +109,23 @@ class MessagePagesTest {
         assertThat(read(end + 1_000, List.of("a"), bodies))
                 .as("behind the end of the log")
                 .isEqualTo(end);
+    }
+
+    @Test
+    void aQueueThatIsBehindCatchesUpAlone() throws IOException {
+        send("a", 0, "held back");
+        send("a", 1, "read already");
+        long end = read(0, List.of("a"), new ArrayList<>());
+        var from = new TailCursor(end, Map.of(shard.catalog().topic("a").queueNo(0), 0L));
+        ByteBuffer request = ByteBuffer.wrap(PeerMessagePages.request(from, List.of("a")));
+        assertThat(PeerRequest.of(request)).isEqualTo(PeerRequest.MESSAGES);
+
+        ByteBuffer response = pages.next(request);
+
+        assertThat(PeerMessagePages.readCursor(response)).isEqualTo(TailCursor.at(end));
+        List<String> bodies = new ArrayList<>();
+        PeerMessagePages.read(response, record -> bodies.add(body(record)));
+        assertThat(bodies).containsExactly("held back");
     }
 
     @Test

@@ -64,6 +64,7 @@ public enum StateKind {
     MQTT_LINK_EPOCH(66),
     MQTT_HOME_EPOCH(67),
     MQTT_LEGACY_TOPIC_ID(68),
+    MQTT_BEHIND(69),
 
     APPLIED_VERSION(40),
     VERSION_BASE(41),

@@ -15,7 +15,9 @@ import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.FormerPosition;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.agrona.collections.MutableLong;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -23,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tails selected topics in chunks. Each chunk contains all messages of those topics within one range of the log, so a
- * single position tracks progress across all queues. Not thread-safe.
+ * single position tracks progress across all queues. Only a queue with an open transaction falls behind, and catches up
+ * when that ends. Not thread-safe.
  */
 public final class LogTail {
     /** The chunk size, measured from the first selected message. */
@@ -43,7 +46,7 @@ public final class LogTail {
     private @Nullable Catalog seenCatalog;
     private long seenTopics;
     private long seenSelection;
-    private long seenTo;
+    private @Nullable TailCursor seenTo;
 
     /** A queue and its first unread offset. */
     private static final class Queue {
@@ -52,6 +55,8 @@ public final class LogTail {
         private final boolean followsMoves;
 
         private long next;
+        /** The position at which an open transaction stops the current read, or {@link Long#MAX_VALUE}. */
+        private long heldAt;
 
         Queue(int number, boolean followsMoves) {
             this.number = number;
@@ -79,20 +84,23 @@ public final class LogTail {
     /**
      * Reads the next chunk.
      *
-     * @param from the position to resume from; at most the committed position
+     * @param from where to resume; at most the committed position
      * @param consumer receives each message, in order within a queue; the record is valid only during the call. A moved
      *     message is reported with its original position, because callers compare that position with the chunk's end
      *     and resume from it
-     * @return the position to resume from next
+     * @return where to resume next
      */
-    public long read(CommitLog log, Catalog catalog, long from, Consumer<MessageRecord> consumer, ReadScratch scratch) {
+    public TailCursor read(
+            CommitLog log, Catalog catalog, TailCursor from, Consumer<MessageRecord> consumer, ReadScratch scratch) {
         long committed =
                 log.committedPosition(); // read before the catalog, so that every committed message's topic is known
         findQueues(log, catalog, from, scratch);
-        seenTo = -1; // if a read throws, the next one starts with new cursors
-        long first = Math.max(from, firstPosition(log, scratch));
-        long end = first >= committed ? committed : Math.min(committed, first + CHUNK_BYTES);
-        if (first < committed) {
+        seenTo = null; // if a read throws, the next one starts with new cursors
+        Map<Integer, Long> held = findHeld(log, from);
+        long limit = Math.min(committed, overflowPosition(held));
+        long first = firstPosition(log, from, scratch);
+        long end = first >= limit ? limit : Math.min(limit, first + CHUNK_BYTES);
+        if (first < limit) {
             List<Queue> unread = queues.stream()
                     .filter(queue -> log.queues().maxOffset(queue.number) > queue.next)
                     .toList();
@@ -100,25 +108,46 @@ public final class LogTail {
                 end = (first + end) >>> 1;
             }
             for (Queue queue : unread) {
-                read(log, queue, from, end, consumer, scratch);
+                read(log, queue, from.positionOf(queue.number), Math.min(end, queue.heldAt), consumer, scratch);
             }
         }
-        seenTo = end;
-        return end;
+        seenTo = from.towards(new TailCursor(limit, held), end);
+        return seenTo;
+    }
+
+    /** Fixes where each queue stops, so that a transaction that ends during the read is left to the next one. */
+    private Map<Integer, Long> findHeld(CommitLog log, TailCursor from) {
+        Map<Integer, Long> held = new HashMap<>();
+        for (Queue queue : queues) {
+            queue.heldAt = log.queues().heldPosition(queue.number);
+            if (queue.heldAt != Long.MAX_VALUE) {
+                // The cursor may come from a replica that has already seen the end of the transaction.
+                queue.heldAt = Math.max(queue.heldAt, from.positionOf(queue.number));
+                held.put(queue.number, queue.heldAt);
+            }
+        }
+        return held;
+    }
+
+    /** Returns the position after which too many queues would be behind. */
+    private static long overflowPosition(Map<Integer, Long> held) {
+        return held.size() <= TailCursor.BEHIND_MAX
+                ? Long.MAX_VALUE
+                : held.values().stream().sorted().toList().get(TailCursor.BEHIND_MAX);
     }
 
     /**
      * Updates the cached list of queues to read. The list is rebuilt after any topic change, because a topic may have
      * been recreated with the same queue ids.
      */
-    private void findQueues(CommitLog log, Catalog catalog, long from, ReadScratch scratch) {
+    private void findQueues(CommitLog log, Catalog catalog, TailCursor from, ReadScratch scratch) {
         long topicsNow = catalog.version();
         long selectionNow = selection.version();
         if (log == seenLog
                 && catalog == seenCatalog
                 && topicsNow == seenTopics
                 && selectionNow == seenSelection
-                && from == seenTo) {
+                && from.equals(seenTo)) {
             return;
         }
         queues.clear();
@@ -127,7 +156,7 @@ public final class LogTail {
                     && Permission.isReadable(topic.config().permission())) {
                 for (int number : topic.queueNos()) {
                     Queue queue = new Queue(number, !topic.isCompacted() || topic.isCleaned(catalog.featureLevel()));
-                    queue.next = endBefore(log, queue, from, scratch);
+                    queue.next = endBefore(log, queue, from.positionOf(number), scratch);
                     queues.add(queue);
                 }
             }
@@ -186,13 +215,19 @@ public final class LogTail {
     }
 
     /** Returns the position of the first unread message, or {@link Long#MAX_VALUE} if there is none. */
-    private long firstPosition(CommitLog log, ReadScratch scratch) {
+    private long firstPosition(CommitLog log, TailCursor from, ReadScratch scratch) {
         QueueIndex index = log.queues();
         long first = Long.MAX_VALUE;
         for (Queue queue : queues) {
-            if (index.maxOffset(queue.number) > queue.next && index.copy(queue.number, queue.next, 1, entry) > 0) {
-                boolean isMoved = entry.firstOffset() < queue.movedEnd(log);
-                first = Math.min(first, isMoved ? origin(log, queue, entry.firstOffset(), scratch) : entry.position(0));
+            if (index.maxOffset(queue.number) <= queue.next) {
+                continue;
+            }
+            int count = index.copy(queue.number, queue.next, 1, entry);
+            queue.next = entry.firstOffset(); // so that holes are skipped only once
+            if (count > 0) {
+                boolean isMoved = queue.next < queue.movedEnd(log);
+                long position = isMoved ? origin(log, queue, queue.next, scratch) : entry.position(0);
+                first = Math.min(first, Math.max(position, from.positionOf(queue.number)));
             }
         }
         return first;

@@ -6,6 +6,7 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.tail.FoundRecord;
 import io.ternmq.shard.tail.LogTail;
+import io.ternmq.shard.tail.TailCursor;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -42,9 +43,9 @@ record NodeShardReplica(int number, List<NodeShard> all) implements PeerShardRea
     }
 
     @Override
-    public long read(LogTail tail, long from, Consumer<MessageRecord> consumer, ReadScratch scratch) {
+    public TailCursor read(LogTail tail, TailCursor from, Consumer<MessageRecord> consumer, ReadScratch scratch) {
         ClusterNode node = node();
-        return node == null ? NOT_OPEN : node.read(tail, from, consumer, scratch);
+        return node == null ? TailCursor.at(NOT_OPEN) : node.read(tail, from, consumer, scratch);
     }
 
     @Override
