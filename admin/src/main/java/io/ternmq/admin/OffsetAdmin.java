@@ -58,6 +58,22 @@ public interface OffsetAdmin {
     Checkpoint checkpoint(@Name(Name.Of.GROUP) String group, @Name String topic, int partition);
 
     /**
+     * Counts the offsets in a range that compaction or a Kafka transaction has left without a message. Corrupt and
+     * expired messages are not counted.
+     *
+     * @param to exclusive
+     */
+    default long removedCount(@Name String topic, int partition, long from, long to) {
+        throw AdminException.unsupported("counting removed messages");
+    }
+
+    /** Returns the topics of a single shard in which an open Kafka transaction holds back messages. */
+    @Name
+    default List<String> heldBackTopics() {
+        throw AdminException.unsupported("a Kafka transaction");
+    }
+
+    /**
      * Makes a group skip a poison message. The message must be in flight (leased to a consumer), or be the group's next
      * message in its partition. The message stays in its topic.
      */

@@ -33,6 +33,16 @@ public interface CopySource {
     /** Returns the offsets of the dead letters in this range that were retried or redriven. */
     Set<Long> resolved(Partition deadLetters, long from, long to);
 
+    /** Counts the offsets in this range that have no message although none was lost, as after a transaction. */
+    default long removedCount(Partition partition, long from, long to) {
+        return 0;
+    }
+
+    /** Returns the topics in which an open Kafka transaction hides messages, once for each shard. */
+    default List<String> heldBackTopics() {
+        return List.of();
+    }
+
     /** Returns whether the body is still compressed, because its codec is missing. */
     boolean isPacked(Partition partition, StoredMessage message);
 

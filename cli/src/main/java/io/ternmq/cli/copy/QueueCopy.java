@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -409,8 +410,9 @@ public final class QueueCopy {
             counts.add(
                     new CopyCount("offsets", group.name(), offsets.size(), definitions.commit(group.name(), offsets)));
         }
-        long undecided =
-                sides.source().undecided().stream().filter(topics::containsKey).count();
+        long undecided = Stream.concat(sides.source().undecided().stream(), sides.source().heldBackTopics().stream())
+                .filter(topics::containsKey)
+                .count();
         if (undecided > 0) {
             counts.add(new CopyCount("undecided transactions", "", undecided, 0));
         }

@@ -143,6 +143,24 @@ final class TernSource implements CopySource {
     }
 
     @Override
+    public long removedCount(Partition partition, long from, long to) {
+        return endpoint.ifSupported(admin -> admin.shard(partition.broker())
+                        .offsets()
+                        .removedCount(partition.topic(), partition.id(), from, to))
+                .orElse(0L);
+    }
+
+    @Override
+    public List<String> heldBackTopics() {
+        return endpoint.admin(ServerAdmin::shards).stream()
+                .flatMap(shard -> endpoint
+                        .ifSupported(admin -> admin.shard(shard).offsets().heldBackTopics())
+                        .stream())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    @Override
     public List<String> undecided() {
         return endpoint.admin(admin -> admin.transactions().list(Page.LIMIT_MAX)).stream()
                 .flatMap(transaction -> Stream.ofNullable(transaction.topic()))

@@ -126,6 +126,10 @@ public final class TopicAppend {
                     strayCount + " ordered messages are not in the partition that their key has now, as after a change"
                             + " of the partition count, so later ones can overtake them");
         }
+        if (having.stream().anyMatch(source -> source.catalog.heldBackTopics().contains(topic))) {
+            notices.accept(
+                    "an open Kafka transaction hides messages of the source; repeat the command once it has ended");
+        }
         if (cancelledCount > 0) {
             notices.accept(cancelledCount + " delayed messages were cancelled after the restore point, and stay"
                     + " cancelled; to get them, recover the topic under another name with --as");

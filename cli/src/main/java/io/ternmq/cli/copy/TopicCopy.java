@@ -171,6 +171,9 @@ final class TopicCopy {
         }
         // Count deleted and corrupt source messages too, so that the comparison with the target shows the loss.
         long unreadable = isCompacted ? 0 : next - cursor.next - messages.size();
+        if (unreadable > 0) {
+            unreadable -= sides.source().removedCount(cursor.partition, cursor.next, next);
+        }
         var offsets = new LongArrayList();
         long strayCount = 0;
         long checksums = 0;

@@ -1,6 +1,7 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.log.LogSettings;
+import io.ternmq.log.index.Holes;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.naming.Names;
@@ -159,7 +160,8 @@ public final class Backlog {
             int queueNo = topic.queueNo(queueId);
             long begin = shard.queues().minOffset(queueNo);
             long end = shard.queues().maxOffset(queueNo);
-            long offset = Math.max(begin, queueId < offsets.length ? offsets[queueId] : 0);
+            long committed = queueId < offsets.length ? offsets[queueId] : 0;
+            long offset = Holes.skip(shard.queues(), queueNo, Math.max(begin, committed));
             if (offset >= end) {
                 continue;
             }

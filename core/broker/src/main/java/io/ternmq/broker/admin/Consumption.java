@@ -3,6 +3,7 @@ package io.ternmq.broker.admin;
 import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.broker.core.StoreTimes;
 import io.ternmq.broker.member.ConsumerGroupView;
+import io.ternmq.log.index.Holes;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.naming.Names;
@@ -44,14 +45,16 @@ public final class Consumption {
                 int queueNo = topic.queueNo(queueId);
                 long begin = queues.minOffset(queueNo);
                 long end = queues.maxOffset(queueNo);
+                long committed = progress.get(group, topic.name(), queueId);
+                long next = Holes.skip(queues, queueNo, Math.max(begin, committed));
                 offsets.add(new PartitionOffsets(
                         topic.name(),
                         queueId,
-                        progress.get(group, topic.name(), queueId),
+                        committed,
                         progress.inFlight(group, topic.name(), queueId),
                         begin,
                         end,
-                        progress.lag(group, topic.name(), queueId, begin, end)));
+                        progress.lag(group, topic.name(), queueId, next, end)));
             }
         }
         return offsets;

@@ -18,6 +18,7 @@ import io.ternmq.log.KeySearch;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.TagFilter;
+import io.ternmq.log.index.Holes;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.message.MessageRecord;
@@ -214,6 +215,7 @@ public final class Messages implements MessageAdmin {
                 continue;
             }
             if (count < countMax) {
+                next = Holes.skip(shard.queues(), topic.queueNo(offsets.partition()), next);
                 ReadLimits limits = new ReadLimits(countMax - count, bytesMax, countMax);
                 ReadResult result = shard.reader()
                         .read(topic.queueNo(offsets.partition()), next, limits, TagFilter.ALL, sink, shard.scratch());

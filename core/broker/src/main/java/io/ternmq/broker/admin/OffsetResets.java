@@ -5,6 +5,7 @@ import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.admin.common.PageSize;
 import io.ternmq.admin.common.ResetPlan;
 import io.ternmq.broker.member.ConsumerGroupView;
+import io.ternmq.log.index.Holes;
 import io.ternmq.protocol.member.ConsumerKind;
 import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.shard.catalog.Topic;
@@ -65,6 +66,24 @@ public final class OffsetResets implements OffsetAdmin {
         shard.principal().requireRead();
         ShardAccess.requireQueue(shard.topic(topic), queueId);
         return new InFlight(shard).checkpoint(new QueueRef(shard.group(group).name(), topic, queueId));
+    }
+
+    @Override
+    public long removedCount(String topicName, int queueId, long from, long to) {
+        shard.principal().requireRead();
+        Topic topic = shard.topic(topicName);
+        ShardAccess.requireQueue(topic, queueId);
+        return Holes.countRemoved(shard.queues(), topic.queueNo(queueId), from, to);
+    }
+
+    @Override
+    public List<String> heldBackTopics() {
+        shard.principal().requireRead();
+        return shard.catalog().topics().stream()
+                .filter(topic -> IntStream.of(topic.queueNos())
+                        .anyMatch(queueNo -> shard.queues().heldPosition(queueNo) != Long.MAX_VALUE))
+                .map(Topic::name)
+                .toList();
     }
 
     @Override
@@ -172,12 +191,14 @@ public final class OffsetResets implements OffsetAdmin {
             return;
         }
         long next = shard.progress(progress -> progress.get(queue.group(), topic.name(), queueId));
-        long first = Math.max(next, shard.queues().minOffset(topic.queueNo(queueId)));
+        int queueNo = topic.queueNo(queueId);
+        long first = Holes.skip(
+                shard.queues(), queueNo, Math.max(next, shard.queues().minOffset(queueNo)));
         if (offset != first) {
             throw AdminErrors.illegal("offset: " + offset + " (expected: " + first
                     + ", the group's next offset, or that of an unacknowledged message)");
         }
-        if (offset >= shard.queues().maxOffset(topic.queueNo(queueId))) {
+        if (offset >= shard.queues().maxOffset(queueNo)) {
             throw AdminErrors.illegal(
                     "offset: " + offset + " is the partition's end (expected: that of a stored message)");
         }

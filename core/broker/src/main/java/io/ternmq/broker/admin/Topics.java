@@ -474,7 +474,7 @@ public final class Topics implements TopicAdmin {
             long sampled = 0;
             int samples = (int) Math.min(SAMPLES, count);
             for (int i = 0; i < samples; i++) {
-                boolean exists = queues.copy(queueNo, begin + count * i / samples, 1, entries) == 1;
+                boolean exists = queues.copyOne(queueNo, begin + count * i / samples, entries);
                 sampled += exists ? entries.retainedBytes(0) : 0;
             }
             return samples == 0 ? 0 : (double) sampled / samples * count;

@@ -100,7 +100,7 @@ public final class QueueOwnership {
         Topic topic = shard.catalog().topic(offset.topic());
         return topic != null
                 && topic.hasQueue(offset.queueId())
-                && offset.offset() <= shard.queues().maxOffset(topic.queueNo(offset.queueId()));
+                && offset.offset() <= shard.queues().highWatermark(topic.queueNo(offset.queueId()));
     }
 
     void onMemberLeft(String group, Connection connection) {

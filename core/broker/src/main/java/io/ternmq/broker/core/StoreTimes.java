@@ -3,6 +3,7 @@ package io.ternmq.broker.core;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
+import io.ternmq.log.index.Holes;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.Shard;
 
@@ -29,8 +30,20 @@ public final class StoreTimes {
         return at(queueNo, shard.queues().maxOffset(queueNo) - 1);
     }
 
-    /** Returns the store time of the message in epoch milliseconds, or {@link #NONE}. */
+    /**
+     * Returns the store time of the message in epoch milliseconds, or {@link #NONE}. A hole has the time of the next
+     * message, or else of the previous one.
+     */
     public long at(int queueNo, long offset) {
+        long end = shard.queues().maxOffset(queueNo);
+        if (offset < shard.queues().minOffset(queueNo) || offset >= end) {
+            return NONE;
+        }
+        long next = Holes.skip(shard.queues(), queueNo, offset);
+        return read(queueNo, next < end ? next : Holes.lastMessage(shard.queues(), queueNo));
+    }
+
+    private long read(int queueNo, long offset) {
         if (offset < 0) {
             return NONE;
         }

@@ -5,6 +5,7 @@ import io.ternmq.broker.core.StoreTimes;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.log.ReadScratch;
+import io.ternmq.log.index.Holes;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.member.Connection;
@@ -71,9 +72,14 @@ public final class Offsets {
     public void lag(Client client, String group, String topic, int queueId, Callback<Long> callback) {
         client.principal().requireViewGroup(group);
         Range range = range(client, topic, queueId);
+        int queueNo = queueNo(topic, queueId);
         client.submit(
                 StateCommands.readProgress(
-                        progress -> progress.lag(group, topic, queueId, range.begin, range.end),
+                        progress -> {
+                            long next = Math.max(range.begin, progress.get(group, topic, queueId));
+                            return progress.lag(
+                                    group, topic, queueId, Holes.skip(shard.queues(), queueNo, next), range.end);
+                        },
                         new LoopCallback<>(client, callback)),
                 callback);
     }

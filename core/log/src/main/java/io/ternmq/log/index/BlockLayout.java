@@ -22,6 +22,9 @@ final class BlockLayout {
 
     static final int REMOVED = -1;
 
+    /** The CRC of a transaction marker's hole, which tells it from a lost message. */
+    static final int MARKER = -2;
+
     static final int FILE_MAGIC = 0;
     static final int FILE_FORMAT = 4;
     static final int FILE_BLOCK_SIZE = 6;

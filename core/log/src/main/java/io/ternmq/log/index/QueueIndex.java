@@ -195,7 +195,7 @@ public final class QueueIndex implements AutoCloseable {
 
     /** Appends a marker, live or replayed, under the rules of {@link #appendReplayed}. */
     public void appendMarker(Marker marker, long position) {
-        appendReplayed(marker.queueNo(), marker.offset(), position, 0, 0, 0);
+        appendReplayed(marker.queueNo(), marker.offset(), position, 0, BlockLayout.MARKER, 0);
     }
 
     /** Makes the offset the queue's next one. Returns null if the index already has its entry. */

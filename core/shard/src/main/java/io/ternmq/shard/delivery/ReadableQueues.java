@@ -1,5 +1,6 @@
 package io.ternmq.shard.delivery;
 
+import io.ternmq.log.index.Holes;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.shard.catalog.Topic;
 
@@ -25,6 +26,6 @@ public final class ReadableQueues {
     }
 
     private boolean isEmpty(int queueNo) {
-        return queues.minOffset(queueNo) >= queues.maxOffset(queueNo);
+        return Holes.skip(queues, queueNo, queues.minOffset(queueNo)) >= queues.highWatermark(queueNo);
     }
 }

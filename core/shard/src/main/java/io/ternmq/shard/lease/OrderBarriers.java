@@ -1,5 +1,6 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.log.index.Holes;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.partition.Fences;
 import io.ternmq.protocol.partition.Unfinished;
@@ -82,10 +83,11 @@ final class OrderBarriers {
         Set<Long> keys = new HashSet<>();
         for (int queueId = 0; queueId < topic.queueCount(); queueId++) {
             int queueNo = topic.queueNo(queueId);
-            long end = Math.min(fence.end(queueId), queues.maxOffset(queueNo));
+            long end = Math.min(fence.end(queueId), queues.highWatermark(queueNo));
             QueueLeases queue = leased == null ? null : leased.queue(queueId);
             long committed = queue == null ? progress.get(group, topic.name(), queueId) : queue.floorOffset();
-            if (Math.max(committed, queues.minOffset(queueNo)) >= end) {
+            long next = Math.max(committed, queues.minOffset(queueNo));
+            if (next >= end || Holes.skip(queues, queueNo, next) >= end) {
                 continue;
             }
             KeyChains chains = queue == null || queue.nextOffset() < end ? null : queue.chains();

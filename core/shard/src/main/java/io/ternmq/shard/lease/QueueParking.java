@@ -1,5 +1,6 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.log.index.Holes;
 import io.ternmq.protocol.partition.ParkedKey;
 import io.ternmq.protocol.partition.ParkedKeys;
 import java.util.List;
@@ -69,7 +70,7 @@ final class QueueParking {
         if (fromOffset == ParkedKeys.NONE) {
             return true;
         }
-        if (!scan(fromOffset, chains, search.routing())) {
+        if (!scan(fromOffset, chains, search)) {
             return true;
         }
         queue.onParkedChanged(fromOffset);
@@ -77,7 +78,8 @@ final class QueueParking {
     }
 
     /** Returns false if the log could not be read. */
-    private boolean scan(long fromOffset, KeyChains chains, RoutingReader reader) {
+    private boolean scan(long fromOffset, KeyChains chains, Search search) {
+        RoutingReader reader = search.routing();
         int share = parked.share(queue.capacity());
         ParkedKeys.Scan scan = parked.scan(fromOffset);
         long offset = fromOffset;
@@ -92,6 +94,7 @@ final class QueueParking {
                     queue.unpark(offset, key);
                 }
             }
+            offset = Holes.skip(search.queues(), queue.queueNo(), offset);
         }
         scan.end(offset);
         return offset > fromOffset;

@@ -77,7 +77,7 @@ final class QueueSelection {
             if (count == 0) {
                 return true;
             }
-            scanned += count;
+            scanned += count + entries.skippedCount();
             if (!chooseNew(batch, search.tagFilter(), entries)) {
                 return true;
             }

@@ -1,5 +1,6 @@
 package io.ternmq.shard.retention;
 
+import io.ternmq.log.index.Holes;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
@@ -52,7 +53,9 @@ public final class ExpiredCounts {
                 long first = next.of(topic, queueId);
                 long committed = first == 0 ? 0 : decision.progress().get(group, name, queueId);
                 if (committed < first) {
-                    lost += Math.max(0, first - Math.max(committed, queues.minOffset(topic.queueNo(queueId))));
+                    int queueNo = topic.queueNo(queueId);
+                    long unread = Holes.skip(queues, queueNo, Math.max(committed, queues.minOffset(queueNo)));
+                    lost += Math.max(0, first - unread);
                 }
             }
             if (lost > 0) {

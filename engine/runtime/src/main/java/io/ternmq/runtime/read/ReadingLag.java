@@ -5,6 +5,7 @@ import io.ternmq.Lag;
 import io.ternmq.Partition;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.ReadRequest;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
@@ -31,10 +32,16 @@ public final class ReadingLag {
         long lag = 0;
         Instant oldest = engine.clock().instant();
         for (Map.Entry<Partition, Long> each : positions.entrySet()) {
-            long left = Awaiting.get(engine.range(each.getKey())).end() - each.getValue();
-            if (left > 0) {
-                lag += left;
-                oldest = earlier(oldest, first(each.getKey(), each.getValue()));
+            long end = Awaiting.get(engine.range(each.getKey())).end();
+            if (end > each.getValue()) {
+                ReadResponse any = first(each.getKey(), each.getValue(), Filter.all());
+                // The offsets before the next message are holes, such as transaction markers.
+                long next = any.messages().isEmpty()
+                        ? any.nextOffset()
+                        : any.messages().get(0).offset();
+                lag += Math.max(0, end - next);
+                ReadResponse matching = filter.equals(Filter.all()) ? any : first(each.getKey(), next, filter);
+                oldest = earlier(oldest, matching.messages());
             }
         }
         return lag == 0
@@ -42,10 +49,9 @@ public final class ReadingLag {
                 : new Lag(lag, Duration.between(oldest, engine.clock().instant()));
     }
 
-    private List<StoredMessage> first(Partition partition, long offset) {
-        return Awaiting.get(engine.read(
-                        new ReadRequest(ReadRequest.TOOLS_GROUP, partition, offset, filter, 1, Duration.ZERO)))
-                .messages();
+    private ReadResponse first(Partition partition, long offset, Filter matching) {
+        return Awaiting.get(
+                engine.read(new ReadRequest(ReadRequest.TOOLS_GROUP, partition, offset, matching, 1, Duration.ZERO)));
     }
 
     private static Instant earlier(Instant oldest, List<StoredMessage> first) {

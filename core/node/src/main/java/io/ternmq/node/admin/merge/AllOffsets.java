@@ -53,6 +53,16 @@ record AllOffsets(ShardCalls calls) implements OffsetAdmin {
     }
 
     @Override
+    public long removedCount(String topic, int partition, long from, long to) {
+        throw calls.shardRequired();
+    }
+
+    @Override
+    public List<String> heldBackTopics() {
+        throw calls.shardRequired();
+    }
+
+    @Override
     public void skip(String group, String topic, int partition, long offset) {
         throw calls.shardRequired();
     }
