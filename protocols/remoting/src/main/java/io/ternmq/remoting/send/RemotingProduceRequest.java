@@ -52,7 +52,7 @@ final class RemotingProduceRequest implements ProduceRequest {
     }
 
     /** Returns whether this is a transactional (half) message. */
-    boolean isTransactional() {
+    boolean isHalfMessage() {
         return (send.sysFlag() & SysFlag.TRANSACTION_MASK) == SysFlag.TRANSACTION_PREPARED;
     }
 

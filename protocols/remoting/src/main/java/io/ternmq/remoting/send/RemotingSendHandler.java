@@ -26,7 +26,7 @@ public final class RemotingSendHandler implements RemotingHandler {
     @Override
     public void handle(Exchange exchange, RemotingFrame request) {
         produceRequest.read(request);
-        if (produceRequest.isTransactional()) {
+        if (produceRequest.isHalfMessage()) {
             producers.prepared(exchange.connection(), request, produceRequest.producerGroup());
         }
         boolean listsIds =
