@@ -24,6 +24,8 @@ public interface AdminAreas {
 
     TransactionAdmin transactions();
 
+    KafkaTransactionAdmin kafkaTransactions();
+
     AccountAdmin accounts();
 
     KeyValueAdmin keyValues();

@@ -27,7 +27,9 @@ public enum AlertMetric {
      * The age of the last backup in seconds, if there is one. If the server's backup has failed, the value exceeds any
      * threshold.
      */
-    BACKUP_AGE(93_600);
+    BACKUP_AGE(93_600),
+    /** The age of a Kafka producer's open transaction, in seconds. Version 0.1 cannot decode this constant. */
+    TRANSACTION_AGE(900);
 
     private final long defaultThreshold;
 

@@ -54,7 +54,8 @@ public record AlertRule(
                 builtIn("disk", AlertMetric.DISK, 1),
                 builtIn("backup", AlertMetric.BACKUP_AGE, 15),
                 builtIn("damage", AlertMetric.DAMAGE, 0),
-                builtIn("failed-schedule", AlertMetric.FAILED_SCHEDULE, 0));
+                builtIn("failed-schedule", AlertMetric.FAILED_SCHEDULE, 0),
+                builtIn("stuck-transaction", AlertMetric.TRANSACTION_AGE, 0));
     }
 
     private static AlertRule builtIn(String name, AlertMetric metric, int minutes) {

@@ -33,5 +33,6 @@ public enum Capability {
      */
     BACKUPS,
     MQTT,
-    CLUSTER
+    CLUSTER,
+    KAFKA_TRANSACTIONS
 }

@@ -67,6 +67,11 @@ public abstract class ForwardingAdmin implements AdminAreas {
     }
 
     @Override
+    public final KafkaTransactionAdmin kafkaTransactions() {
+        return area("kafkaTransactions", KafkaTransactionAdmin.class);
+    }
+
+    @Override
     public final AccountAdmin accounts() {
         return area("accounts", AccountAdmin.class);
     }

@@ -23,8 +23,18 @@ import picocli.CommandLine;
  */
 final class CommandTree {
 
-    static final Set<String> ONLY_FOR_SERVERS =
-            Set.of("alert", "cluster", "audit", "bench", "user", "grant", "token", "settings", "mqtt", "upgrade");
+    static final Set<String> ONLY_FOR_SERVERS = Set.of(
+            "alert",
+            "cluster",
+            "audit",
+            "bench",
+            "user",
+            "grant",
+            "token",
+            "settings",
+            "mqtt",
+            "upgrade",
+            "transaction");
 
     private final CommandContext context;
     private final boolean isDatabase;
@@ -55,6 +65,7 @@ final class CommandTree {
         commands.put("group", () -> group(arguments));
         commands.put("dlq", () -> dlq(arguments));
         commands.put("timer", () -> timer(arguments));
+        commands.put("transaction", () -> OperatorCommandFactory.transaction(context));
         commands.put("mqtt", () -> OperatorCommandFactory.mqtt(context));
         commands.put("copy", () -> OperatorCommandFactory.copy(context));
         commands.put("backup", () -> context.serverParts().backup(context));

@@ -68,6 +68,12 @@ public final class Examination {
             findings.accept(Finding.warn("version", "the nodes run " + versions, "finish the rolling upgrade"));
         }
         attempt("groups", "", this::groups);
+        if (admin.capabilities().contains(Capability.KAFKA_TRANSACTIONS)) {
+            attempt(
+                    TransactionCheck.NAME,
+                    "",
+                    () -> TransactionCheck.of(admin.kafkaTransactions()).forEach(findings));
+        }
         if (admin.capabilities().contains(Capability.BACKUPS)) {
             attempt("backup", "", this::backups);
         }

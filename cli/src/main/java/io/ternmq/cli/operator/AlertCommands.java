@@ -106,7 +106,8 @@ final class AlertCommands extends HelpOption {
             description = {
                 "Creates or replaces an alert rule.",
                 "Metrics: lag-messages, lag-seconds, no-consumer, dead-letters, disk (percent), damage, "
-                        + "rate-drop (percent), expiring (percent), failed-schedule, backup-age (seconds).",
+                        + "rate-drop (percent), expiring (percent), failed-schedule, backup-age (seconds), "
+                        + "transaction-age (seconds).",
                 "With --json it prints the rule as an object."
             },
             footer = {

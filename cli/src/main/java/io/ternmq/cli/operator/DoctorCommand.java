@@ -29,8 +29,8 @@ import picocli.CommandLine.Option;
         name = "doctor",
         description = {
             "Checks a server, or every node of a cluster, and says what to do about each problem: disk space, fsync"
-                    + " latency, clocks, file limits, heap, advertised addresses, certificates, lagging groups and the"
-                    + " last backup. Exits with 1 if a check fails.",
+                    + " latency, clocks, file limits, heap, advertised addresses, certificates, lagging groups, stuck"
+                    + " transactions and the last backup. Exits with 1 if a check fails.",
             "With --json it prints an array of objects: level (OK, SKIP, WARN, FAIL), check, node, detail, remedy."
         },
         footer = {

@@ -38,6 +38,10 @@ public final class OperatorCommandFactory {
         return new CommandLine(new MqttCommands(context));
     }
 
+    public static CommandLine transaction(CommandContext context) {
+        return new CommandLine(new TransactionCommands(context));
+    }
+
     public static CommandLine schema(CommandContext context) {
         return new CommandLine(new SchemaCommand(context));
     }

@@ -96,7 +96,7 @@ final class BackedUpNode implements AutoCloseable {
         nodeAdmin = new NodeAdmin(
                 node,
                 new AdminSettings(number -> data, 0, false, false, 10, List::of),
-                new AdminServices(none.schedules(), backups::of, none.alerts(), none.settings(), null));
+                new AdminServices(none.schedules(), backups::of, none.alerts(), none.settings(), null, null));
         admin = nodeAdmin.as(AdminCaller.OWNER);
     }
 

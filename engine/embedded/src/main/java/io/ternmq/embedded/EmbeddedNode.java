@@ -151,7 +151,7 @@ public final class EmbeddedNode {
         if (admin == null) {
             var settings = new AdminSettings(number -> directory, reserveBytes, false, false, 0, this::processMetrics);
             var services = new AdminServices(
-                    shardSchedules::of, shardBackups::of, shard -> alerts.apply(shard), NodeSettings.NONE, null);
+                    shardSchedules::of, shardBackups::of, shard -> alerts.apply(shard), NodeSettings.NONE, null, null);
             admin = new NodeAdmin(node(), settings, services);
         }
         return admin;

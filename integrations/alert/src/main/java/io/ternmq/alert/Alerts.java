@@ -4,6 +4,7 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AlertMetric;
 import io.ternmq.admin.AlertRule;
 import io.ternmq.admin.ChannelKind;
+import io.ternmq.admin.Page;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.alert.channel.AlertNotification;
 import io.ternmq.alert.channel.Channel;
@@ -30,6 +31,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -61,6 +63,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
     private final AlertStore store;
     private final Authentication authentication;
     private final EpochClock clock;
+    private final BooleanSupplier allowsTransactions;
 
     private final RuleEvaluator evaluator = new RuleEvaluator();
     private final NotificationSender sender;
@@ -84,8 +87,16 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
      * Loads the stored configuration. The caller must evaluate and notify every {@link #EVERY_MS}.
      *
      * @param server the server name in notifications
+     * @param allowsTransactions whether the store's feature level has Kafka's transactions. Until then, version 0.1 may
+     *     read the rules, and must find none about them.
      */
-    public Alerts(String server, SettingStore settings, Authentication authentication, EpochClock clock) {
+    public Alerts(
+            String server,
+            SettingStore settings,
+            Authentication authentication,
+            EpochClock clock,
+            BooleanSupplier allowsTransactions) {
+        this.allowsTransactions = allowsTransactions;
         this.server = server;
         this.store = new AlertStore(settings);
         this.authentication = authentication;
@@ -171,10 +182,8 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
      * @param isLeaderOutdated whether the leader of the named shard runs a version that cannot be sampled
      */
     public void evaluate(ServerAdmin admin, Predicate<String> isLeaderOutdated) {
-        List<AlertRule> enabledRules;
-        synchronized (this) {
-            enabledRules = rules.values().stream().filter(AlertRule::enabled).toList();
-        }
+        List<AlertRule> enabledRules =
+                rules().stream().filter(AlertRule::enabled).toList();
         long nowMs = clock.time();
         Set<AlertMetric> metrics = enabledRules.stream().map(AlertRule::watch).collect(Collectors.toSet());
         // shards do not sample the backup age, and a leader with an older version could not decode this metric
@@ -195,6 +204,9 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
                     case FAILED_SCHEDULE ->
                         evaluator.evaluate(rule, admin.schedules().list());
                     case BACKUP_AGE -> evaluator.evaluate(rule, admin.backups().status(), nowMs);
+                    case TRANSACTION_AGE ->
+                        evaluator.evaluateTransactions(
+                                rule, admin.kafkaTransactions().list("", Page.LIMIT_MAX));
                     default -> evaluator.evaluate(rule);
                 };
                 update(rule, found, nowMs);
@@ -312,16 +324,26 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
 
     @Override
     public synchronized List<AlertRule> rules() {
-        return List.copyOf(rules.values());
+        return rules.values().stream().filter(rule -> supports(rule.watch())).toList();
+    }
+
+    @Override
+    public boolean supports(AlertMetric metric) {
+        return metric != AlertMetric.TRANSACTION_AGE || allowsTransactions.getAsBoolean();
     }
 
     @Override
     public synchronized AlertRule rule(String name) {
-        return requireExisting("rule", name, rules.get(name));
+        AlertRule rule = rules.get(name);
+        return requireExisting("rule", name, rule != null && supports(rule.watch()) ? rule : null);
     }
 
     @Override
     public AlertRule putRule(AlertRule rule) {
+        if (!supports(rule.watch())) {
+            throw AdminException.invalid("watch: transaction-age (expected: another metric; Kafka's transactions need"
+                    + " a server with its own log, and 'tern upgrade finalize' after an upgrade)");
+        }
         synchronized (this) {
             checkLimit("rules", rules, rule.name());
             rule.channels().forEach(this::notifier);

@@ -8,6 +8,7 @@ import io.ternmq.node.ShardHandle;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.admin.local.ShardAlerts;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 
 /** Runs alerts on the metadata shard's leader. */
 public final class NodeAlerts {
@@ -15,7 +16,8 @@ public final class NodeAlerts {
             shard.identity().brokerName(),
             new LoggedSettings(new ShardAccess(shard.broker())),
             shard.broker().authentication(),
-            shard.broker().clock()));
+            shard.broker().clock(),
+            () -> shard.broker().catalog().featureLevel().isAtLeast(FeatureLevel.V0_2)));
 
     private NodeAlerts() {}
 

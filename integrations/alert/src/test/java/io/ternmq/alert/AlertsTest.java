@@ -15,7 +15,7 @@ class AlertsTest {
 
     @Test
     void aSilenceThatCannotBeStoredSuppressesNothing() {
-        try (var alerts = new Alerts("broker-a", new UnwritableStore(), null, () -> 1_000)) {
+        try (var alerts = new Alerts("broker-a", new UnwritableStore(), null, () -> 1_000, () -> true)) {
             assertThatThrownBy(() -> alerts.silence("*", "*", Duration.ofHours(1), ""))
                     .isInstanceOf(RejectedException.class);
             assertThat(alerts.silences()).isEmpty();

@@ -16,6 +16,7 @@ import io.ternmq.http.api.GroupResource;
 import io.ternmq.http.api.HealthResource;
 import io.ternmq.http.api.HistoryResource;
 import io.ternmq.http.api.HostResource;
+import io.ternmq.http.api.KafkaTransactionResource;
 import io.ternmq.http.api.KeyValueResource;
 import io.ternmq.http.api.LoginResource;
 import io.ternmq.http.api.MemberResource;
@@ -256,6 +257,7 @@ public final class HttpServer implements AutoCloseable {
                         DefinitionResource.operations(),
                         KeyValueResource.operations(),
                         MqttResource.operations(),
+                        KafkaTransactionResource.operations(),
                         AdminCallResource.operations(),
                         UserResource.operations(),
                         ClusterResource.operations(backend.messaging()::shardCount),

@@ -108,6 +108,7 @@ final class BrokerFixture implements AutoCloseable {
                         AdminServices.NONE.backups(),
                         AdminServices.NONE.alerts(),
                         AdminServices.NONE.settings(),
+                        null,
                         null));
         server = RemotingServer.open(settings, node, loops);
         LocalShard local = node.lead(

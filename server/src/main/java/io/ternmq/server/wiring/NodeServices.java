@@ -6,6 +6,7 @@ import io.ternmq.broker.schedule.ShardScheduleStore;
 import io.ternmq.cluster.config.ShardSpec;
 import io.ternmq.coordinator.CoordinatedGroups;
 import io.ternmq.coordinator.transaction.CoordinatedTransactions;
+import io.ternmq.coordinator.transaction.OpenTransactionAdmin;
 import io.ternmq.http.HttpBackend;
 import io.ternmq.http.HttpGate;
 import io.ternmq.http.HttpServer;
@@ -85,7 +86,8 @@ public final class NodeServices implements AutoCloseable {
                         backups::of,
                         NodeAlerts::of,
                         store -> new LiveSettingAdmin(settings, store),
-                        hasMqtt ? mqtt : null));
+                        hasMqtt ? mqtt : null,
+                        OpenTransactionAdmin::new));
         if (node.router().metadata().isReplicated()) {
             settings.follow(node);
         }

@@ -372,6 +372,7 @@ class ClusterHttpTest {
                 "backups",
                 "definitions",
                 "host",
+                "kafka-transactions",
                 "key-values",
                 "login",
                 "mqtt",

@@ -34,6 +34,7 @@ class HttpBrowseAccessTest {
 
     /** The routes that succeed whatever topic, group and message they are asked for. */
     private static final Set<String> LISTS = Set.of(
+            "/api/v1/kafka-transactions",
             "/health",
             "/health/live",
             "/health/ready",

@@ -1,11 +1,14 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.send.ProducerTransaction;
 import io.ternmq.shard.ShardStats;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.StateCommands;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Server-wide statistics. Admin threads only. */
 public final class ServerStats {
@@ -39,6 +42,29 @@ public final class ServerStats {
             }
         }
         return new Waiting(timed, undecided, deadLetters, buried);
+    }
+
+    /** A partition whose readers wait for a Kafka producer's transaction. */
+    public record BlockedPartition(
+            ProducerTransaction transaction,
+            String topic,
+            @Nullable Integer number) {}
+
+    public int openTransactionCount() {
+        return shard.query(state -> state.producerTransactions().all().size());
+    }
+
+    /** Returns the partitions of the transactions that began before the given time, longest held first. */
+    public List<BlockedPartition> blockedPartitions(long beforeMs, int countMax) {
+        return shard.query(state -> state.producerTransactions().all().stream()
+                .filter(open -> open.transaction().startMs() < beforeMs)
+                .flatMap(open -> open.partitions().stream()
+                        .map(partition -> new BlockedPartition(
+                                open.transaction(),
+                                partition.topic(),
+                                shard.partitionNumber(partition.topic(), partition.queueId()))))
+                .limit(countMax)
+                .toList());
     }
 
     public ShardStats stats() {

@@ -77,6 +77,10 @@ final class AdminDispatcher implements AutoCloseable {
         node.serve(servers, AdminRequest.class, AuditRequest.class, MetadataRequest.class, IssueFencingToken.class);
     }
 
+    boolean hasKafkaTransactions() {
+        return services.kafkaTransactions() != null;
+    }
+
     Server server(LocalShard shard) {
         return servers.of(shard);
     }

@@ -56,7 +56,14 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
 
     @Override
     public Set<Capability> capabilities() {
-        return hasMqtt ? EnumSet.allOf(Capability.class) : EnumSet.complementOf(EnumSet.of(Capability.MQTT));
+        Set<Capability> capabilities = EnumSet.allOf(Capability.class);
+        if (!hasMqtt) {
+            capabilities.remove(Capability.MQTT);
+        }
+        if (!dispatcher.hasKafkaTransactions()) {
+            capabilities.remove(Capability.KAFKA_TRANSACTIONS);
+        }
+        return capabilities;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.ternmq.alert.rule;
 import io.ternmq.admin.AlertMetric;
 import io.ternmq.admin.AlertRule;
 import io.ternmq.admin.BackupAdmin;
+import io.ternmq.admin.KafkaTransactionAdmin.KafkaTransaction;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.Reading;
 import io.ternmq.admin.Reading.GroupLag;
@@ -115,9 +116,20 @@ public final class RuleEvaluator {
             case DISK -> worst(Reading::disk);
             case DAMAGE -> worst(Reading::damage);
             case RATE_DROP -> rateDrops(rule);
-            case FAILED_SCHEDULE, BACKUP_AGE -> List.of();
+            case FAILED_SCHEDULE, BACKUP_AGE, TRANSACTION_AGE -> List.of();
         };
         return violations(rule, found);
+    }
+
+    public List<RuleViolation> evaluateTransactions(AlertRule rule, List<KafkaTransaction> open) {
+        return violations(rule, open.stream().map(RuleEvaluator::age).toList());
+    }
+
+    private static RuleViolation age(KafkaTransaction open) {
+        String text = "transaction " + open.printableId() + " of producer " + open.producerId() + " has been open for "
+                + formatDuration(TimeUnit.SECONDS.toMillis(open.ageSeconds()))
+                + (open.partitionCount() == 0 ? "" : " and holds back " + open.partitionSummary());
+        return new RuleViolation(open.printableId(), open.ageSeconds(), text, true);
     }
 
     private static List<RuleViolation> violations(AlertRule rule, List<RuleViolation> found) {

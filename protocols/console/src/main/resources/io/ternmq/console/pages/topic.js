@@ -14,6 +14,7 @@ import { ofBrokers, pager, table } from '../parts/table.js';
 import { sendTo } from '../parts/send.js';
 import { Messages } from './messages.js';
 import { typeName, TYPES } from './topics.js';
+import { KafkaTransactions } from './transactions.js';
 
 const PARTITIONS_PER_PAGE = 256;
 const TABS = { messages: phrase('Messages'), partitions: phrase('Partitions'), groups: phrase('Groups'), settings: phrase('Settings') };
@@ -45,6 +46,7 @@ export const Topic = defineComponent(() => {
           may('manage', 'topic', name) && button(t('Delete'), () => deleteTopic(data), { kind: 'danger' }),
           may('send', 'topic', name) && button(t('Send message'), () => sendTo(name), { kind: 'primary', isDisabled: !data.writable }),
         ]),
+      has('kafka-transactions') && h(KafkaTransactions, { topic: name }),
       h('nav', { class: 'tabs', 'aria-label': t('Topic sections') }, tabs.map((value) =>
         h('a', { href: to(['topics', name], { tab: value === 'messages' ? '' : value }), 'aria-current': value === tab ? 'page' : undefined }, t(TABS[value])))),
       tab === 'messages' && h(Messages, { topic: name, partitions: data.totalPartitions }),

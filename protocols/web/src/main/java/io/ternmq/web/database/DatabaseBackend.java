@@ -97,7 +97,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
         this.services = new DatabaseCallerAdmin.Services(
                 settings,
                 accounts,
-                new Alerts(options.name, settings, accounts.authentication(), clock),
+                new Alerts(options.name, settings, accounts.authentication(), clock, () -> false),
                 new DatabaseAudit(engine),
                 new ProcessMetrics(options.directory),
                 history);

@@ -213,6 +213,35 @@ class ConsoleTest {
     }
 
     @Test
+    void aTopicNamesTheTransactionThatHoldsItBackAndAnOperatorAbortsIt() throws Exception {
+        assumeTrue(setup() == Console.Setup.SERVER, "only this setup listens for Kafka's clients");
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers",
+                "127.0.0.1:" + console.kafkaPort(),
+                "transactional.id",
+                "wallet/1",
+                "transaction.timeout.ms",
+                "3600000");
+        try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("wallet", 0, null, new byte[] {1}))
+                    .get();
+            page.go(console.page("transactions"));
+            page.sees("wallet/1");
+            page.click("wallet-0");
+            page.sees("Open transactions hold back this topic");
+            page.sees("their lag can be 0");
+
+            page.click("Abort");
+            page.sees("Abort the transaction of wallet/1?");
+            page.click("Abort transaction");
+
+            page.seesNoMore("Open transactions hold back this topic");
+        }
+    }
+
+    @Test
     void aKafkaRecordShowsItsBinaryKeyAndHeaders() throws Exception {
         assumeTrue(console.kafkaPort() > 0, "this setup has no Kafka port");
         Map<String, Object> settings = Map.of("bootstrap.servers", "127.0.0.1:" + console.kafkaPort());

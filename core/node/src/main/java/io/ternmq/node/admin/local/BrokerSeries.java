@@ -28,6 +28,11 @@ record BrokerSeries(Broker broker) {
 
     private static final long[] NONE = {0, 0};
 
+    /** Younger transactions get no series, because some producers use a new id for each. */
+    private static final long TRANSACTION_AGE_MS_MIN = 60_000;
+
+    private static final int TRANSACTION_SERIES_MAX = 100;
+
     List<MetricsSnapshot.Family> read(AdminService adminService) {
         MetricFamilies metrics = new MetricFamilies();
         traffic(metrics);
@@ -48,6 +53,7 @@ record BrokerSeries(Broker broker) {
                 .forEach((pair, count) -> QueueSeries.expired(metrics, pair.group(), pair.topic(), count));
         clients(metrics);
         waiting(metrics, adminService.serverStats().waiting());
+        transactions(metrics, adminService.serverStats());
         storage(metrics, adminService.serverStats().stats());
         replicas(metrics, broker.replicas());
         followerReads(metrics, broker.followerReads().servedCounts());
@@ -246,6 +252,29 @@ record BrokerSeries(Broker broker) {
                                 && !topic.name().startsWith(Names.MQTT_GROUP))
                         .count(),
                 catalog.groups().size());
+    }
+
+    private void transactions(MetricFamilies metrics, ServerStats stats) {
+        metrics.gauge("ternmq_kafka_open_transactions", "Open transactions of Kafka's producers")
+                .value(stats.openTransactionCount());
+        metrics.gauge(
+                "ternmq_kafka_transaction_age_seconds",
+                "Age of a transaction that holds back a partition, from one minute on");
+        long nowMs = broker.clock().time();
+        for (var held : stats.blockedPartitions(nowMs - TRANSACTION_AGE_MS_MIN, TRANSACTION_SERIES_MAX)) {
+            if (held.number() != null) {
+                metrics.value(
+                        (nowMs - held.transaction().startMs()) / 1_000,
+                        "topic",
+                        held.topic(),
+                        "partition",
+                        held.number().toString(),
+                        "transactional_id",
+                        held.transaction().transactionalId(),
+                        "producer_id",
+                        Long.toString(held.transaction().producerId()));
+            }
+        }
     }
 
     private static void storage(MetricFamilies metrics, ShardStats stats) {

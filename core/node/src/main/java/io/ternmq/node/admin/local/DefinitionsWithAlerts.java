@@ -45,7 +45,9 @@ public record DefinitionsWithAlerts(DefinitionAdmin queue, ShardAlerts alerts) i
         alerts.channels().forEach(channel -> known.add(channel.name()));
         List<AlertRule> rules = new ArrayList<>();
         for (AlertRule rule : document.alertRules()) {
-            if (known.containsAll(rule.channels())) {
+            if (!alerts.supports(rule.watch())) {
+                skipped.add("alert rule " + rule.name() + ": this server does not have its metric");
+            } else if (known.containsAll(rule.channels())) {
                 rules.add(rule);
             } else {
                 skipped.add("alert rule " + rule.name() + ": one of its channels does not exist");

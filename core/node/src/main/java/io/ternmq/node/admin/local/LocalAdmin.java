@@ -11,6 +11,7 @@ import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.admin.DefinitionAdmin;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.JobAdmin;
+import io.ternmq.admin.KafkaTransactionAdmin;
 import io.ternmq.admin.KeyValueAdmin;
 import io.ternmq.admin.MemberAdmin;
 import io.ternmq.admin.MessageAdmin;
@@ -85,6 +86,16 @@ public record LocalAdmin(
     @Override
     public TransactionAdmin transactions() {
         return service.transactions();
+    }
+
+    @Override
+    public KafkaTransactionAdmin kafkaTransactions() {
+        var transactions = services.kafkaTransactions();
+        if (transactions == null) {
+            throw AdminException.unsupported("Kafka's transactions: not served here; use a server");
+        }
+        requireMetadataShard("Kafka's transactions");
+        return transactions.apply(shard, service.principal());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.ternmq.node.admin.local;
 
 import io.ternmq.admin.AlertAdmin;
+import io.ternmq.admin.AlertMetric;
 import java.util.Collection;
 
 /** The alerts of the metadata shard. The module {@code alert} implements them. */
@@ -14,4 +15,7 @@ public interface ShardAlerts extends AlertAdmin {
 
     /** Throws unless channels and rules of all these names fit the limits. */
     void requireCapacity(Collection<String> channelNames, Collection<String> ruleNames);
+
+    /** Returns whether a rule may watch the metric. */
+    boolean supports(AlertMetric metric);
 }

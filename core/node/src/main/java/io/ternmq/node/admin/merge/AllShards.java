@@ -10,6 +10,7 @@ import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.admin.DefinitionAdmin;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.JobAdmin;
+import io.ternmq.admin.KafkaTransactionAdmin;
 import io.ternmq.admin.KeyValueAdmin;
 import io.ternmq.admin.MemberAdmin;
 import io.ternmq.admin.MessageAdmin;
@@ -75,6 +76,11 @@ public record AllShards(ShardCalls calls, LongSupplier clockMs, int portsApart) 
     @Override
     public TransactionAdmin transactions() {
         return new AllTransactions(calls);
+    }
+
+    @Override
+    public KafkaTransactionAdmin kafkaTransactions() {
+        return calls.metadata().kafkaTransactions();
     }
 
     @Override

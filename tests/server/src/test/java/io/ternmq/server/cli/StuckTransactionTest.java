@@ -1,0 +1,138 @@
+package io.ternmq.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ternmq.protocol.codec.RecordCodec;
+import io.ternmq.protocol.remoting.AdminCallRequest;
+import io.ternmq.protocol.remoting.AdminCallResponse;
+import io.ternmq.server.HttpApi;
+import io.ternmq.server.NodePorts;
+import io.ternmq.server.ServerFixture;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StuckTransactionTest {
+    private static final String ID = "pay/it's \"1\"";
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void anOperatorFindsAndAbortsIt() throws Exception {
+        var aheadMs = new AtomicLong();
+        try (var server = ServerFixture.start(
+                        folder,
+                        () -> System.currentTimeMillis() + aheadMs.get(),
+                        "server.shards=2",
+                        "broker.port=" + NodePorts.find(1).get(0),
+                        "grpc.enabled=false",
+                        "mqtt.enabled=false");
+                var producer = new KafkaProducer<>(
+                        Map.of(
+                                "bootstrap.servers",
+                                "127.0.0.1:" + server.server().kafkaPort(),
+                                "transactional.id",
+                                ID,
+                                "transaction.timeout.ms",
+                                "3600000"),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            var tern = new ServerCommands(server.address());
+            var api = new HttpApi(server.server().httpPorts().get(0), "");
+            api.text("PUT", "topics/shop.orders", "{\"totalPartitions\": 2}");
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("shop.orders", 0, null, "open")).get();
+            producer.send(new ProducerRecord<>("shop.orders", 1, null, "open")).get();
+            aheadMs.set(Duration.ofMinutes(20).toMillis());
+
+            JsonNode open = api.get("kafka-transactions?topic=shop.orders").at("/items/0");
+            String producerId = open.get("producerId").textValue();
+            assertThat(open.get("ageSeconds").asLong()).isBetween(1_200L, 1_800L);
+            assertThat(api.get("kafka-transactions?topic=other").get("items")).isEmpty();
+            assertThat(api.text("GET", "/metrics", ""))
+                    .contains(
+                            "topic=\"shop.orders\",partition=\"1\",transactional_id=\"pay/it's \\\"1\\\"\",producer_id=\""
+                                    + producerId);
+            tern.succeed("transaction list shop.orders");
+            assertThat(tern.out()).contains(ID, producerId, "ongoing", "shop.orders-0, shop.orders-1");
+            var unused =
+                    tern.alone("doctor", "--timeout", "30", "--connect", server.address()); // also judges this machine
+            assertThat(tern.out())
+                    .contains(
+                            "warn  transaction  " + ID + " of producer " + producerId,
+                            "holds back shop.orders-0, shop.orders-1",
+                            "tern transaction abort --number 1 'pay/it'\\''s \"1\"'");
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(api.text("GET", "alerts", ""))
+                            .contains(
+                                    "stuck-transaction",
+                                    producerId,
+                                    "min and holds back shop.orders-0, shop.orders-1"));
+
+            tern.fail("transaction abort --number 1 unknown");
+            assertThat(tern.err()).contains("transactional id: 'unknown'");
+            tern.succeed("transaction abort --number 1", ID);
+
+            await().atMost(PATIENCE)
+                    .until(() -> api.get("kafka-transactions").get("items").isEmpty());
+            assertThatThrownBy(producer::commitTransaction).isInstanceOf(ProducerFencedException.class);
+            await().atMost(PATIENCE)
+                    .until(() -> !api.text("GET", "/metrics", "").contains(producerId));
+        }
+    }
+
+    @Test
+    void thePreviousVersionNeverMeetsTheNewAlertMetric() throws Exception {
+        try (var server = ServerFixture.start(folder, "feature.level=2", "grpc.enabled=false", "mqtt.enabled=false")) {
+            var tern = new ServerCommands(server.address());
+            var api = new HttpApi(server.server().httpPorts().get(0), "");
+            assertThat(api.get("kafka-transactions").get("items")).isEmpty();
+            assertThat(api.text("GET", "definitions", ""))
+                    .contains("far-behind")
+                    .doesNotContain("transaction-age");
+            assertThat(api.send("PUT", "alerts/rules/mine", "{\"watch\": \"transaction-age\"}")
+                            .body())
+                    .contains("tern upgrade finalize");
+
+            tern.succeed("upgrade finalize");
+
+            tern.succeed("alert rules");
+            assertThat(tern.out()).containsPattern("stuck-transaction +transaction-age +900");
+            for (String operation : List.of("alerts.rules", "definitions.export")) {
+                assertThat(callAsOldClient(api, operation))
+                        .contains("BACKUP_AGE")
+                        .doesNotContain("TRANSACTION_AGE");
+            }
+        }
+    }
+
+    private static String callAsOldClient(HttpApi api, String operation) throws Exception {
+        byte[] call = RecordCodec.encode(new AdminCallRequest(operation, "", "test", List.of(), 0));
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + api.port() + "/api/v1/admin/calls"))
+                .header("Content-Type", "application/octet-stream")
+                .POST(HttpRequest.BodyPublishers.ofByteArray(call))
+                .build();
+        byte[] response = api.client()
+                .send(request, HttpResponse.BodyHandlers.ofByteArray())
+                .body();
+        return new String(RecordCodec.decode(response, AdminCallResponse.class).result(), StandardCharsets.ISO_8859_1);
+    }
+}
