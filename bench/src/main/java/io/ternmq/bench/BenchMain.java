@@ -17,6 +17,7 @@ import io.ternmq.bench.compare.NodeBench;
 import io.ternmq.bench.compare.OrderedBench;
 import io.ternmq.bench.compare.RestartBench;
 import io.ternmq.bench.compare.TimersBench;
+import io.ternmq.bench.compare.TransactionsBench;
 import io.ternmq.bench.engine.AppendBench;
 import io.ternmq.bench.engine.CostBench;
 import io.ternmq.bench.engine.EmbeddedBench;
@@ -38,13 +39,14 @@ import io.ternmq.bench.throughput.EventsLoad;
 import io.ternmq.bench.throughput.GrowthLoad;
 import io.ternmq.bench.throughput.OrderedLoad;
 import io.ternmq.bench.throughput.ThroughputLoad;
+import io.ternmq.bench.throughput.TransactionsLoad;
 import java.util.Arrays;
 import java.util.List;
 
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
-            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, compaction, ordered, ordered-load, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, cost, queues, restart, test-server, backup, many-queues, timers, timer-load";
+            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, transactions, transactions-load, compaction, ordered, ordered-load, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, cost, queues, restart, test-server, backup, many-queues, timers, timer-load";
     private static final int FAILED = 4;
     private static final int USAGE = 2;
 
@@ -84,6 +86,8 @@ public final class BenchMain {
             case "kafka-tools" -> new KafkaToolsBench(options, System.out).run();
             case "events" -> new EventsBench(options, System.out).run();
             case "events-load" -> new EventsLoad(options, System.out).run();
+            case "transactions" -> new TransactionsBench(options, System.out).run();
+            case "transactions-load" -> new TransactionsLoad(options, System.out).run();
             case "throughput" -> new ThroughputLoad(options, System.out).run();
             case "compaction" -> new CompactionBench(options, System.out).run();
             case "ordered" -> new OrderedBench(options, System.out).run();

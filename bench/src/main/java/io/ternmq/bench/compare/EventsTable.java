@@ -7,13 +7,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** Compares two series of rounds of the {@code events-load}. */
+/** Compares two series of rounds of the {@code events-load} or the {@code transactions-load}. */
 final class EventsTable {
     private static final List<Row> ROWS = List.of(
             new Row("bytes written to disk per event", "disk_bytes", 1),
             new Row("bytes dirtied by the server per event", "dirtied_bytes", 1),
             new Row("growth of the data directory per event", "growth_bytes", 1),
             new Row("bytes sent to a consumer per event", "consumer_bytes", 1),
+            new Row("transactions a second", "commit_s", 0),
+            new Row("server CPU per transaction, µs", "commit_server_us", 0),
+            new Row("client CPU per transaction, µs", "commit_client_us", 0),
             new Row("sends a second", "send_s", 0),
             new Row("median latency of a send, µs", "p50_us", 0),
             new Row("p99 latency of a send, µs", "p99_us", 0),

@@ -81,6 +81,10 @@ record Kafka(Path libraryDirectory, Path workDirectory) implements Contender {
                 "min.insync.replicas=" + (brokers / 2 + 1),
                 "offsets.topic.replication.factor=1",
                 "offsets.topic.num.partitions=1",
+                "transaction.state.log.replication.factor=1",
+                "transaction.state.log.min.isr=1",
+                // By default a transaction pauses for 20 ms if the producer's previous one is still ending.
+                "add.partitions.to.txn.retry.backoff.ms=1",
                 "share.coordinator.state.topic.replication.factor=1",
                 "share.coordinator.state.topic.min.isr=1",
                 "share.coordinator.state.topic.num.partitions=1",

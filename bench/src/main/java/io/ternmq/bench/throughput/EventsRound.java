@@ -6,7 +6,7 @@ import io.ternmq.bench.measure.MachineCpu;
 import io.ternmq.bench.measure.ProcessGroup;
 import java.util.concurrent.ExecutionException;
 
-/** One round of {@link EventsLoad}, which collects its metrics in {@code line}. */
+/** One round of a load, which collects its metrics in {@code line}. */
 record EventsRound(String topic, boolean isWarmUp, ProcessGroup server, JsonLine line) {
     static final int PARTITIONS = 6;
 
