@@ -52,6 +52,9 @@ final class PendingFetch {
     /** The first version of Fetch whose clients read Zstandard. */
     private static final int ZSTD_VERSION = 10;
 
+    /** The version of Fetch that kafka-python 2.0.2 uses. */
+    private static final int OLDEST_VERSION = 4;
+
     private final Messaging messaging;
     private final KafkaTopics topics;
     private final Request request;
@@ -236,7 +239,6 @@ final class PendingFetch {
                 records(source.position, part));
     }
 
-    /** A batch without records moves the consumer past markers, and past aborted and compacted messages. */
     private ByteBuffer records(Fetch.Position position, Fetched.Part part) {
         long offset = position.offset();
         int lengthMax = Math.max(0, Math.min(request.maxBytes(), RESPONSE_BYTES_MAX)) - encodedBytes;
@@ -244,7 +246,7 @@ final class PendingFetch {
         int epoch = epochs.epochAt(offset);
         // A batch has one epoch, so it ends with that of its first offset.
         long nextOffset = epochs.truncate(Math.min(part.result().nextOffset(), offset + Integer.MAX_VALUE), epoch);
-        if (nextOffset <= offset || (encodedBytes > 0 && lengthMax < BatchEncoder.HEADER_BYTES)) {
+        if (nextOffset <= offset || (encodedBytes > 0 && lengthMax < BatchEncoder.CONTROL_BATCH_BYTES)) {
             return ByteBuffer.allocate(0);
         }
         var batch = new BatchEncoder(
@@ -261,8 +263,26 @@ final class PendingFetch {
         if (nextOffset == offset) {
             return ByteBuffer.allocate(0);
         }
+        if (batch.isEmpty()) {
+            encodedBytes += BatchEncoder.CONTROL_BATCH_BYTES;
+            return gap(offset, nextOffset, epoch);
+        }
         encodedBytes += batch.length();
         return batch.finish(nextOffset, epoch);
+    }
+
+    /**
+     * Moves the consumer past markers, and past aborted and compacted messages. Given only a batch without records,
+     * kafkajs and Sarama would repeat their fetch at once, and kafka-python would crash. The latter also delivers markers
+     * to the application, unless they precede the fetch offset.
+     */
+    private ByteBuffer gap(long offset, long nextOffset, int epoch) {
+        if (exchange.version() > OLDEST_VERSION || !readsUncommitted()) {
+            return BatchEncoder.controlBatch(nextOffset - 1, nextOffset, epoch);
+        }
+        return offset > 0
+                ? BatchEncoder.controlBatch(offset - 1, nextOffset, epoch)
+                : new BatchEncoder(offset, 0, false).finish(nextOffset, epoch);
     }
 
     /** Adds the current record from an offset on. Returns the first offset that did not fit, or {@link #NONE}. */

@@ -31,6 +31,9 @@ public final class BatchEncoder {
     /** The length of a batch without records. */
     public static final int HEADER_BYTES = BatchLayout.RECORDS;
 
+    /** The length of a {@link #controlBatch}. */
+    public static final int CONTROL_BATCH_BYTES = HEADER_BYTES + 17;
+
     private static final int VARINT_BITS = 7;
     private static final int VARINT_MORE = 0x80;
 
@@ -41,6 +44,10 @@ public final class BatchEncoder {
     private static final int NONE = -1;
 
     private static final byte[] NO_HEADERS = {0};
+
+    // A commit marker: a version and the type; a version and the coordinator's epoch.
+    private static final byte[] COMMIT_KEY = {0, 0, 0, 1};
+    private static final byte[] COMMIT_VALUE = new byte[Short.BYTES + Integer.BYTES];
 
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private final PropertyScanner scanner = new PropertyScanner();
@@ -76,10 +83,27 @@ public final class BatchEncoder {
         this.out = new byte[BatchLayout.RECORDS + RECORD_OVERHEAD_BYTES + bytesExpected];
     }
 
+    /** Returns a batch that ends before {@code nextOffset}, and has only a commit marker of no producer. */
+    public static ByteBuffer controlBatch(long markerOffset, long nextOffset, int epoch) {
+        var encoder = new BatchEncoder(markerOffset, 0, false);
+        encoder.begin(0, 0, bytesSize(COMMIT_KEY) + bytesSize(COMMIT_VALUE) + NO_HEADERS.length);
+        encoder.bytes(COMMIT_KEY);
+        encoder.bytes(COMMIT_VALUE);
+        encoder.varlong(0); // headers
+        encoder.count = 1;
+        ByteBuffer batch = encoder.finish(nextOffset, epoch).slice();
+        batch.putShort(BatchLayout.ATTRIBUTES, (short) (BatchLayout.TRANSACTIONAL | BatchLayout.CONTROL));
+        return batch.putInt(BatchLayout.CRC, BatchLayout.crc(batch));
+    }
+
     /** @param mayFirstExceed whether the first message is added whatever its size, so that the consumer makes progress */
     public void limit(int bytesMax, boolean mayFirstExceed) {
         lengthMax = bytesMax;
         takesAnyFirst = mayFirstExceed;
+    }
+
+    public boolean isEmpty() {
+        return start == 0 && count == 0;
     }
 
     public int length() {
