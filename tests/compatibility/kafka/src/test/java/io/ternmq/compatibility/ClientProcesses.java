@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
@@ -15,7 +16,47 @@ import org.junit.jupiter.api.Assumptions;
 final class ClientProcesses {
     static final String CLASS_PATH = System.getProperty("java.class.path");
 
+    /** Debian's packages install their modules for this interpreter only. */
+    private static final String PYTHON = "/usr/bin/python3";
+
+    private static final String GO_PATH = "/usr/share/gocode";
+
     private ClientProcesses() {}
+
+    static ProcessBuilder python(String module, String program) throws IOException, InterruptedException {
+        assume("the Python module " + module, PYTHON + " -c 'import " + module + "'");
+        return new ProcessBuilder(PYTHON, "programs/" + program);
+    }
+
+    static ProcessBuilder node(String program) throws InterruptedException {
+        NodeJs.assumeInstalled();
+        var node = new ProcessBuilder("node", "programs/" + program);
+        node.environment()
+                .put("NODE_PATH", NodeJs.PROJECT.resolve("node_modules").toString());
+        return node;
+    }
+
+    static ProcessBuilder sarama(String program) throws IOException, InterruptedException {
+        assume("Go with Sarama", "command -v go && test -d " + GO_PATH + "/src/github.com/Shopify/sarama");
+        var go = new ProcessBuilder("go", "run", "programs/" + program);
+        go.environment()
+                .putAll(Map.of(
+                        "GOPATH",
+                        GO_PATH,
+                        "GO111MODULE",
+                        "off",
+                        "GOTMPDIR",
+                        Path.of("target").toAbsolutePath().toString()));
+        return go;
+    }
+
+    static String classPathWithClient(String version) {
+        Path jar = Path.of("target", "clients", "kafka-clients-" + version + ".jar");
+        return Stream.of(CLASS_PATH.split(File.pathSeparator, -1))
+                .map(entry ->
+                        entry.contains("kafka-clients-") && !entry.endsWith(version + ".jar") ? jar.toString() : entry)
+                .collect(Collectors.joining(File.pathSeparator));
+    }
 
     static ProcessBuilder java(String classPath, String mainClass, List<String> arguments) throws IOException {
         var command = new ArrayList<>(List.of(

@@ -21,19 +21,24 @@ record KafkaClients(String address) {
         return Admin.create(Map.of("bootstrap.servers", address));
     }
 
-    KafkaProducer<String, String> producer() {
-        return new KafkaProducer<>(
-                Map.of("bootstrap.servers", address), new StringSerializer(), new StringSerializer());
+    /** @param settings names and values in turn */
+    KafkaProducer<String, String> producer(String... settings) {
+        return new KafkaProducer<>(with(Map.of(), settings), new StringSerializer(), new StringSerializer());
     }
 
     /** @param settings names and values in turn */
     KafkaConsumer<String, String> consumer(String... settings) {
-        Map<String, Object> all = new HashMap<>(
-                Map.of("bootstrap.servers", address, "auto.offset.reset", "earliest", "fetch.max.wait.ms", "100"));
+        Map<String, Object> all = with(Map.of("auto.offset.reset", "earliest", "fetch.max.wait.ms", "100"), settings);
+        return new KafkaConsumer<>(all, new StringDeserializer(), new StringDeserializer());
+    }
+
+    private Map<String, Object> with(Map<String, String> defaults, String... settings) {
+        Map<String, Object> all = new HashMap<>(defaults);
+        all.put("bootstrap.servers", address);
         for (int i = 0; i < settings.length; i += 2) {
             all.put(settings[i], settings[i + 1]);
         }
-        return new KafkaConsumer<>(all, new StringDeserializer(), new StringDeserializer());
+        return all;
     }
 
     void createTopic(String name, int partitions) throws Exception {
@@ -46,8 +51,12 @@ record KafkaClients(String address) {
 
     /** Returns the records that the topic has now. */
     List<ConsumerRecord<String, String>> readAll(String topic) {
+        return readAll(topic, "read_uncommitted");
+    }
+
+    List<ConsumerRecord<String, String>> readAll(String topic, String isolation) {
         List<ConsumerRecord<String, String>> records = new ArrayList<>();
-        try (var consumer = consumer("allow.auto.create.topics", "false")) {
+        try (var consumer = consumer("allow.auto.create.topics", "false", "isolation.level", isolation)) {
             var partitions = consumer.partitionsFor(topic).stream()
                     .map(partition -> new TopicPartition(topic, partition.partition()))
                     .toList();

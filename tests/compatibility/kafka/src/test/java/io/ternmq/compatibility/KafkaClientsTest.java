@@ -2,14 +2,8 @@ package io.ternmq.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,18 +13,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KafkaClientsTest {
     private static final String[] EXPECTED = {"0 k one h=v", "1 k two h=v", "committed 2"};
 
-    /** Debian's packages install their modules for this interpreter only. */
-    private static final String PYTHON = "/usr/bin/python3";
-
-    private static final String GO_PATH = "/usr/share/gocode";
-
     @ParameterizedTest
     @ValueSource(strings = {"2.8.2", "3.9.2", "4.4.0"})
     void java(String version) throws Exception {
-        Path older = Path.of("target", "clients", "kafka-clients-" + version + ".jar");
-        String classPath = Stream.of(ClientProcesses.CLASS_PATH.split(File.pathSeparator, -1))
-                .map(entry -> entry.contains("kafka-clients-") && Files.exists(older) ? older.toString() : entry)
-                .collect(Collectors.joining(File.pathSeparator));
+        String classPath = ClientProcesses.classPathWithClient(version);
         var arguments = new ArrayList<>(KafkaServers.login());
         arguments.add("java-" + version);
 
@@ -58,16 +44,13 @@ class KafkaClientsTest {
             $k -L -t kcat
             """;
 
-        assertThat(ClientProcesses.output(withLogin("sh", "-c", script, "kcat")))
+        assertThat(ClientProcesses.output(withLogin(new ProcessBuilder("sh", "-c", script, "kcat"))))
                 .containsSubsequence(EXPECTED[0], EXPECTED[1], "last two", "topic \"kcat\" with 1 partitions");
     }
 
     @Test
     void kafkajs() throws Exception {
-        NodeJs.assumeInstalled();
-        ProcessBuilder node = withLogin("node", "programs/kafkajs.js");
-        node.environment()
-                .put("NODE_PATH", NodeJs.PROJECT.resolve("node_modules").toString());
+        ProcessBuilder node = withLogin(ClientProcesses.node("kafkajs.js"));
 
         assertThat(ClientProcesses.output(node).lines()).containsSubsequence(EXPECTED);
     }
@@ -75,25 +58,20 @@ class KafkaClientsTest {
     @ParameterizedTest
     @CsvSource({"confluent_kafka, with_confluent_kafka.py", "kafka, with_kafka_python.py"})
     void python(String module, String program) throws Exception {
-        ClientProcesses.assume("the Python module " + module, PYTHON + " -c 'import " + module + "'");
-
-        assertThat(ClientProcesses.output(withLogin(PYTHON, "programs/" + program))
+        assertThat(ClientProcesses.output(withLogin(ClientProcesses.python(module, program)))
                         .lines())
                 .containsSubsequence(EXPECTED);
     }
 
     @Test
     void sarama() throws Exception {
-        ClientProcesses.assume(
-                "Go with Sarama", "command -v go && test -d " + GO_PATH + "/src/github.com/Shopify/sarama");
-        ProcessBuilder go = withLogin("go", "run", "programs/with_sarama.go");
-        go.environment().putAll(Map.of("GOPATH", GO_PATH, "GO111MODULE", "off"));
+        ProcessBuilder go = withLogin(ClientProcesses.sarama("with_sarama.go"));
 
         assertThat(ClientProcesses.output(go).lines()).containsSubsequence(EXPECTED);
     }
 
-    private static ProcessBuilder withLogin(String... command) throws IOException {
-        return new ProcessBuilder(
-                Stream.concat(Stream.of(command), KafkaServers.login().stream()).toList());
+    private static ProcessBuilder withLogin(ProcessBuilder program) throws IOException {
+        program.command().addAll(KafkaServers.login());
+        return program;
     }
 }

@@ -22,6 +22,9 @@ record RealKafka(Process process, String address) implements AutoCloseable {
             log.cleaner.dedupe.buffer.size=2097152
             offsets.topic.replication.factor=1
             offsets.topic.num.partitions=1
+            transaction.state.log.replication.factor=1
+            transaction.state.log.min.isr=1
+            transaction.state.log.num.partitions=1
             group.initial.rebalance.delay.ms=0
             """.formatted(port, port - 1, folder.resolve("kafka")));
         ClientProcesses.output(ClientProcesses.java(

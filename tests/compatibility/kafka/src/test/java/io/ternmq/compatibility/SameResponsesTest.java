@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Sends one seeded script of requests to Apache Kafka and to TernMQ, and compares the responses field by field. */
 @Tag("slow")
 class SameResponsesTest {
+    private static final long SEED = Long.getLong("ternmq.seed", 53);
     private static final String BARRIER = "barrier";
     private static final Path PAGE = Path.of("..", "..", "..", "docs", "kafka.md");
 
@@ -53,7 +54,7 @@ class SameResponsesTest {
 
     private void run(int steps) throws Exception {
         Map<String, String> differences = new TreeMap<>();
-        var script = new RequestScript(Long.getLong("ternmq.seed", 53));
+        var script = new RequestScript(SEED);
         long records = 0;
         try (RealKafka kafka = RealKafka.start(folder);
                 ServerProcess tern = ServerProcess.start(Map.of("log.retention-time", "7d"));
@@ -78,6 +79,7 @@ class SameResponsesTest {
                         }
                     }
                 }
+                compareTransactions(theirs, ours, steps / 5, differences);
             }
         }
 
@@ -89,6 +91,26 @@ class SameResponsesTest {
                         .isTrue());
     }
 
+    private static void compareTransactions(
+            WireSession theirs, WireSession ours, int steps, Map<String, String> differences) {
+        long nowMs = System.currentTimeMillis();
+        List<TransactionScript.Exchange> expected = new TransactionScript(theirs, SEED, nowMs).run(steps);
+        List<TransactionScript.Exchange> actual = new TransactionScript(ours, SEED, nowMs).run(steps);
+        for (int i = 0; i < expected.size(); i++) {
+            compare(
+                    i,
+                    actual.get(i).step(),
+                    expected.get(i).response(),
+                    actual.get(i).response(),
+                    differences);
+        }
+        assertThat(actual.stream()
+                        .flatMap(exchange -> exchange.response().keySet().stream())
+                        .filter(path -> path.startsWith("record["))
+                        .count())
+                .isGreaterThan(steps);
+    }
+
     private static boolean isSuccess(Map<String, String> response) {
         return response.entrySet().stream()
                 .anyMatch(field ->
@@ -98,6 +120,7 @@ class SameResponsesTest {
     private void prepare(Admin admin) throws Exception {
         admin.createTopics(List.of(
                         new NewTopic(BARRIER, 1, (short) 1),
+                        new NewTopic(TransactionScript.TOPIC, 2, (short) 1),
                         new NewTopic(RequestScript.PIPELINED, 2, (short) 1),
                         new NewTopic(RequestScript.COMPACTED, 2, (short) 1)
                                 .configs(Map.of("cleanup.policy", "compact", "min.compaction.lag.ms", "3600000"))))
@@ -154,7 +177,7 @@ class SameResponsesTest {
                 .filter(path -> !Objects.equals(expected.get(path), actual.get(path)))
                 .toList();
         List<String> errors = paths.stream()
-                .filter(path -> path.endsWith("errorCode") && expected.containsKey(path) && actual.containsKey(path))
+                .filter(path -> WireSession.isErrorCode(path) && expected.containsKey(path) && actual.containsKey(path))
                 .toList();
         for (String path : errors.isEmpty() ? paths : errors) {
             boolean isUnlisted = path.contains("configs[") && !actual.containsKey(path);

@@ -6,18 +6,23 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
@@ -65,15 +70,35 @@ final class WireSession implements AutoCloseable {
         return fields;
     }
 
-    /** Servers may cut batches differently, so only the records are kept. */
+    static boolean isErrorCode(String path) {
+        return path.endsWith("errorCode") || path.endsWith("ErrorCode");
+    }
+
+    /** Servers may cut and filter batches differently, so only the records that a consumer would deliver are kept. */
     private static void decodeRecords(FetchResponseData.PartitionData partition, Map<String, String> fields) {
-        for (var record : FetchResponse.recordsOrFail(partition).records()) {
+        List<AbortedTransaction> aborted =
+                new ArrayList<>(Objects.requireNonNullElse(partition.abortedTransactions(), List.of()));
+        for (RecordBatch batch : FetchResponse.recordsOrFail(partition).batches()) {
+            List<AbortedTransaction> own = aborted.stream()
+                    .filter(transaction -> transaction.producerId() == batch.producerId()
+                            && transaction.firstOffset() <= batch.lastOffset())
+                    .toList();
+            if (batch.isControlBatch()) {
+                aborted.removeAll(own);
+            } else if (own.isEmpty()) {
+                decodeRecords(batch, fields);
+            }
+        }
+        partition.setRecords(MemoryRecords.EMPTY).setAbortedTransactions(null);
+    }
+
+    private static void decodeRecords(RecordBatch batch, Map<String, String> fields) {
+        for (var record : batch) {
             fields.put(
                     "record[" + record.offset() + "]",
                     record.timestamp() + " " + hex(record.key()) + " " + hex(record.value()) + " "
                             + Arrays.toString(record.headers()));
         }
-        partition.setRecords(MemoryRecords.EMPTY);
     }
 
     private static String hex(ByteBuffer bytes) {

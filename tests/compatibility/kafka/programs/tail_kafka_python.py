@@ -1,0 +1,9 @@
+"""python3 tail_kafka_python.py HOST:PORT TOPIC"""
+import sys
+
+from kafka import KafkaConsumer
+
+address, topic = sys.argv[1:3]
+settings = {"bootstrap_servers": address, "auto_offset_reset": "earliest", "api_version_auto_timeout_ms": 30_000}
+for record in KafkaConsumer(topic, **settings):
+    print("read", record.offset, record.key.decode(), flush=True)
