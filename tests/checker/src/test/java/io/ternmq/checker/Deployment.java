@@ -62,6 +62,7 @@ enum Deployment {
         boolean hasAllProtocols = setup == Setup.CLUSTER || setup == Setup.SERVER;
         return switch (workload) {
             case REMOTING, GRPC, MQTT, KAFKA, SHARE_GROUPS, LIBRDKAFKA, RECORD_BATCHES, USERS -> hasAllProtocols;
+            case KAFKA_TRANSACTIONS, KAFKA_STREAMS -> hasAllProtocols;
             case COMPACTION -> hasAllProtocols || setup == Setup.FILE;
             case HTTP -> setup != Setup.FILE;
             case OUTBOX -> setup == Setup.DATABASE;

@@ -222,7 +222,8 @@ class GuaranteesTest {
                         CRASH_POINT,
                         SLOW_DISK,
                         POWER_LOSS),
-                once(Deployment.SERVER, List.of(Workload.RECORD_BATCHES), POWER_LOSS));
+                once(Deployment.SERVER, List.of(Workload.RECORD_BATCHES), POWER_LOSS),
+                once(Deployment.SERVER, List.of(Workload.KAFKA_TRANSACTIONS, Workload.KAFKA_STREAMS), POWER_LOSS));
     }
 
     /** Returns the shortest run in which all the faults occur. */

@@ -18,8 +18,10 @@ final class Options {
             "--target",
             "--seed",
             "--seeds",
+            "--runs",
             "--rounds",
             "--faults",
+            "--skip-faults",
             "--workloads",
             "--with",
             "--load",
@@ -48,6 +50,13 @@ final class Options {
             throw new IllegalArgumentException(name + ": " + text + " (expected: a number from 1)");
         }
         return Optional.ofNullable(text).map(Long::valueOf);
+    }
+
+    Optional<Long> runs() {
+        if (values.containsKey("--runs") && (values.containsKey("--seeds") || values.containsKey("--minutes"))) {
+            throw new IllegalArgumentException("--runs cannot be combined with --seeds or --minutes");
+        }
+        return number("--runs");
     }
 
     Optional<SeedRange> seeds() {
@@ -98,9 +107,26 @@ final class Options {
                 target,
                 seed,
                 (int) rounds,
-                constants("--faults", Fault.values()),
+                faults(target, seed),
                 workloads,
                 number("--load").map(Long::intValue).orElse(Scenario.FULL_LOAD));
+    }
+
+    private List<Fault> faults(Deployment target, long seed) {
+        List<Fault> named = constants("--faults", Fault.values());
+        List<Fault> skipped = constants("--skip-faults", Fault.values());
+        if (skipped.isEmpty()) {
+            return named;
+        }
+        List<Fault> left = (named.isEmpty() ? Scenario.defaultFaults(seed) : named)
+                .stream()
+                        .filter(fault -> target.survives(fault) && !skipped.contains(fault))
+                        .toList();
+        if (left.isEmpty()) {
+            throw new IllegalArgumentException("--skip-faults: " + Scenario.text(skipped)
+                    + " (expected: to leave a fault for the target " + Scenario.text(target) + ")");
+        }
+        return left;
     }
 
     private <T extends Enum<T>> List<T> constants(String name, T[] all) {

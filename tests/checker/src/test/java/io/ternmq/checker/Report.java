@@ -6,6 +6,7 @@ import io.ternmq.checker.history.Time;
 import io.ternmq.checker.history.Type;
 import io.ternmq.checker.rule.BatchCoverage;
 import io.ternmq.checker.rule.Rule;
+import io.ternmq.checker.rule.TransactionCoverage;
 import io.ternmq.checker.rule.Violation;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
@@ -35,6 +36,7 @@ final class Report {
                         .collect(Collectors.groupingBy(Operation::outcome, TreeMap::new, Collectors.counting()))
                 + ", " + history.all(Type.DELIVER).size() + " deliveries, "
                 + (fromBatches.isEmpty() ? "" : "read from compressed batches " + fromBatches + ", ")
+                + TransactionCoverage.summary(history)
                 + (Time.nowMicros() - originMicros) / Time.SECOND_MICROS + " s, broken rules " + violations.keySet());
         System.out.println("To repeat it: bench/check " + scenario);
         System.out.println("Workloads: " + Scenario.text(scenario.workloads()));

@@ -11,6 +11,7 @@ import io.ternmq.checker.history.Time;
 import io.ternmq.checker.history.Type;
 import io.ternmq.checker.rule.Recovery;
 import io.ternmq.checker.rule.Rule;
+import io.ternmq.checker.rule.TransactionCoverage;
 import io.ternmq.checker.rule.Violation;
 import io.ternmq.checker.testbed.Applications;
 import io.ternmq.checker.testbed.Machine;
@@ -107,25 +108,53 @@ final class Run {
         }
         target.start();
         awaitWorkloads();
-        for (Schedule.Round round : scenario.schedule().rounds()) {
-            inject(round);
-            Recorder.Call recovery = recorder.invoke(Operation.of("run", Type.RECOVERY));
-            if (round.awaitsRecovery()) {
-                recovery.operation().detail(awaitRecovery());
-                recovery.complete(Outcome.OK);
-                target.compareReplicas();
-                Time.letPass(round.pause());
-            } else {
-                Time.letPass(round.pause());
-                recovery.complete(Outcome.UNKNOWN);
-            }
-            Phase.UPGRADED.begin(output);
-            Map<Rule, List<Violation>> violations = Rule.checkSafety(reader.read());
+        List<Schedule.Round> rounds = new ArrayList<>(scenario.schedule().rounds());
+        List<Schedule.Round> spare = new ArrayList<>(scenario.spareRounds());
+        while (!rounds.isEmpty()) {
+            play(rounds.remove(0));
+            History history = reader.read();
+            Map<Rule, List<Violation>> violations = Rule.checkSafety(history);
             if (!violations.isEmpty()) {
                 return violations;
             }
+            if (!Phase.UPGRADED.hasBegun(output)) {
+                Phase.UPGRADED.begin(output);
+                awaitTransactions();
+            }
+            if (rounds.isEmpty() && !spare.isEmpty() && TransactionCoverage.lacksTransfers(history)) {
+                rounds.add(spare.remove(0));
+            }
         }
+        boolean unused = Time.await(
+                RECOVERY_TIMEOUT,
+                POLL_INTERVAL,
+                () -> TransactionCoverage.missingSteps(reader.read()).isEmpty());
         return drain();
+    }
+
+    private void play(Schedule.Round round) {
+        inject(round);
+        Recorder.Call recovery = recorder.invoke(Operation.of("run", Type.RECOVERY));
+        if (round.awaitsRecovery()) {
+            recovery.operation().detail(awaitRecovery());
+            recovery.complete(Outcome.OK);
+            compareReplicasDuring(round.pause());
+        } else {
+            Time.letPass(round.pause());
+            recovery.complete(Outcome.UNKNOWN);
+        }
+    }
+
+    private void compareReplicasDuring(Duration pause) {
+        long startNanos = System.nanoTime();
+        target.compareReplicas();
+        Time.letPass(pause.minusNanos(System.nanoTime() - startNanos));
+    }
+
+    private void awaitTransactions() {
+        if (!Time.await(RECOVERY_TIMEOUT, POLL_INTERVAL, () -> TransactionCoverage.hasStarted(reader.read()))) {
+            throw new IllegalStateException("no transaction committed after the upgrade; see the applications' logs");
+        }
     }
 
     private void awaitWorkloads() {
@@ -133,7 +162,7 @@ final class Run {
         boolean unused = Time.await(RECOVERY_TIMEOUT, POLL_INTERVAL, () -> {
             History history = reader.read();
             return history.all(Type.STARTED).size() >= applications
-                    || !Rule.checkSafety(history).isEmpty();
+                    || history.stream(Type.EXIT).anyMatch(Operation::isFailed);
         });
         if (reader.read().all(Type.STARTED).size() < applications) {
             throw new IllegalStateException("the applications did not start; see their logs");

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 record Scenario(Deployment target, long seed, int rounds, List<Fault> faults, List<Workload> named, int loadPercent) {
 
     static final int FULL_LOAD = 100;
+    private static final int SPARE_ROUNDS = 3;
 
     Scenario(Deployment target, long seed, int rounds, List<Fault> faults, List<Workload> named) {
         this(target, seed, rounds, faults, named, FULL_LOAD);
@@ -40,11 +42,34 @@ record Scenario(Deployment target, long seed, int rounds, List<Fault> faults, Li
         return drawn;
     }
 
+    static List<Fault> defaultFaults(long seed) {
+        return Stream.of(Fault.values())
+                .filter(fault -> fault != Fault.UPGRADE || seed % 4 == 0)
+                .toList();
+    }
+
+    private Stream<Fault> survivable() {
+        return (faults.isEmpty() ? defaultFaults(seed) : faults).stream().filter(target::survives);
+    }
+
+    /** Returns the rounds that follow the schedule while too few transfers have committed. Each awaits its recovery. */
+    List<Schedule.Round> spareRounds() {
+        if (target == Deployment.GROWTH) {
+            return List.of(); // it has lost a zone
+        }
+        // These two need servers that were started for them.
+        List<Fault> possible = survivable()
+                .filter(fault -> fault != Fault.UPGRADE && fault != Fault.BURST)
+                .toList();
+        return new Random(seed)
+                .longs(SPARE_ROUNDS)
+                .boxed()
+                .flatMap(each -> Schedule.draw(each, possible, 1).rounds().stream())
+                .toList();
+    }
+
     Schedule schedule() {
-        Stream<Fault> candidates = faults.isEmpty()
-                ? Stream.of(Fault.values()).filter(fault -> fault != Fault.UPGRADE || seed % 4 == 0)
-                : faults.stream();
-        List<Fault> survivable = candidates.filter(target::survives).toList();
+        List<Fault> survivable = survivable().toList();
         return target == Deployment.GROWTH
                 ? Schedule.ofGrowth(seed, survivable, rounds)
                 : Schedule.draw(seed, survivable, rounds);

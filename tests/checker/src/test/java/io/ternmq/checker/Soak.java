@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** The program behind {@code bench/check}: runs a range of seeds on each target, or new seeds for some time. */
+/** The program behind {@code bench/check}: runs a range of seeds, a number of new ones, or new ones for some time. */
 final class Soak {
     private final Options options;
     private final List<Deployment> targets;
     private final Options.SeedRange seeds;
     private final Optional<Duration> length;
+    private final boolean takesTurns;
     private final long startNanos = System.nanoTime();
     private int started;
     private int failed;
@@ -24,7 +25,9 @@ final class Soak {
         targets = options.targets();
         long seed = options.number("--seed")
                 .orElseGet(() -> ThreadLocalRandom.current().nextLong(1, 1_000_000));
-        seeds = options.seeds().orElse(new Options.SeedRange(seed, seed));
+        takesTurns = options.runs().isPresent();
+        seeds = options.seeds()
+                .orElse(new Options.SeedRange(seed, seed + options.runs().orElse(1L) - 1));
         length = options.number("--minutes").map(Duration::ofMinutes);
     }
 
@@ -65,14 +68,15 @@ final class Soak {
     }
 
     private synchronized Optional<Scenario> next() {
+        int runsPerSeed = takesTurns ? 1 : targets.size();
         boolean isOver = length.map(time -> System.nanoTime() - startNanos > time.toNanos())
-                .orElse(seeds.first() + started / targets.size() > seeds.last());
+                .orElse(seeds.first() + started / runsPerSeed > seeds.last());
         if (isOver) {
             return Optional.empty();
         }
         int number = started++;
         // Each target goes through consecutive seeds. In a run for some time, no two targets share one at first.
-        long seed = seeds.first() + number / targets.size() + (length.isEmpty() ? 0 : number % targets.size() * 1_001L);
+        long seed = seeds.first() + number / runsPerSeed + (length.isEmpty() ? 0 : number % targets.size() * 1_001L);
         return Optional.of(options.scenario(targets.get(number % targets.size()), seed));
     }
 

@@ -91,19 +91,20 @@ public final class KafkaClient implements Client {
         return hosts.stream().map(host -> host + ":" + PORT).collect(Collectors.joining(","));
     }
 
-    private Map<String, Object> settings(Map<String, Object> more) {
+    /** Returns the settings of all its connections, and the given ones. */
+    public Map<String, Object> settings(Map<String, Object> more) {
         Map<String, Object> all = new HashMap<>(common);
         all.putAll(more);
         return all;
     }
 
-    private KafkaProducer<String, String> producer(Codec codec, Map<String, Object> more) {
+    KafkaProducer<String, String> producer(Codec codec, Map<String, Object> more) {
         Map<String, Object> all = settings(more);
         all.putAll(Map.of("delivery.timeout.ms", 20_000, "max.block.ms", 10_000, "compression.type", codec.setting()));
         return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
     }
 
-    private KafkaConsumer<String, String> consumer(Map<String, Object> more) {
+    KafkaConsumer<String, String> consumer(Map<String, Object> more) {
         return new KafkaConsumer<>(settings(more), new StringDeserializer(), new StringDeserializer());
     }
 
@@ -174,7 +175,7 @@ public final class KafkaClient implements Client {
     }
 
     /** Returns the name by which the Java API knows the partition. */
-    private String name(String topic, int partition) {
+    String name(String topic, int partition) {
         int count = producer.partitionsFor(topic).size();
         int shards = count / JavaClient.PARTITIONS;
         // The metadata may be older than the partition. Only a single server starts with two shards.
@@ -210,6 +211,33 @@ public final class KafkaClient implements Client {
             for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofSeconds(1))) {
                 Outcome unused = subscriber.handle(
                         new Subscriber.Delivery(record.value(), fieldsOf(record), "", -1, Time.nowMicros()));
+            }
+        });
+    }
+
+    /** Reads the topic's committed records from its start, without a group, and reports their offsets. */
+    public void followCommitted(Subscriber subscriber) {
+        List<TopicPartition> partitions = producer.partitionsFor(subscriber.topic()).stream()
+                .map(info -> new TopicPartition(info.topic(), info.partition()))
+                .toList();
+        Map<Integer, String> names = partitions.stream()
+                .collect(Collectors.toMap(TopicPartition::partition, each -> name(each.topic(), each.partition())));
+        KafkaConsumer<String, String> consumer = consumer(Map.of(
+                "isolation.level",
+                "read_committed",
+                "auto.offset.reset",
+                "earliest",
+                "max.partition.fetch.bytes",
+                4_000));
+        consumer.assign(partitions);
+        Loop.forever(subscriber.group(), () -> {
+            for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofSeconds(1))) {
+                Outcome unused = subscriber.handle(new Subscriber.Delivery(
+                        record.value(),
+                        fieldsOf(record),
+                        names.get(record.partition()),
+                        record.offset(),
+                        Time.nowMicros()));
             }
         });
     }

@@ -25,6 +25,8 @@ public enum Field {
     TOMBSTONE,
     /** The compression of its record batch, which only the sender knows. */
     CODEC,
+    /** The id of the message from which it was computed, which only the sender knows. */
+    INPUT,
     SENT_AT,
     /** The fire time of a schedule's message. */
     SCHEDULED_FOR;

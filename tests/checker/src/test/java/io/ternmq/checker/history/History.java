@@ -32,7 +32,7 @@ public final class History {
     private final Map<Type, List<Operation>> byType = new EnumMap<>(Type.class);
     private final Map<Type, Map<String, List<Operation>>> byId = new EnumMap<>(Type.class);
     private final Map<Type, Map<String, List<Operation>>> byTopic = new EnumMap<>(Type.class);
-    private Map<String, List<Operation>> storedByRead;
+    private final Map<Type, Map<String, List<Operation>>> byKey = new EnumMap<>(Type.class);
 
     public History(Collection<Operation> operations) {
         List<Operation> losses = operations.stream()
@@ -66,9 +66,14 @@ public final class History {
                 .getOrDefault(topic, List.of());
     }
 
+    public List<Operation> ofKey(Type type, String key) {
+        return byKey.computeIfAbsent(type, t -> all(t).stream().collect(groupingBy(Operation::key)))
+                .getOrDefault(key, List.of());
+    }
+
     /** Returns every operation that tried to store the message. A deduplicated message has several. */
     public List<Operation> sendsOf(String id) {
-        return Stream.of(Type.SEND, Type.PREPARE, Type.JOINED_SEND)
+        return Stream.of(Type.SEND, Type.PREPARE, Type.JOINED_SEND, Type.TRANSACTIONAL_SEND, Type.POSTING)
                 .flatMap(type -> ofMessage(type, id).stream())
                 .toList();
     }
@@ -88,10 +93,7 @@ public final class History {
     }
 
     public List<Operation> results(Operation read) {
-        if (storedByRead == null) {
-            storedByRead = all(Type.STORED).stream().collect(groupingBy(Operation::key));
-        }
-        return storedByRead.getOrDefault(read.key(), List.of());
+        return ofKey(Type.STORED, read.key());
     }
 
     /** Returns the last successful read of the topic after all senders had stopped. */
@@ -99,6 +101,13 @@ public final class History {
         return ofTopic(Type.READ, topic).stream()
                 .filter(read -> read.isOk() && read.value() == 1)
                 .reduce((earlier, later) -> later);
+    }
+
+    public Stream<String> topicsWith(Trait trait) {
+        return stream(Type.CREATE_TOPIC)
+                .filter(trait::isIn)
+                .map(Operation::topic)
+                .distinct();
     }
 
     public boolean hasTrait(String topic, Trait trait) {
@@ -113,6 +122,14 @@ public final class History {
     public Stream<Operation> disturbances(long fromMicros, long toMicros) {
         return stream(Type.FAULT, Type.RECOVERY, Type.ELECTION, Type.EXIT)
                 .filter(event -> event.overlaps(fromMicros, toMicros));
+    }
+
+    /** Returns when the upgrade was finalized, or the least value in a run without one. */
+    public long upgradedMicros() {
+        return ofKey(Type.FAULT, "upgrade").stream()
+                .mapToLong(Operation::endMicros)
+                .max()
+                .orElse(Long.MIN_VALUE);
     }
 
     public boolean hasClockJumpBefore(long micros) {

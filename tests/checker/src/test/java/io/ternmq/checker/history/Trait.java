@@ -15,6 +15,12 @@ public enum Trait {
     PIPELINED,
     /** The topic gets Kafka's record batches, and has a group for each way to read them. */
     RECORD_BATCHES,
+    /** The topic is written in Kafka's transactions, whose markers and aborted records leave gaps. */
+    TRANSACTIONAL,
+    /** Each of the topic's messages gets two outputs, with different keys, in one transaction. */
+    TRANSFORMED,
+    /** Each of the topic's messages is a {@link Transfer}. */
+    TRANSFERS,
     /** The operator extends the topic to new shards, which moves its ordering keys. */
     EXTENSIBLE,
     /** The group handles the messages of an ordering key in order. */

@@ -36,6 +36,25 @@ public enum Type {
     PREPARE,
     /** The application or its transaction checker decides: the value is 1 for a commit, and 0 for a rollback. */
     DECIDE,
+    /** Begins the transaction of Kafka's producer that the key names. The value is its timeout in microseconds. */
+    BEGIN,
+    /** Sends an output of {@link Field#INPUT} in the transaction that the key names. */
+    TRANSACTIONAL_SEND,
+    /** Commits the transaction that the key names, with any number of retries. */
+    COMMIT,
+    /** Aborts the transaction that the key names. */
+    ABORT,
+    /** Starts a second producer with the transactional id of the open transaction that the key names. */
+    FENCE,
+    /** Leaves the transaction that the key names to its timeout. */
+    ABANDON,
+    /** The coordinator gets the previous transaction's EndTxn again, during the transaction that the key names. */
+    REPLAY,
+    /**
+     * Kafka Streams emits one side of the {@link Transfer} in {@link Field#INPUT}, and may or may not commit it. The
+     * value is the new balance of the account in {@link Field#KEY}.
+     */
+    POSTING,
     /** Sends a message and inserts a row into the table that the key names, in one database transaction. */
     JOINED_SEND,
     /** Cancels a delayed message. It fails if the message was delivered already. */

@@ -30,11 +30,7 @@ public final class BatchCoverage {
 
     private static long count(History history, Operation group) {
         // Until an upgrade is finalized, the server splits batches.
-        long upgradedMicros = history.stream(Type.FAULT)
-                .filter(fault -> fault.key().equals("upgrade"))
-                .mapToLong(Operation::endMicros)
-                .max()
-                .orElse(Long.MIN_VALUE);
+        long upgradedMicros = history.upgradedMicros();
         return history.ofTopic(Type.SEND, group.topic()).stream()
                 .filter(send -> !send.field(Field.CODEC).isEmpty() && send.startMicros() > upgradedMicros)
                 .filter(send ->

@@ -28,7 +28,7 @@ final class DeliveryRules {
                     .map(read -> StorageRules.ids(history.results(read)))
                     .orElse(Set.of());
             Set<String> reported = new HashSet<>();
-            return Stream.of(Type.SEND, Type.PREPARE, Type.JOINED_SEND)
+            return Stream.of(Type.SEND, Type.PREPARE, Type.JOINED_SEND, Type.TRANSACTIONAL_SEND, Type.POSTING)
                     .flatMap(type -> history.ofTopic(type, group.topic()).stream())
                     .filter(send -> RoutingRules.matches(group, send))
                     .filter(send -> stored.contains(send.id()) || isVisibleAtOnce(send))

@@ -37,7 +37,7 @@ final class PendingRules {
                                 && send.endMicros() - send.startMicros() > Time.SECOND_MICROS / 2));
     }
 
-    private static Stream<Operation> appearances(History history, Operation of) {
+    static Stream<Operation> appearances(History history, Operation of) {
         return Stream.concat(
                 history.ofMessage(Type.DELIVER, of.id()).stream(), history.ofMessage(Type.STORED, of.id()).stream());
     }

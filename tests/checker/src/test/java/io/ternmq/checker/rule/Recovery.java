@@ -46,6 +46,10 @@ public final class Recovery {
                 }
             }
         });
+        // A processor may own no partition, so only the groups that read its outputs show its progress.
+        history.stream(Type.TRANSACTIONAL_SEND, Type.POSTING)
+                .filter(output -> output.startMicros() >= fromMicros)
+                .forEach(output -> newMessages.add(output.id()));
         history.subscriptions().forEach(group -> stalled.add("group " + group.group()));
         history.stream(Type.DELIVER)
                 .filter(delivery -> delivery.endMicros() <= toMicros && newMessages.contains(delivery.id()))

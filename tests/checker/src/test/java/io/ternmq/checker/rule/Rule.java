@@ -54,6 +54,18 @@ public enum Rule {
     DELAYS(true, PendingRules::delays),
     /** A transactional message is invisible until it is committed. */
     ISOLATION(true, PendingRules::isolation),
+    /** No record of an open or aborted transaction is read, so no two transactions read each other's records. */
+    READ_COMMITTED(true, TransactionRules::readCommitted),
+    /** A commit that took effect is never reported as failed, however often it is retried. */
+    COMMIT_RETRIES(true, TransactionRules::commitRetries),
+    /** A producer cannot commit once another has started with its transactional id. */
+    FENCING(true, TransactionRules::fencing),
+    /** A delayed EndTxn does not end the next transaction. */
+    DELAYED_END(true, TransactionRules::delayedEnd),
+    /** Every reader finds a transaction's record at the offset of its receipt, which no other record has. */
+    TRANSACTION_OFFSETS(true, TransactionRules::offsets),
+    /** No input of a transactional processor gets its outputs twice. */
+    DUPLICATE_OUTPUTS(true, ProcessingRules::duplicates),
     /** A restore holds exactly what was acknowledged up to its restore point, or fails because of a wrong clock. */
     RESTORES(true, RestoreRules::violations),
     /** The replicas of a shard hold the same bytes. */
@@ -72,6 +84,14 @@ public enum Rule {
     AT_LEAST_ONCE(false, DeliveryRules::atLeastOnce),
     /** Each group of a topic with record batches handles a message of a compressed one, or the run proves nothing. */
     BATCH_COVERAGE(false, BatchCoverage::violations),
+    /** A transaction that was committed, or of which a record was read, is complete in all its shards. */
+    ATOMICITY(false, TransactionRules::atomicity),
+    /** Every input of a transactional processor gets its outputs. */
+    MISSING_OUTPUTS(false, ProcessingRules::missing),
+    /** For every reader, each balance follows from the previous one and a transfer, and the total is unchanged. */
+    BALANCES(false, ProcessingRules::balances),
+    /** Transactions end in every way, and enough transfers commit during the faults, or the run proves nothing. */
+    TRANSACTION_COVERAGE(false, TransactionCoverage::violations),
     /** A joined send is stored if and only if its transaction committed. */
     OUTBOX(false, DatabaseRules::outbox),
     /** A handler that calls {@code once} applies each message exactly once. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each rule rejects a doctored history, and accepts the nearest one that the manual allows. */
 class RuleTest {
-    private static Arguments row(Rule rule, String name, Consumer<Script> legal, Consumer<Script> doctored) {
+    static Arguments row(Rule rule, String name, Consumer<Script> legal, Consumer<Script> doctored) {
         return arguments(rule, name, legal, doctored);
     }
 
@@ -488,7 +488,7 @@ class RuleTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @MethodSource("histories")
+    @MethodSource({"histories", "io.ternmq.checker.rule.TransactionHistories#all"})
     void onlyTheDoctoredHistoryBreaksTheRule(
             Rule rule, String name, Consumer<Script> legal, Consumer<Script> doctored) {
         assertThat(Rule.checkAll(Script.play(legal))).as(name).isEmpty();
@@ -497,6 +497,7 @@ class RuleTest {
 
     @Test
     void everyRuleHasADoctoredHistory() {
-        assertThat(histories().map(row -> (Rule) row.get()[0])).contains(Rule.values());
+        assertThat(Stream.concat(histories(), TransactionHistories.all()).map(row -> (Rule) row.get()[0]))
+                .contains(Rule.values());
     }
 }

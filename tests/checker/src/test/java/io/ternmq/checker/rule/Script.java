@@ -38,7 +38,7 @@ final class Script {
         return Operation.of("client", type).topic(TOPIC).group(GROUP);
     }
 
-    private Script add(Operation.Builder operation, Outcome outcome) {
+    Script add(Operation.Builder operation, Outcome outcome) {
         operations.add(operation.build(outcome, nowMicros + STEP_MICROS, nowMicros + 2 * STEP_MICROS));
         nowMicros += 2 * STEP_MICROS;
         return this;

@@ -38,7 +38,7 @@ final class StorageRules {
     /** A repeated id may be acknowledged for its first send. */
     static Stream<Violation> quorum(History history) {
         return history.stream(Type.NO_QUORUM)
-                .flatMap(period -> history.stream(Type.SEND, Type.PREPARE)
+                .flatMap(period -> history.stream(Type.SEND, Type.PREPARE, Type.TRANSACTIONAL_SEND)
                         .filter(send -> send.isOk() && send.endMicros() <= period.endMicros())
                         .filter(send -> history.sendsOf(send.id()).get(0).startMicros() >= period.startMicros())
                         .map(send -> Violation.of("a send was acknowledged without a quorum", period, send)));
@@ -129,12 +129,12 @@ final class StorageRules {
                                 && deletion.startMicros() < second.endMicros());
     }
 
-    private static String position(Operation operation) {
+    static String position(Operation operation) {
         return operation.topic() + " " + operation.partition() + "@" + operation.offset();
     }
 
     private static Stream<Violation> gaps(History history, Operation read) {
-        if (history.hasTrait(read.topic(), Trait.COMPACTED)) {
+        if (history.hasTrait(read.topic(), Trait.COMPACTED) || history.hasTrait(read.topic(), Trait.TRANSACTIONAL)) {
             return Stream.empty();
         }
         return history.results(read).stream().collect(groupingBy(Operation::partition)).values().stream()

@@ -131,7 +131,7 @@ final class Actor {
         return recorder.invoke(sendOf(payload, message));
     }
 
-    private static void complete(Recorder.Call call, Receipt receipt) {
+    static void complete(Recorder.Call call, Receipt receipt) {
         call.operation().at(receipt.partition(), receipt.offset());
         call.complete(Outcome.OK);
     }

@@ -13,11 +13,13 @@ import io.ternmq.checker.client.KcatClient;
 import io.ternmq.checker.client.Login;
 import io.ternmq.checker.client.Loop;
 import io.ternmq.checker.client.MqttClient;
+import io.ternmq.checker.client.Outgoing;
 import io.ternmq.checker.client.RemotingClient;
 import io.ternmq.checker.client.Rest;
 import io.ternmq.checker.client.RestClient;
 import io.ternmq.checker.history.Field;
 import io.ternmq.checker.history.Operation;
+import io.ternmq.checker.history.Payload;
 import io.ternmq.checker.history.Recorder;
 import io.ternmq.checker.history.Time;
 import io.ternmq.checker.history.Trait;
@@ -38,8 +40,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A process that runs the workloads until it is killed. The first application uses only the Java API, and may be killed
- * and restarted at any time. The second one shares its groups, and adds the other protocols.
+ * A process that runs the workloads until it is killed. The first application uses the Java API and Kafka's
+ * transactions, and may be killed and restarted at any time. The second one shares its groups, and adds the other
+ * protocols.
  */
 public final class Application {
     private final Settings settings;
@@ -146,7 +149,9 @@ public final class Application {
         boolean isFirst = settings.number() == 1;
         var database = has(Workload.OUTBOX) ? new DatabaseWorkload(settings.address(), java.api()) : null;
         if (isFirst && !Phase.CREATED.hasBegun(settings.directory())) {
-            topics.create(actor("setup", java), java);
+            // With several shards, each change takes about a second.
+            boolean isServer = settings.address().startsWith("tern:");
+            topics.create(actor("setup", java), java, isServer ? work -> new Thread(work).start() : Runnable::run);
             if (database != null) {
                 Loop.untilDone("tables", database::createTables);
             }
@@ -206,7 +211,7 @@ public final class Application {
         return new KafkaClient(settings.hosts(), login, Codec.inTurn(settings.seed()));
     }
 
-    private Client client(Protocol protocol) {
+    private synchronized Client client(Protocol protocol) {
         return clients.computeIfAbsent(protocol, this::connect);
     }
 
@@ -310,6 +315,8 @@ public final class Application {
                         settings.address().startsWith("file:") ? 40 : 200,
                         new CompactionWorkload(java)::step);
             case BATCH_HANDLERS -> afterUpgrade(this::startBatchHandler);
+            case KAFKA_TRANSACTIONS -> afterUpgrade(this::startTransforming);
+            case KAFKA_STREAMS -> afterUpgrade(this::startBank);
             case LANES -> startLanes();
             case RECEIVERS -> startReceiver();
             case BROADCAST -> startBroadcast();
@@ -367,6 +374,36 @@ public final class Application {
         Member member = member(Topics.batches());
         Loop.untilDone(member.group(), () -> java.subscribeToBatches(member));
         repeat("series", java, 2_000, Senders::series);
+    }
+
+    private void startTransforming() {
+        var kafka = (KafkaClient) client(Protocol.KAFKA);
+        var workload = new TransformWorkload(
+                actor("transform", kafka), kafka, login, () -> Phase.DRAINING.hasBegun(settings.directory()));
+        Loop.forever("transform", workload::step);
+        startInputAndReaders(kafka, Topics.ORDERS, 4, Topics.FULFILLMENTS);
+    }
+
+    private void startBank() {
+        var kafka = (KafkaClient) client(Protocol.KAFKA);
+        new BankWorkload(actor("bank", kafka)).start(kafka);
+        startInputAndReaders(kafka, Topics.TRANSFERS, 12, Topics.LEDGER);
+    }
+
+    private void startInputAndReaders(KafkaClient kafka, String input, int batchCount, String output) {
+        if (settings.number() == 1) {
+            consume(output);
+            return;
+        }
+        Member reader = member(Topics.group(output + "-kafka", output, Trait.FROM_EARLIEST));
+        Loop.untilDone(reader.group(), () -> kafka.followCommitted(reader));
+        repeat(
+                input,
+                kafka,
+                700,
+                actor -> actor.sendBatch(Stream.generate(() -> Outgoing.of(input, actor.payload(Payload.Plan.SUCCEED)))
+                        .limit(batchCount)
+                        .toList()));
     }
 
     private void startLanes() {

@@ -20,6 +20,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The topics and groups that last for a whole run. */
@@ -43,6 +46,10 @@ final class Topics {
     static final String SHARED = "shared";
     static final String LIBRDKAFKA = "librdkafka";
     static final String EVENTS = "events";
+    static final String ORDERS = "orders";
+    static final String FULFILLMENTS = "fulfillments";
+    static final String TRANSFERS = "transfers";
+    static final String LEDGER = "ledger";
 
     static final String LANE = "canary";
 
@@ -82,6 +89,8 @@ final class Topics {
             case SHARE_GROUPS -> Stream.of(SHARED);
             case LIBRDKAFKA -> Stream.of(LIBRDKAFKA);
             case RECORD_BATCHES -> Stream.of(EVENTS);
+            case KAFKA_TRANSACTIONS -> Stream.of(ORDERS, FULFILLMENTS);
+            case KAFKA_STREAMS -> Stream.of(TRANSFERS, LEDGER);
             default -> Stream.empty();
         };
     }
@@ -142,9 +151,16 @@ final class Topics {
         return startsAtLatest ? EnumSet.noneOf(Trait.class) : EnumSet.of(Trait.FROM_EARLIEST);
     }
 
-    void create(Actor actor, JavaClient client) {
+    private static <T> void forEach(List<T> items, Executor executor, Consumer<T> action) {
+        items.stream()
+                .map(item -> CompletableFuture.runAsync(() -> action.accept(item), executor))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    void create(Actor actor, JavaClient client, Executor executor) {
+        forEach(all(), executor, topic -> Loop.untilDone(topic, () -> client.createTopic(topic, attributes(topic))));
         for (String topic : all()) {
-            Loop.untilDone(topic, () -> client.createTopic(topic, attributes(topic)));
             actor.recorder()
                     .record(actor.operation(Type.CREATE_TOPIC)
                             .topic(topic)
@@ -161,10 +177,12 @@ final class Topics {
                 .forEach(consumer -> groups.add(consumer.group(workloads)));
         groups.removeIf(group -> !all().contains(group.topic()));
         Admin admin = client.api().admin();
-        for (Group group : groups) {
-            Loop.untilDone(
-                    group.name(), () -> admin.configureGroup(group.name(), settings -> configure(group, settings)));
-        }
+        forEach(
+                groups,
+                executor,
+                group -> Loop.untilDone(
+                        group.name(),
+                        () -> admin.configureGroup(group.name(), settings -> configure(group, settings))));
         if (workloads.contains(Workload.SCHEDULES)) {
             Schedule schedule = Schedule.cron(
                             SCHEDULED,
@@ -209,6 +227,9 @@ final class Topics {
             case COMPACTED -> Set.of(Trait.COMPACTED);
             case LIBRDKAFKA -> Set.of(Trait.PIPELINED);
             case EVENTS -> Set.of(Trait.RECORD_BATCHES);
+            case ORDERS -> Set.of(Trait.TRANSFORMED);
+            case TRANSFERS -> Set.of(Trait.TRANSFORMED, Trait.TRANSFERS);
+            case FULFILLMENTS, LEDGER -> Set.of(Trait.TRANSACTIONAL);
             case REPARTITIONED -> Set.of();
             default ->
                 Stream.of(Protocol.REMOTING, Protocol.MQTT, Protocol.KAFKA)

@@ -3,6 +3,7 @@ package io.ternmq.checker.workload;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
@@ -46,7 +47,14 @@ public enum Workload {
     /** From Kafka's producer to a consumer of every protocol, whether or not that protocol's workload runs. */
     RECORD_BATCHES,
 
-    OUTBOX;
+    OUTBOX,
+    /** A consume-transform-produce loop with Kafka's transactional producer. */
+    KAFKA_TRANSACTIONS,
+    /** Transfers between accounts, with exactly-once processing. */
+    KAFKA_STREAMS;
+
+    /** Drawn last and in this order, so that recorded seeds keep their other workloads. */
+    private static final List<Workload> DRAWN_LAST = List.of(RECORD_BATCHES, KAFKA_TRANSACTIONS, KAFKA_STREAMS);
 
     /** Compaction needs a server with a retention of seconds, which would delete dead letters and MQTT's queues. */
     public static final Set<Workload> EXCLUDED_BY_COMPACTION = Set.of(RETRIES, MQTT);
@@ -54,14 +62,15 @@ public enum Workload {
     /** Keeps each candidate with a chance of one half, because constant activity hides some faults (swarm testing). */
     public static Set<Workload> draw(long seed, Set<Workload> candidates) {
         var random = new Random(Long.hashCode(seed * 0xBF58476D1CE4E5B9L));
-        Set<Workload> drawn = EnumSet.complementOf(EnumSet.of(RECORD_BATCHES));
+        Set<Workload> drawn = EnumSet.complementOf(EnumSet.copyOf(DRAWN_LAST));
         drawn.removeIf(workload -> random.nextBoolean() || !candidates.contains(workload));
         if (conflict(drawn)) {
             drawn.removeAll(random.nextBoolean() ? EXCLUDED_BY_COMPACTION : Set.of(COMPACTION));
         }
-        // Drawn last, so that recorded seeds keep their other workloads.
-        if (random.nextBoolean() && candidates.contains(RECORD_BATCHES)) {
-            drawn.add(RECORD_BATCHES);
+        for (Workload workload : DRAWN_LAST) {
+            if (random.nextBoolean() && candidates.contains(workload)) {
+                drawn.add(workload);
+            }
         }
         return drawn;
     }

@@ -14,6 +14,14 @@ class WorkloadTest {
             .toList();
 
     @Test
+    void aRecordedSeedKeepsItsWorkloads() {
+        Set<Workload> drawn = Workload.draw(500_713, EnumSet.range(Workload.REMOTING, Workload.LIBRDKAFKA));
+        assertThat(drawn)
+                .hasToString("[HTTP, MQTT, KAFKA, ORDERED, CANCELLATIONS, RETRIES, TRANSACTIONS, DEDUPLICATION,"
+                        + " FILTERS, RECEIVERS, BROADCAST, RETENTION, USERS, SHARE_GROUPS]");
+    }
+
+    @Test
     void consecutiveSeedsRunEachWorkloadWithAndWithoutEachOther() {
         for (Workload one : Workload.values()) {
             for (Workload other : EnumSet.complementOf(EnumSet.of(one))) {
