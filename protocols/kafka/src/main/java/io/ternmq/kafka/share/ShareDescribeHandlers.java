@@ -133,7 +133,7 @@ final class ShareDescribeHandlers {
     }
 
     private void describeOffsets(KafkaConnection client, WantedGroup wanted, Consumer<GroupResult> result) {
-        groups.fetchOffsets(client, NameEscaping.escapeGroup(wanted.groupId()), null, reply -> {
+        groups.fetchOffsets(client, NameEscaping.escapeGroup(wanted.groupId()), null, false, reply -> {
             List<GroupOffset> found = reply.value();
             if (found == null) {
                 result.accept(new GroupResult(
