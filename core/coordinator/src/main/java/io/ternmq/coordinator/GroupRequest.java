@@ -4,6 +4,7 @@ import io.ternmq.broker.request.Client;
 import io.ternmq.coordinator.ClassicMember.Protocol;
 import io.ternmq.coordinator.ClassicMember.Share;
 import io.ternmq.node.ServiceRequest;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.member.GroupState;
 import io.ternmq.protocol.request.Callback;
 import java.util.List;
@@ -48,11 +49,29 @@ public sealed interface GroupRequest<T> extends ServiceRequest<GroupReply<T>, Co
         public void executeOn(Coordinator coordinator, Client client, Callback<GroupReply<JoinedGeneration>> callback) {
             MemberOrigin origin = MemberOrigin.of(client);
             coordinator.admit(client, group);
+            JoinClassic allowed = withTopicsVisibleTo(client.principal());
             coordinator.run(
                     client,
                     group,
                     callback,
-                    (stored, reply, nowMs) -> stored.classic(nowMs).join(this, origin, reply, nowMs));
+                    (stored, reply, nowMs) -> stored.classic(nowMs).join(allowed, origin, reply, nowMs));
+        }
+
+        /**
+         * The server's assignor uses the topics, at once or after the group is converted. JoinGroup has no error for a
+         * forbidden topic; the client gets that from Metadata.
+         */
+        private JoinClassic withTopicsVisibleTo(Principal principal) {
+            return new JoinClassic(
+                    group,
+                    member,
+                    sessionTimeoutMs,
+                    rebalanceTimeoutMs,
+                    protocolType,
+                    protocols,
+                    topics.stream().filter(principal::mayViewTopic).toList(),
+                    confirmsId,
+                    maySkipAssignment);
         }
     }
 
