@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param name unique; RocketMQ clients call it the access key
  * @param grants permissions in addition to the role
  * @param previousSecretUntil when the rotated secret expires; null if no such secret is valid
+ * @param hasScram whether the user can log in to Kafka with a SCRAM credential, which needs no password or secret
  */
 public record AccountView(
         String name,
@@ -19,7 +20,8 @@ public record AccountView(
         boolean hasSecret,
         List<Grant> grants,
         Instant createdAt,
-        @Nullable Instant previousSecretUntil) {
+        @Nullable Instant previousSecretUntil,
+        boolean hasScram) {
     public AccountView(
             String name,
             Role role,
@@ -28,6 +30,6 @@ public record AccountView(
             boolean hasSecret,
             List<Grant> grants,
             Instant createdAt) {
-        this(name, role, enabled, hasPassword, hasSecret, grants, createdAt, null);
+        this(name, role, enabled, hasPassword, hasSecret, grants, createdAt, null, false);
     }
 }

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
         synopsisSubcommandLabel = "COMMAND",
         description = "Grants and revokes users' permissions on topics and groups. 'tern user list' shows them.")
 final class GrantCommands extends HelpOption {
-    private static final String FIELDS = "user, role, enabled, hasPassword, hasSecret, grants.";
+    private static final String FIELDS = "user, role, enabled, hasPassword, hasSecret, hasScram, grants.";
     private static final String NAMES = "comma-separated names; 'orders*' matches a prefix";
 
     private final CommandContext context;

@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
                 + "authentication.")
 final class UserCommands extends HelpOption {
     private static final int SECRET_BYTES = 24;
-    private static final String FIELDS = "user, role, enabled, hasPassword, hasSecret, grants.";
+    private static final String FIELDS = "user, role, enabled, hasPassword, hasSecret, hasScram, grants.";
 
     private final CommandContext context;
 
@@ -57,9 +57,10 @@ final class UserCommands extends HelpOption {
             },
             footer = "  tern user list")
     int list(@Mixin ServerOptions server, @Mixin CommonOptions common) {
-        var listing = new Listing("user", "role", "enabled", "hasPassword", "hasSecret", "grants")
+        var listing = new Listing("user", "role", "enabled", "hasPassword", "hasSecret", "hasScram", "grants")
                 .titled("hasPassword", "PASSWORD")
-                .titled("hasSecret", "SECRET");
+                .titled("hasSecret", "SECRET")
+                .titled("hasScram", "SCRAM");
         return server.administer(context, admin -> {
             for (AccountView user : admin.accounts().list()) {
                 listing.row(
@@ -68,6 +69,7 @@ final class UserCommands extends HelpOption {
                         user.enabled(),
                         user.hasPassword(),
                         user.hasSecret(),
+                        user.hasScram(),
                         common.json() ? grants(user) : String.join(" ", grants(user)));
             }
             return context.print(common, listing);
@@ -290,6 +292,7 @@ final class UserCommands extends HelpOption {
         fields.put("enabled", user.enabled());
         fields.put("hasPassword", user.hasPassword());
         fields.put("hasSecret", user.hasSecret());
+        fields.put("hasScram", user.hasScram());
         fields.put("grants", grants(user));
         if (user.previousSecretUntil() != null) {
             fields.put("previousSecretUntil", user.previousSecretUntil().toString());

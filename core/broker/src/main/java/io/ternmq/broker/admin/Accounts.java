@@ -233,7 +233,8 @@ public final class Accounts implements AccountAdmin {
                 account.sealedSecret() != null,
                 account.grants(),
                 Instant.ofEpochMilli(account.createdMs()),
-                records.overlapEnd(account));
+                records.overlapEnd(account),
+                !account.scram().isEmpty());
     }
 
     private static TokenView viewOf(AccessToken token) {
