@@ -2,10 +2,7 @@ package io.ternmq.node.admin;
 
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
-import io.ternmq.admin.AlertMetric;
-import io.ternmq.admin.AlertRule;
 import io.ternmq.admin.Capability;
-import io.ternmq.admin.DefinitionAdmin;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.protocol.codec.RecordCodec;
 import io.ternmq.protocol.remoting.AdminCallRequest;
@@ -72,7 +69,7 @@ public final class ClientAdminCall {
             if (!request.operation().isEmpty()) {
                 Object value = decode().applyTo(request.broker().isEmpty() ? admin : admin.shard(request.broker()));
                 result = RecordCodec.encode(
-                        request.featureLevel() < FeatureLevel.V0_2.number() ? withoutNewRules(value) : value);
+                        request.featureLevel() < FeatureLevel.V0_2.number() ? OldClientResults.of(value) : value);
             }
         } catch (RuntimeException failure) {
             AdminException rejected = AdminThreads.translate(failure);
@@ -82,26 +79,6 @@ public final class ClientAdminCall {
                 admin.capabilities().stream().map(Capability::name).toList();
         return RecordCodec.encode(
                 new AdminCallResponse(result, rejection, admin.shards(), admin.missingShards(), capabilities));
-    }
-
-    /** A client of version 0.1 rejects a whole result if one alert rule in it has a metric that it does not know. */
-    private static @Nullable Object withoutNewRules(@Nullable Object result) {
-        if (result instanceof DefinitionAdmin.Document all) {
-            return new DefinitionAdmin.Document(
-                    all.version(),
-                    all.topics(),
-                    all.groups(),
-                    all.schedules(),
-                    all.alertChannels(),
-                    all.alertRules().stream().filter(rule -> !isNewRule(rule)).toList());
-        }
-        return result instanceof List<?> items
-                ? items.stream().filter(item -> !isNewRule(item)).toList()
-                : result;
-    }
-
-    private static boolean isNewRule(Object item) {
-        return item instanceof AlertRule rule && rule.watch() == AlertMetric.TRANSACTION_AGE;
     }
 
     private AdminCall decode() {

@@ -13,6 +13,7 @@ import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.TimeText;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -20,6 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /** REST resource for active alerts, alert rules, notification channels and silences. */
 public final class AlertResource {
+    /** A reading has no transactions, and a leader of version 0.1 could not decode their metric. */
+    public static final Set<AlertMetric> SAMPLED_METRICS =
+            Set.copyOf(EnumSet.complementOf(EnumSet.of(AlertMetric.TRANSACTION_AGE)));
+
     private static final String ALERTS = HttpCall.BASE + "/alerts";
     private static final String RULE = ALERTS + "/rules/{rule}";
     private static final String CHANNEL = ALERTS + "/channels/{channel}";
@@ -91,7 +96,7 @@ public final class AlertResource {
                 Operation.get(
                                 ALERTS + "/reading",
                                 "Returns this server's current sample of the metrics that alert rules evaluate.")
-                        .returns(Reading.class, (call, admin) -> admin.monitor().reading(Set.of(AlertMetric.values()))),
+                        .returns(Reading.class, (call, admin) -> admin.monitor().reading(SAMPLED_METRICS)),
                 Operation.get(ALERTS, "Lists active alerts, oldest first.")
                         .returnsList(
                                 ActiveAlert.class,
