@@ -70,6 +70,7 @@ public final class KafkaServer implements AutoCloseable {
         var shared = new ListenerContext(
                 KafkaApis.of(settings, backend),
                 node.authentication(),
+                settings.allowsCertificateLogin(),
                 node.memory(),
                 limits,
                 backend.isAvailable(),

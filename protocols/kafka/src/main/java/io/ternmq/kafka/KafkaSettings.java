@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param port 0 for any free port
  * @param isOptional whether the server runs without the listener if the port is in use
  * @param rack the node's zone; null for none
+ * @param allowsCertificateLogin whether a client certificate logs in the user in its common name
  * @param newTopicPartitions the partitions of a topic whose creator names no number
  * @param leaderOverlapMs how long a deposed leader may still serve reads, in a cluster
  * @param external null without an external address
@@ -22,6 +23,7 @@ public record KafkaSettings(
         @Nullable String rack,
         String clusterId,
         ServerTls tls,
+        boolean allowsCertificateLogin,
         int newTopicPartitions,
         long leaderOverlapMs,
         @Nullable External external) {

@@ -28,6 +28,7 @@ final class KafkaPlan {
                 zone.isEmpty() ? null : zone,
                 remoting.clusterName(),
                 remoting.tls().withClientAuth(config.get(ServerSetting.TLS_KAFKA_CLIENT_AUTH)),
+                config.get(ServerSetting.KAFKA_CERTIFICATE_LOGIN),
                 config.get(ServerSetting.KAFKA_PARTITIONS),
                 config.get(ServerSetting.CLUSTER_ELECTION_TIMEOUT),
                 EngineSettings.externalAddress(config)

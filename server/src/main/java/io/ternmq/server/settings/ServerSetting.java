@@ -234,6 +234,13 @@ public final class ServerSetting {
             "Port for Kafka clients; accepts both TLS and plaintext. With a trailing '?', the server starts "
                     + "without it if it is in use. --port P sets it to P - 5, with a '?'.");
 
+    public static final Setting<Boolean> KAFKA_CERTIFICATE_LOGIN = define(
+            "kafka.certificate-login",
+            new YesNo(),
+            "false",
+            "Whether a Kafka client that uses no SASL logs in as the user in its certificate's common name. "
+                    + "Applies if tls.client-authorities is set.");
+
     public static final Setting<Integer> KAFKA_PARTITIONS = define(
             "kafka.partitions",
             WholeNumber.of(1, 1_024),

@@ -275,7 +275,12 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
             idleMs = 0;
             if (!hasRead) {
                 hasRead = true;
-                certificate = PeerCertificate.of(channel);
+                X509Certificate presented = PeerCertificate.of(channel);
+                if (context.allowsCertificateLogin) {
+                    certificate = presented;
+                } else if (presented != null) {
+                    loginAdvice += ", or set kafka.certificate-login=true on the server";
+                }
             }
             if (!isClosed) {
                 pipeline.onBytes(bytes);

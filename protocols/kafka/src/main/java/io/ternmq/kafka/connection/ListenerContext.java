@@ -24,6 +24,7 @@ public final class ListenerContext {
 
     final ApiTable apis;
     final Authenticator authenticator;
+    final boolean allowsCertificateLogin;
     final MemoryAccount memory;
     final MemoryLimit outbound;
     final BooleanSupplier isAvailable;
@@ -35,12 +36,14 @@ public final class ListenerContext {
     public ListenerContext(
             ApiTable apis,
             Authenticator authenticator,
+            boolean allowsCertificateLogin,
             MemoryAccount memory,
             KafkaLimits limits,
             BooleanSupplier isAvailable,
             EpochClock clock) {
         this.apis = apis;
         this.authenticator = authenticator;
+        this.allowsCertificateLogin = allowsCertificateLogin;
         this.memory = memory;
         this.outbound = new MemoryLimit(OUTBOUND_BYTES_MAX, OUTBOUND_BYTES_MAX / 4)
                 .within(memory.budget().outbound());

@@ -15,10 +15,12 @@ import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.acl.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ternmq.tls.PemFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -37,6 +39,7 @@ import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -93,6 +96,7 @@ class KafkaAclTest {
                 2,
                 "tls.certificate=" + own.certificate(),
                 "tls.key=" + own.key(),
+                "kafka.certificate-login=true",
                 "tls.client-authorities=" + authorities);
         tern("user create root --role admin --save " + folder.resolve("root") + " --secret-file "
                 + Files.writeString(folder.resolve("secret"), SECRET));
@@ -187,6 +191,54 @@ class KafkaAclTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"converted, true", "mixed, false"})
+    void aClassicMemberIsAssignedNoTopicThatItMayNotView(String name, boolean isClassicFirst) throws Exception {
+        alter(password(name, SCRAM_SHA_256, 4_096, SECRET)).get();
+        allow(name, "GROUP LITERAL " + name, READ);
+        allow(name, "TOPIC LITERAL orders", READ);
+        try (var classic = member(name, "classic");
+                var incremental = member(name, "consumer")) {
+            classic.subscribe(List.of("orders", "salaries"));
+            incremental.subscribe(List.of("orders"));
+            var first = isClassicFirst ? classic : incremental;
+            var second = isClassicFirst ? incremental : classic;
+            var polling = await().atMost(Duration.ofMinutes(1))
+                    .pollInSameThread()
+                    .ignoreException(TopicAuthorizationException.class);
+            polling.until(() -> {
+                first.poll(Duration.ofMillis(100));
+                return !first.assignment().isEmpty();
+            });
+            var members = polling.until(
+                    () -> {
+                        second.poll(Duration.ofMillis(100));
+                        return root.describeConsumerGroups(List.of(name))
+                                .all()
+                                .get()
+                                .get(name)
+                                .members();
+                    },
+                    all -> all.size() == 2);
+            assertThat(members)
+                    .flatMap(member -> member.targetAssignment().orElseThrow().topicPartitions())
+                    .containsExactlyInAnyOrder(new TopicPartition("orders", 0), new TopicPartition("orders", 1));
+            allow(name, "TOPIC LITERAL salaries", DESCRIBE);
+            polling.until(() -> !classic.partitionsFor("salaries").isEmpty()); // or closing could report the denial
+        }
+    }
+
+    private static KafkaConsumer<byte[], byte[]> member(String name, String protocol) {
+        return server.consumer(login(
+                "SCRAM-SHA-256",
+                name,
+                SECRET,
+                "group.id=" + name,
+                "group.protocol=" + protocol,
+                "enable.auto.commit=false",
+                "retry.backoff.ms=500"));
+    }
+
     @Test
     void grantsAndAclsAreTheSameRights() throws Exception {
         allow("both", "TOPIC LITERAL orders", READ, DESCRIBE);
@@ -270,7 +322,9 @@ class KafkaAclTest {
     @Test
     void aSecretReplacesScramCredentials() throws Exception {
         alter(password("moved", SCRAM_SHA_256, 4_096, "earlier")).get();
+        assertThat(tern("user list --json")).containsPattern("\"moved\"[^}]*\"hasSecret\":false,\"hasScram\":true");
         tern("user set moved --secret-file " + folder.resolve("secret"));
+        assertThat(tern("user list --json")).containsPattern("\"moved\"[^}]*\"hasSecret\":true,\"hasScram\":false");
         assertThat(topics(login("SCRAM-SHA-256", "moved", SECRET))).isEmpty();
         assertNoLogin(login("SCRAM-SHA-256", "moved", "earlier"));
     }
@@ -293,6 +347,30 @@ class KafkaAclTest {
                     TimeoutException.class,
                     admin.describeCluster(new DescribeClusterOptions().timeoutMs(1_500))
                             .clusterId());
+        }
+    }
+
+    @Test
+    void aCertificateDoesNotLogInByDefault(@TempDir Path other) throws Exception {
+        try (var usual = KafkaSetup.server(
+                other,
+                1,
+                "tls.certificate=" + own.certificate(),
+                "tls.key=" + own.key(),
+                "tls.client-authorities=" + device.certificate())) {
+            Path saved = other.resolve("device");
+            usual.tern(
+                    "user create device --role admin --save " + saved + " --secret-file " + folder.resolve("secret"),
+                    saved);
+            try (Admin sasl = Admin.create(
+                            usual.clientSettings(login("PLAIN", "device", SECRET, tls("SASL_SSL", device))));
+                    Admin bare = Admin.create(usual.clientSettings(tls("SSL", device)))) {
+                assertThat(sasl.describeCluster().nodes().get()).hasSize(1);
+                assertFail(
+                        TimeoutException.class,
+                        bare.describeCluster(new DescribeClusterOptions().timeoutMs(1_500))
+                                .clusterId());
+            }
         }
     }
 
