@@ -11,6 +11,8 @@ import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.state.StateType;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.record.CommittedOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -77,6 +79,11 @@ public final class PendingOffsets {
             rows.rewrite(key, pending);
         }
         requireCommittable(decision, all);
+        StateCommands.admitOffsets(
+                decision,
+                offsets.stream()
+                        .map(offset -> new CommittedOffset(group, offset.topic(), offset.queueId(), offset.offset()))
+                        .toList());
         rows.append(true);
     }
 
@@ -97,7 +104,7 @@ public final class PendingOffsets {
         }
     }
 
-    /** Commits or drops a transaction's offsets. */
+    /** Commits or drops a transaction's offsets. The outcome is decided, so no limit on memory may reject it. */
     public static void end(Decision decision, ProducerTransaction transaction, boolean isCommit) {
         var rows = new RowChanges(decision);
         Map<String, List<QueueOffset>> byGroup = new TreeMap<>();
@@ -117,7 +124,8 @@ public final class PendingOffsets {
         });
         rows.append(true);
         byGroup.forEach((group, offsets) -> {
-            var unused = new ShardOffsets.StoreGroupOffsets(group, offsets, true).decide(decision, Principal.OWNER);
+            var unused =
+                    new ShardOffsets.StoreGroupOffsets(group, offsets, true).decide(decision, Principal.OWNER, true);
         });
     }
 

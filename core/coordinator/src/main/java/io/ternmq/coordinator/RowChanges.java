@@ -22,11 +22,18 @@ final class RowChanges {
     private final Decision decision;
 
     private final List<Runnable> appends = new ArrayList<>();
+    private final boolean isAdmitted;
     private long logBytes;
     private long growthBytes;
 
     RowChanges(Decision decision) {
+        this(decision, false);
+    }
+
+    /** @param isAdmitted whether the rows replace larger ones, so that no limit on memory or rows applies */
+    RowChanges(Decision decision, boolean isAdmitted) {
         this.decision = decision;
+        this.isAdmitted = isAdmitted;
     }
 
     /** Adds a change, unless the row has that value. Returns by how many bytes the value grows. */
@@ -56,11 +63,13 @@ final class RowChanges {
     }
 
     private void add(StateWrite write) {
-        write.requireCapacity(true);
+        if (!isAdmitted) {
+            write.requireCapacity(true);
+            growthBytes += write.growthBytes();
+        }
         int bytes = Math.toIntExact(write.storedBytes());
         rejectIfTooLarge(decision.limits().controlProblem(bytes + RECORD_OVERHEAD_BYTES));
         appends.add(() -> decision.append(write.record()));
-        growthBytes += write.growthBytes();
         reserve(bytes);
     }
 

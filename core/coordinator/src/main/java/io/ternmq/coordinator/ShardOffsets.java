@@ -49,14 +49,16 @@ sealed interface ShardOffsets {
                 principal.requireReceive(group);
             }
             client.submit(
-                    StateCommand.write(new LoopCallback<>(client, callback), d -> decide(d, principal)), callback);
+                    StateCommand.write(new LoopCallback<>(client, callback), d -> decide(d, principal, false)),
+                    callback);
         }
 
-        List<GroupError> decide(Decision decision, Principal principal) {
+        /** @param isAdmitted whether a transaction has already been granted the memory */
+        List<GroupError> decide(Decision decision, Principal principal, boolean isAdmitted) {
             List<GroupError> errors = offsets.stream()
                     .map(offset -> check(decision, principal, offset))
                     .toList();
-            var rows = new RowChanges(decision);
+            var rows = new RowChanges(decision, isAdmitted);
             List<CommittedOffset> committed = new ArrayList<>();
             Map<String, Set<Integer>> deleted = new TreeMap<>();
             for (int i = 0; i < offsets.size(); i++) {
@@ -84,7 +86,11 @@ sealed interface ShardOffsets {
                     Objects.requireNonNull(decision.state().topics().get(topic)),
                     queueIds));
             if (!committed.isEmpty()) {
-                StateCommands.resetOffsets(decision, committed);
+                if (isAdmitted) {
+                    StateCommands.seek(decision, committed);
+                } else {
+                    StateCommands.resetOffsets(decision, committed);
+                }
                 rows.append(true); // after the offsets, which end the earlier rows
             }
             if (staysKafkaOnly) {

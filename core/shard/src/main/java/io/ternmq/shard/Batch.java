@@ -473,10 +473,8 @@ final class Batch implements Decision, StagedChanges.Target {
     public void await(AwaitMessages waiter) {
         for (int i = 0; i < waiter.queueCount(); i++) {
             int queueNo = waiter.queueNo(i);
-            long limit = waiter.readsUncommitted()
-                    ? Long.MAX_VALUE
-                    : state.producerTransactions().firstOpenOffset(queueNo);
-            if (!state.topics().isLive(queueNo) || Math.min(limit, nextOffset(queueNo)) > waiter.offset(i)) {
+            long end = waiter.readsUncommitted() ? nextOffset(queueNo) : lastStableOffset(queueNo);
+            if (!state.topics().isLive(queueNo) || end > waiter.offset(i)) {
                 return;
             }
         }

@@ -18,6 +18,7 @@ import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.StateCommand;
+import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.dedup.ProducerBatchRule;
 import io.ternmq.shard.participant.Participant;
 import io.ternmq.shard.state.ProducerTransactions;
@@ -223,6 +224,18 @@ class ProducerTransactionsTest {
 
         second.end(true);
         assertThat(shard.read(TOPIC)).containsExactly("a", "b");
+    }
+
+    @Test
+    void groupThatStartsAtTheEndGetsAnOpenTransactionWhole() {
+        shard.send(TOPIC, "plain");
+        new Transaction(1).send("a", "b");
+
+        shard.<Boolean>ask(outcome -> StateCommands.startAtEnd("group", topic, outcome));
+
+        long offset = shard.<Long>ask(
+                outcome -> StateCommands.readProgress(progress -> progress.get("group", TOPIC, 0), outcome));
+        assertThat(offset).isEqualTo(1);
     }
 
     @Test

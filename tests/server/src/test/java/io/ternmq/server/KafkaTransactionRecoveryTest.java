@@ -9,6 +9,7 @@ import io.ternmq.coordinator.transaction.TransactionalId;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.send.ProducerTransaction;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommand;
@@ -140,6 +141,24 @@ class KafkaTransactionRecoveryTest {
         long offset = inShard(1, decision -> decision.progress().get(NAME, NAME, 0));
         assertThat(offset).isEqualTo(7);
         awaitInShard(0, decision -> decision.state().table().count(TransactionalId.STORED) == 0);
+    }
+
+    @Test
+    void anExhaustedMemoryBudgetDoesNotBlockACommit() throws Exception {
+        start();
+        try (Admin admin = Admin.create(settings());
+                var producer = producer();
+                var consumer = consumer()) {
+            begin(admin, producer);
+            producer.sendOffsetsToTransaction(
+                    Map.of(new TopicPartition(NAME, 1), new OffsetAndMetadata(7, "metadata")),
+                    consumer.groupMetadata());
+            node.memory().charge(MemoryUse.METADATA, node.memory().availableWithHeadroom(MemoryUse.METADATA) + 10_000);
+
+            producer.commitTransaction();
+
+            awaitInShard(1, decision -> decision.progress().get(NAME, NAME, 0) == 7);
+        }
     }
 
     @Test

@@ -44,6 +44,11 @@ public interface Decision {
 
     long nextOffset(int queueNo);
 
+    /** Returns the first offset of the queue's open transactions, or else {@link #nextOffset}. */
+    default long lastStableOffset(int queueNo) {
+        return Math.min(nextOffset(queueNo), state().producerTransactions().firstOpenOffset(queueNo));
+    }
+
     /** Returns the offset of the queue's oldest retained message. */
     long minOffset(int queueNo);
 

@@ -212,14 +212,15 @@ public final class StateCommands {
                 throw RejectedException.unknownTopic(topic.name());
             }
             List<CommittedOffset> offsets = IntStream.range(0, topic.queueCount())
-                    .mapToObj(id -> new CommittedOffset(group, topic.name(), id, d.nextOffset(topic.queueNo(id))))
+                    .mapToObj(id -> new CommittedOffset(group, topic.name(), id, d.lastStableOffset(topic.queueNo(id))))
                     .toList();
             resetOffsets(d, offsets);
             return true;
         });
     }
 
-    private static void seek(Decision decision, List<CommittedOffset> offsets) {
+    /** Stores offsets that have been checked and {@linkplain #admitOffsets admitted}. */
+    public static void seek(Decision decision, List<CommittedOffset> offsets) {
         decision.requireSpace(Decision.RECORDS_BYTES
                 + offsets.stream()
                         .mapToLong(offset -> OFFSET_BYTES
@@ -433,7 +434,7 @@ public final class StateCommands {
      * Checks that the offsets fit the memory budget. A group's offsets in one topic are stored in one array, so only
      * the highest queue id of each group and topic determines the memory needed.
      */
-    private static void admitOffsets(Decision decision, List<CommittedOffset> offsets) {
+    public static void admitOffsets(Decision decision, List<CommittedOffset> offsets) {
         Map<List<String>, CommittedOffset> highest = new HashMap<>();
         for (CommittedOffset offset : offsets) {
             highest.merge(List.of(offset.group(), offset.topic()), offset, (a, b) -> a.queueId() > b.queueId() ? a : b);

@@ -1,6 +1,7 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.log.CommitLog;
+import io.ternmq.log.index.Holes;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.naming.Names;
@@ -178,7 +179,7 @@ final class LeaseTopics {
     private long firstOffset(int queueNo, boolean fromLatest) {
         long first = log.queues().minOffset(queueNo);
         boolean isLate = first > 0 || !isFirstRecent(queueNo);
-        return fromLatest && isLate ? Math.max(first, log.queues().maxOffset(queueNo) - 1) : first;
+        return fromLatest && isLate ? Math.max(first, Holes.lastMessage(log.queues(), queueNo)) : first;
     }
 
     private boolean isFirstRecent(int queueNo) {
