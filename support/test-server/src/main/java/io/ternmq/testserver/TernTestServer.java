@@ -182,15 +182,6 @@ public final class TernTestServer implements AutoCloseable {
          * @throws IllegalStateException if the server cannot start, for example because a fixed port is in use
          */
         public TernTestServer start() {
-            var preloader = new KafkaClientPreloader();
-            try {
-                return openWithTopics();
-            } finally {
-                preloader.await();
-            }
-        }
-
-        private TernTestServer openWithTopics() {
             TernTestServer server = open();
             try {
                 topics.forEach(topic -> server.topicCreator().createIfAbsent(topic));
