@@ -1,6 +1,5 @@
 package io.ternmq.log.index;
 
-
 /** Finds the offsets that have no message, as compaction and transactions leave them. Thread-safe. */
 public final class Holes {
     /** In scanned entries. Limits a search to milliseconds, because the shard thread searches too. */
