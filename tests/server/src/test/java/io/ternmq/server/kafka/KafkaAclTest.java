@@ -57,6 +57,7 @@ import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.errors.UnacceptableCredentialException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -140,6 +141,20 @@ class KafkaAclTest {
             assertThat(root.deleteAcls(List.of(next.toFilter())).all().get()).containsExactly(next);
         }
         assertThat(listed("tf")).isEmpty();
+    }
+
+    @Test
+    void aTransactionalIdNeedsARight() throws Exception {
+        alter(password("bank", SCRAM_SHA_256, 4_096, SECRET)).get();
+        allow("bank", "TRANSACTIONAL_ID PREFIXED bank-", WRITE);
+        try (var allowed = server.producer(login("SCRAM-SHA-256", "bank", SECRET, "transactional.id=bank-1"));
+                Admin bank = admin("bank")) {
+            allowed.initTransactions();
+
+            assertFail(
+                    TransactionalIdAuthorizationException.class,
+                    bank.fenceProducers(List.of("shop-1")).all());
+        }
     }
 
     @Test

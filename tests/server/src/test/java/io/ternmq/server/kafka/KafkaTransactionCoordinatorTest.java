@@ -24,6 +24,8 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TransactionListing;
@@ -33,6 +35,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
@@ -380,5 +383,46 @@ class KafkaTransactionCoordinatorTest {
             assertThatThrownBy(producer::commitTransaction).isInstanceOf(ProducerFencedException.class);
         }
         assertCommitted();
+    }
+
+    @Test
+    void aDelayedRecordIsRejectedWithTheReason() throws Exception {
+        try (var producer = producer()) {
+            begin(producer, "aborted");
+            var delayed = record(1, "delayed");
+            delayed.headers().add("tern-delay-ms", "1000".getBytes(StandardCharsets.UTF_8));
+
+            assertThatThrownBy(producer.send(delayed)::get)
+                    .hasMessageContaining("delay header cannot be part of a transaction");
+
+            producer.abortTransaction();
+            begin(producer, "next");
+            producer.commitTransaction();
+        }
+        assertCommitted("next");
+    }
+
+    @Test
+    void anAbortedRecordDoesNotSuppressItsRetry() throws Exception {
+        var window = new AlterConfigOp(new ConfigEntry("deduplication.window", "1h"), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, name), List.of(window)))
+                .all()
+                .get();
+        try (var producer = producer()) {
+            beginWithIds(producer, "aborted");
+            producer.abortTransaction();
+            beginWithIds(producer, "retried");
+            producer.commitTransaction();
+        }
+        assertCommitted("retried");
+    }
+
+    private void beginWithIds(KafkaProducer<byte[], byte[]> producer, String value) throws Exception {
+        producer.beginTransaction();
+        for (TopicPartition partition : partitions) {
+            var record = record(partition.partition(), value);
+            record.headers().add("tern-id", ("order-" + partition.partition()).getBytes(StandardCharsets.UTF_8));
+            producer.send(record).get();
+        }
     }
 }
