@@ -81,6 +81,12 @@ public final class ShardHandle implements ShardRef {
         return leader != null && leader.isReplicaCurrent();
     }
 
+    /** Returns whether this node has reached a recent position of a leader that was serving. */
+    public boolean hasCaughtUp() {
+        ShardLeader leader = leader();
+        return leader != null && leader.hasReplicaCaughtUp();
+    }
+
     public State state() {
         if (local.get() != null) {
             return State.LOCAL;

@@ -25,6 +25,11 @@ public interface ShardLeader {
         return true;
     }
 
+    /** Like {@link #isReplicaCurrent}, but false while the leader is starting or resigning, and so reports no position. */
+    default boolean hasReplicaCaughtUp() {
+        return isReplicaCurrent();
+    }
+
     /** Returns whether the leader runs a version that accepts no requests from other nodes. */
     default boolean isOutdated() {
         return false;

@@ -87,6 +87,7 @@ class ReadinessTest {
                 "grpc.enabled=false",
                 "mqtt.enabled=false",
                 "cluster.shards=2",
+                "cluster.election-timeout=3s",
                 "cluster.nodes=" + all.stream().map(one -> "127.0.0.1:" + one).collect(Collectors.joining(",")));
         return CompletableFuture.supplyAsync(
                 () -> {

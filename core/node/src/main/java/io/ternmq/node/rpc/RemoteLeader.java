@@ -93,6 +93,12 @@ public final class RemoteLeader implements ShardLeader, AutoCloseable {
     }
 
     @Override
+    public boolean hasReplicaCaughtUp() {
+        RpcLink current = link;
+        return current != null && current.hasReplicaCaughtUp();
+    }
+
+    @Override
     public <R> Cancellable attempt(Caller caller, ShardRequest<R> request, Callback<? super R> callback) {
         RpcLink current = link;
         try {

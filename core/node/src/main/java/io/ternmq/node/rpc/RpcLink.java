@@ -110,6 +110,11 @@ final class RpcLink implements FrameStream.Listener {
         return isReady() && replicaPosition.getAsLong() >= requiredPosition;
     }
 
+    boolean hasReplicaCaughtUp() {
+        long required = requiredPosition;
+        return isReady() && required > 0 && replicaPosition.getAsLong() >= required;
+    }
+
     private void tick() {
         if (silentPings.incrementAndGet() > silentPingsMax) {
             if (isReady()) {

@@ -369,6 +369,19 @@ class RpcTest {
     }
 
     @Test
+    void aResignedLeaderDoesNotMakeALaggingReplicaCaughtUp() {
+        replicaPosition.set(broker.shard().reader().endPosition());
+        assertThat(handle.hasCaughtUp()).isTrue();
+
+        replicaPosition.set(0);
+        ShardHandle led = leader.router().metadata();
+        led.resign(led.local());
+        time.run(3 * RpcFrame.PING_MS);
+
+        assertThat(handle.hasCaughtUp()).isFalse();
+    }
+
+    @Test
     void anOldLeaderIsNamedAtOnce() {
         isLeaderOld = true;
         follow();

@@ -26,7 +26,7 @@ final class CatchUpLatch {
 
         static Progress of(ShardHandle shard) {
             // A leader of an older version does not report its position.
-            if (shard.isCatalogCurrent() || shard.isLeaderOutdated()) {
+            if (shard.hasCaughtUp() || shard.isLeaderOutdated()) {
                 return CURRENT;
             }
             return shard.state() == ShardHandle.State.LEADERLESS ? LEADERLESS : BEHIND;
