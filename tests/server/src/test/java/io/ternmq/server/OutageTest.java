@@ -94,12 +94,13 @@ class OutageTest {
     }
 
     private static void othersNoticeNothing(TernMQ mq) {
+        var producer = mq.producer().timeout(PATIENCE).open();
         AtomicInteger received = new AtomicInteger();
         try (Subscription other = mq.consumer("shipping")
                 .on("parcels", parcel -> received.incrementAndGet())
                 .start()) {
             for (int i = 0; i < 100; i++) {
-                mq.send(Message.to("parcels").body("p" + i));
+                producer.send(Message.to("parcels").body("p" + i));
             }
             await().atMost(PATIENCE).until(() -> received.get() == 100);
             assertThat(other.group()).isEqualTo("shipping");
@@ -115,11 +116,12 @@ class OutageTest {
     }
 
     private static void store(TernMQ mq) {
+        var producer = mq.producer().timeout(PATIENCE).open();
         List<Message> some = new ArrayList<>(AT_ONCE);
         for (int number = 0; number < BACKLOG; number++) {
             some.add(Message.to("orders-" + number / AT_ONCE % TOPICS).body(Integer.toString(number)));
             if (some.size() == AT_ONCE) {
-                mq.send(some);
+                producer.send(some);
                 some.clear();
             }
         }

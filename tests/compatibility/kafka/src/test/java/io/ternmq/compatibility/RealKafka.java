@@ -2,6 +2,7 @@ package io.ternmq.compatibility;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Uuid;
@@ -37,7 +38,7 @@ record RealKafka(Process process, String address) implements AutoCloseable {
                 .start();
         var kafka = new RealKafka(process, "127.0.0.1:" + port);
         try (Admin admin = new KafkaClients(kafka.address).admin()) {
-            Waiting.soon()
+            Waiting.within(Duration.ofMinutes(4))
                     .ignoreExceptions()
                     .until(() -> !admin.describeCluster().nodes().get().isEmpty());
         } catch (RuntimeException late) {

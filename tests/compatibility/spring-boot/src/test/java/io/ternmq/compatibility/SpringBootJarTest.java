@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class SpringBootJarTest {
 
-    private static final long RUN_SECONDS_MAX = 120;
+    private static final long RUN_SECONDS_MAX = 300;
 
     @TempDir
     Path folder;

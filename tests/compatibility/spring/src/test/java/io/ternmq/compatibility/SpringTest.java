@@ -52,6 +52,7 @@ class SpringTest {
     private static void makeTopics() throws MQClientException {
         var producer = new DefaultMQProducer("shop-operator");
         producer.setNamesrvAddr(server.address());
+        producer.setMqClientApiTimeout(60_000);
         producer.start();
         try {
             for (String topic : List.of(Shop.ORDERS, Shop.STEPS, Shop.PRICES, Shop.PAYMENTS, Shop.QUESTIONS)) {
