@@ -52,6 +52,7 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.DuplicateResourceException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
@@ -218,9 +219,11 @@ class KafkaAclTest {
             incremental.subscribe(List.of("orders"));
             var first = isClassicFirst ? classic : incremental;
             var second = isClassicFirst ? incremental : classic;
+            // The admin client tries one request for each protocol, and misses a group that is converted in between.
             var polling = await().atMost(Duration.ofMinutes(1))
                     .pollInSameThread()
-                    .ignoreException(TopicAuthorizationException.class);
+                    .ignoreExceptionsMatching(failure -> failure instanceof TopicAuthorizationException
+                            || failure.getCause() instanceof GroupIdNotFoundException);
             polling.until(() -> {
                 first.poll(Duration.ofMillis(100));
                 return !first.assignment().isEmpty();
