@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Compiles the manual's Java blocks. Those of the README and the recipes are part of the module {@code examples}, and
  * {@code GuidesTest} checks those of the stacks. Other tests run the complete programs, which start with their package or
- * imports.
+ * imports. {@code TestServerPageTest} has the class path for those of the test server.
  */
 class ManualExamplesTest {
 
@@ -83,6 +83,7 @@ class ManualExamplesTest {
         try (Stream<Path> files = Files.list(DOCS)) {
             for (Path page : files.filter(file -> file.toString().endsWith(".md"))
                     .filter(file -> !file.endsWith("recipes.md") && !file.endsWith("stacks.md"))
+                    .filter(file -> !file.endsWith("test-server.md"))
                     .toList()) {
                 Matcher block = JAVA.matcher(Files.readString(page));
                 while (block.find()) {
