@@ -144,6 +144,34 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Or jars of older versions would stay on the class path. -->
+            <id>delete-older-versions</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}/lib</directory>
+                  <!-- Only those: a running benchmark may still load the others. -->
+                  <includes>
+                    <include>ternmq-*.jar</include>
+                  </includes>
+                  <excludes>
+                    <exclude>*-${project.version}.jar</exclude>
+                  </excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- bench/compare runs target/*.jar with target/lib. -->
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
