@@ -13,7 +13,7 @@ shards: 1
 
 # A secret whose entry access.key encrypts users' secrets. Required for a cluster.
 keySecret: ""
-# A secret whose entry cluster.secret gives the nodes mutual TLS. For a running cluster, see docs/cluster-tls.md.
+# A secret whose entry cluster.secret gives the nodes mutual TLS. For a running cluster, see docs/deploy.md.
 clusterSecret: ""
 
 # Any of 'tern server --help' but addresses and ports, such as {log.retention-time: 7d}.

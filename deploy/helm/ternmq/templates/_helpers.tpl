@@ -20,6 +20,27 @@
 {{- printf "%s-update-guard.%s" (include "ternmq.name" .) .Release.Namespace -}}
 {{- end -}}
 
+{{/* The TLS mode between nodes, or "off", for a text with the server's arguments. */}}
+{{- define "ternmq.tlsMode" -}}
+{{- if regexMatch `--set=cluster\.(secret-file|tls-certificate)=` . -}}
+{{- regexFind `--set=cluster\.tls-mode=\w+` . | trimPrefix "--set=cluster.tls-mode=" | lower | default "required" -}}
+{{- else -}}off{{- end -}}
+{{- end -}}
+
+{{/* Nodes reach each other only if their modes are at most one step apart, and both use the same kind of credentials. */}}
+{{- define "ternmq.checkTlsChange" -}}
+{{- $hadSecret := contains "--set=cluster.secret-file=" .before -}}
+{{- $hasSecret := contains "--set=cluster.secret-file=" .after -}}
+{{- $from := include "ternmq.tlsMode" .before -}}
+{{- $to := include "ternmq.tlsMode" .after -}}
+{{- $steps := dict "off" 0 "allowed" 1 "preferred" 2 "required" 3 -}}
+{{- $higher := max (get $steps $from) (get $steps $to) -}}
+{{- $skipsAStep := gt (sub $higher (min (get $steps $from) (get $steps $to))) 1 -}}
+{{- if or (and $hasSecret $skipsAStep) (and (ne $hadSecret $hasSecret) (gt $higher 1)) -}}
+{{- fail (printf "clusterSecret: an updated pod could not reach the others, with TLS going from %s to %s. Change the setting cluster.tls-mode by one step per upgrade (allowed, preferred, required), and add or remove clusterSecret only at allowed" $from $to) -}}
+{{- end -}}
+{{- end -}}
+
 {{/* Rejects changes of a running cluster or server that would hang or cost the quorum. 'helm template' sees neither. */}}
 {{- define "ternmq.checkUpgrade" -}}
 {{- $name := include "ternmq.name" . -}}
@@ -28,9 +49,8 @@
 {{- if not (contains "--set=cluster.nodes=" (toJson $running.spec.template.spec.containers)) -}}
 {{- fail (printf "replicas: a single server cannot become a cluster in a rolling update, because the new pods would wait for the old one forever. If it has users, put its /data/access.key into the secret %s. Then stop it with 'kubectl -n %s delete statefulset %s --cascade=foreground', which keeps its volume, and run this upgrade again" .Values.keySecret .Release.Namespace $name) -}}
 {{- end -}}
-{{- $hadSecret := contains "--set=cluster.secret-file=" (toJson $running.spec.template.spec.containers) -}}
-{{- if and .Values.clusterSecret (not $hadSecret) (ne (index .Values.settings "cluster.tls-mode" | toString | lower) "allowed") -}}
-{{- fail "clusterSecret: an updated pod could not reach the others. Upgrade three times, with the setting cluster.tls-mode at allowed, preferred and required" -}}
+{{- if gt (int $running.spec.replicas) 0 -}}
+{{- include "ternmq.checkTlsChange" (dict "before" (toJson $running.spec.template.spec.containers) "after" (include "ternmq.arguments" .)) -}}
 {{- end -}}
 {{- $wasGuarded := dig "metadata" "annotations" "ternmq.io/update-guard" "" $running -}}
 {{- $ready := dig "status" "readyReplicas" 0 $running | int -}}

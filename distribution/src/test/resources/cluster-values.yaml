@@ -2,6 +2,7 @@
 replicas: 3
 shards: 2
 keySecret: key
+clusterSecret: nodes
 heapMiB: 512
 settings:
   log.retention-time: 7d

@@ -97,6 +97,22 @@ class RolloutTest {
     }
 
     @Test
+    void tlsBetweenNodesChangesOneStepAtATime() throws Exception {
+        String space = "tls";
+        String off = CLUSTER + ",updateGuard.enabled=false";
+        String required = off + ",clusterSecret=nodes";
+        String mode = required + ",settings.cluster\\.tls-mode=";
+        helm(space, required).succeeds();
+
+        assertThat(helm(space, off).fails()).contains("from required to off");
+        helm(space, mode + "preferred").succeeds();
+        helm(space, mode + "allowed").succeeds();
+        assertThat(helm(space, required).fails()).contains("from allowed to required");
+        helm(space, off).succeeds();
+        assertThat(helm(space, required).fails()).contains("from off to required");
+    }
+
+    @Test
     void thePlainManifestsHaveTheSameGuard() throws Exception {
         String space = "default";
         for (String file : List.of("update-guard.yaml", "ternmq.yaml")) {

@@ -145,6 +145,11 @@ class HelmChartTest {
         assertThat(servers.at(CONTAINER + "/resources/limits/memory").asText()).isEqualTo("896Mi");
         assertThat(objects).containsKeys("PodDisruptionBudget/mq-ternmq", "ServiceMonitor/mq-ternmq");
 
+        Path secret = Path.of(settings.get(ServerSetting.CLUSTER_SECRET_FILE));
+        assertThat(servers.findValuesAsText("secretName")).contains("nodes");
+        assertThat(servers.findValuesAsText("mountPath")).contains(String.valueOf(secret.getParent()));
+        assertThat(servers.at(CONTAINER + "/env").findValuesAsText("value")).contains(secret.toString());
+
         assertThat(texts(objects.get("CronJob/mq-ternmq-backup").at("/spec/jobTemplate" + CONTAINER + "/command")))
                 .contains("/backup/ternmq?encryption-key=/etc/ternmq/backup/backup.key");
 
