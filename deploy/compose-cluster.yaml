@@ -1,7 +1,8 @@
-# Three servers that are one queue, on one machine: docker compose -f deploy/compose-cluster.yaml up -d
+# A cluster of three nodes on one machine: docker compose -f deploy/compose-cluster.yaml up -d
 #
 # Clients in containers connect to ternmq-1:9876,ternmq-2:9876,ternmq-3:9876. For programs on the machine itself, add to
-# /etc/hosts the line '127.0.0.1 ternmq-1 ternmq-2 ternmq-3'; they connect to localhost:9876,localhost:9877,localhost:9878.
+# /etc/hosts the line '127.0.0.1 ternmq-1 ternmq-2 ternmq-3'; they connect to
+# localhost:9876,localhost:9877,localhost:9878.
 name: ternmq-cluster
 
 x-node: &node

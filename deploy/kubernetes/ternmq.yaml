@@ -1,4 +1,4 @@
-# Three servers that are one queue. docs/deploy.md says how to use and change it.
+# A cluster of three nodes. docs/deploy.md says how to use and change it.
 apiVersion: v1
 kind: Service
 metadata:
@@ -35,7 +35,7 @@ metadata:
 spec:
   serviceName: ternmq-nodes
   replicas: 3
-  podManagementPolicy: Parallel # a new cluster begins when all its nodes are there
+  podManagementPolicy: Parallel # a new cluster bootstraps once all its nodes are up
   minReadySeconds: 30 # lets clients return to a node; Kubernetes ignores it before 1.34
   selector:
     matchLabels: {app.kubernetes.io/name: ternmq}
@@ -43,7 +43,7 @@ spec:
     metadata:
       labels: {app.kubernetes.io/name: ternmq}
     spec:
-      terminationGracePeriodSeconds: 90 # a node that leads hands over first
+      terminationGracePeriodSeconds: 90 # a leader transfers its leadership first
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
@@ -99,7 +99,7 @@ spec:
           periodSeconds: 10
           timeoutSeconds: 5
           failureThreshold: 6
-        startupProbe: # reading a log again takes a while after a crash
+        startupProbe: # recovery after a crash takes a while
           tcpSocket: {port: nodes}
           periodSeconds: 5
           failureThreshold: 120
@@ -133,7 +133,7 @@ spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ternmq}
 ---
-# Nodes trust whoever reaches their own port.
+# Only other nodes may reach the inter-node port, which trusts every caller unless cluster.secret-file is set.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
