@@ -1,6 +1,7 @@
 package io.ternmq.protocol.batch;
 
 import io.airlift.compress.MalformedInputException;
+import io.airlift.compress.lz4.Lz4Decompressor;
 import io.airlift.compress.snappy.SnappyDecompressor;
 import io.airlift.compress.zstd.ZstdDecompressor;
 import io.airlift.compress.zstd.ZstdInputStream;
@@ -76,7 +77,7 @@ public final class BatchCompression {
                 case NONE -> data;
                 case GZIP -> read(new GZIPInputStream(stream(data)), buffer);
                 case SNAPPY -> Snappy.decompress(data, buffer);
-                case LZ4 -> read(Lz4.open(stream(data)), buffer);
+                case LZ4 -> Lz4.decompress(data, buffer);
                 case ZSTD -> Zstd.decompress(CompressedFrames.withSmallWindow(data), buffer);
                 default ->
                     throw new InvalidBatchException(
@@ -125,7 +126,15 @@ public final class BatchCompression {
     }
 
     private static final class Lz4 {
-        static InputStream open(InputStream in) throws IOException {
+        private static final boolean HAS_AIRCOMPRESSOR = bitIfPresent(LZ4, () -> Lz4Decompressor.class) != 0;
+
+        /** The slower stream reads every kind of frame, grows the buffer, and says what is wrong with invalid data. */
+        static ByteBuffer decompress(ByteBuffer data, byte[] buffer) throws IOException {
+            ByteBuffer records = HAS_AIRCOMPRESSOR ? Lz4Frames.Reader.tryDecompress(data, buffer) : null;
+            return records != null ? records : read(open(stream(data)), buffer);
+        }
+
+        private static InputStream open(InputStream in) throws IOException {
             return new LZ4FrameInputStream(
                     in,
                     LZ4Factory.safeInstance().safeDecompressor(),

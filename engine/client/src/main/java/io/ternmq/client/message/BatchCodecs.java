@@ -4,6 +4,7 @@ import com.github.luben.zstd.Zstd;
 import io.ternmq.client.wire.NativeAccess;
 import io.ternmq.protocol.batch.BatchCompression;
 import io.ternmq.protocol.batch.BatchLayout;
+import io.ternmq.protocol.batch.Lz4Frames;
 import io.ternmq.protocol.batch.ProducedBatch;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -14,7 +15,6 @@ import java.nio.ByteBuffer;
 import java.util.zip.GZIPOutputStream;
 import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.lz4.LZ4FrameInputStream;
-import net.jpountz.lz4.LZ4FrameOutputStream;
 import net.jpountz.xxhash.XXHashFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,8 +67,15 @@ public final class BatchCodecs {
         }
     }
 
-    /** @param records on the heap, from index 0 */
+    /**
+     * Returns the compressed records, which are valid until this thread's next call.
+     *
+     * @param records on the heap, from index 0
+     */
     public static ByteBuffer compress(int codec, ByteBuffer records) {
+        if (codec == BatchCompression.LZ4) {
+            return Lz4.compress(records);
+        }
         int index = records.arrayOffset();
         if (codec == BatchCompression.ZSTD) {
             byte[] out = new byte[(int) Zstd.compressBound(records.limit())];
@@ -76,7 +83,7 @@ public final class BatchCodecs {
                     Zstd.compressByteArray(out, 0, out.length, records.array(), index, records.limit(), ZSTD_LEVEL));
         }
         var bytes = new ByteArrayOutputStream(records.limit() / 2);
-        try (OutputStream out = codec == BatchCompression.LZ4 ? Lz4.open(bytes) : new GZIPOutputStream(bytes)) {
+        try (OutputStream out = new GZIPOutputStream(bytes)) {
             out.write(records.array(), index, records.limit());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -109,7 +116,7 @@ public final class BatchCodecs {
 
     /** A separate class, so that the optional library is loaded only when needed. */
     private static final class Lz4 {
-        private static final long UNKNOWN_SIZE = -1;
+        private static final ThreadLocal<byte[]> BUFFERS = ThreadLocal.withInitial(() -> new byte[0]);
 
         /** The library uses its Java code wherever its native code cannot be loaded. */
         private static final LZ4Factory FACTORY =
@@ -129,14 +136,11 @@ public final class BatchCodecs {
             }
         }
 
-        static OutputStream open(OutputStream out) throws IOException {
-            return new LZ4FrameOutputStream(
-                    out,
-                    LZ4FrameOutputStream.BLOCKSIZE.SIZE_64KB,
-                    UNKNOWN_SIZE,
-                    FACTORY.fastCompressor(),
-                    XXHashFactory.safeInstance().hash32(),
-                    LZ4FrameOutputStream.FLG.Bits.BLOCK_INDEPENDENCE);
+        @SuppressWarnings("ByteBufferBackingArray") // the array is kept as scratch space, not for its content
+        static ByteBuffer compress(ByteBuffer records) {
+            ByteBuffer frame = Lz4Frames.compress(FACTORY.fastCompressor(), records, BUFFERS.get());
+            BUFFERS.set(frame.array());
+            return frame;
         }
     }
 }
