@@ -171,7 +171,9 @@ public final class Message {
             }
             more.add(key);
         }
-        return new Message(topic, body, Collections.unmodifiableList(more), properties, routing, id, binary);
+        List<String> all =
+                more.size() == 1 ? Collections.singletonList(more.get(0)) : Collections.unmodifiableList(more);
+        return new Message(topic, body, all, properties, routing, id, binary);
     }
 
     /**
@@ -188,7 +190,12 @@ public final class Message {
     }
 
     private static boolean isTextKey(String key) {
-        return !key.isBlank() && key.chars().noneMatch(c -> c != ' ' && Character.isWhitespace(c));
+        for (int i = 0; i < key.length(); i++) {
+            if (key.charAt(i) != ' ' && Character.isWhitespace(key.charAt(i))) {
+                return false;
+            }
+        }
+        return !key.isBlank();
     }
 
     /** U+0002 ends a stored property. */

@@ -11,7 +11,6 @@ import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
 import io.ternmq.runtime.message.BinaryProperties;
 import io.ternmq.runtime.message.EpochMillis;
-import java.util.Map;
 
 /**
  * Encodes the properties of an outgoing message in the format of {@link io.ternmq.protocol.message.MessageProperties}.
@@ -21,7 +20,7 @@ public final class PropertiesText {
     private static final char NAME_END = 1;
     private static final char VALUE_END = 2;
     private static final byte[] ID_NAME = (PropertyNames.UNIQUE_KEY + NAME_END).getBytes(UTF_8);
-    private static final int INITIAL_CAPACITY = 160;
+    private static final int INITIAL_CAPACITY = 256;
     private static final int BYTES_MAX = MessageRecordLayout.BODY_BYTES_MAX;
 
     private final StringBuilder text = new StringBuilder(INITIAL_CAPACITY);
@@ -84,11 +83,11 @@ public final class PropertiesText {
         if (message.hasBinaryFields()) {
             BinaryProperties.of(message).forEach(this::put);
         } else {
-            for (Map.Entry<String, String> property : message.properties().entrySet()) {
-                putUserProperty(property.getKey(), property.getValue());
-            }
+            message.properties().forEach(this::putUserProperty);
         }
-        outgoing.reserved().forEach(this::put);
+        if (!outgoing.reserved().isEmpty()) {
+            outgoing.reserved().forEach(this::put);
+        }
         return this;
     }
 
