@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
  * The position is later converted to offsets in the shard that it
  * refers to. Subscribing therefore does not depend on that shard's leader. Older releases kept a group's progress in
  * the same rows.
+ *
+ * <p>The metadata shard's own row only records that the group has started. Offsets cannot tell, because a group has
+ * none while its topic does not exist. Version 0.1 ignores that row.
  */
 public final class GroupStarts {
     private static final Logger LOG = LoggerFactory.getLogger(GroupStarts.class);
@@ -69,8 +72,13 @@ public final class GroupStarts {
         }
         // Store the end positions only for a new group. If an existing group has no offsets in a shard, that shard got
         // the topic after the group started, so the group must not skip any message there.
-        batch.ifNotStarted(group, topic, positions);
-        batch.startGroup(group, topic, Decision::nextOffset);
+        StateKey<Long> started = key(0, group);
+        AtomicBatch start = store.newBatch();
+        start.putForClient(started, 0L);
+        start.ifNotStarted(group, topic, positions);
+        start.startGroup(group, topic, Decision::nextOffset);
+        // The row of a deleted group stays until the next restart.
+        batch.ifValue(started, row -> isNew || row == null, start);
     }
 
     /**

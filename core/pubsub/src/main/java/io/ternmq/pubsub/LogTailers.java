@@ -119,7 +119,7 @@ public final class LogTailers<M extends TailedMessage> {
 
     /**
      * Adds changes to the batch that create the group and make it start at the end of each queue of the topic. A group
-     * that already has an offset in the topic is left unchanged.
+     * that has started before, or has an offset in the topic, is left unchanged.
      */
     public void startGroupAtEnd(AtomicBatch batch, String group, String topic) {
         links.update();

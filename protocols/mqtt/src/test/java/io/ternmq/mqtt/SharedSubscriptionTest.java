@@ -1,11 +1,14 @@
 package io.ternmq.mqtt;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.StateCommands;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SharedSubscriptionTest {
     private static final String FILTER = "$share/workers/jobs/#";
+    private static final String GROUP = "workers|jobs|%23";
 
     @Test
     void aGroupWithoutMembersMissesNothingInAddedPartitions(@TempDir Path folder) throws Exception {
@@ -32,6 +36,46 @@ class SharedSubscriptionTest {
             client.client.subscribe(FILTER, 1);
 
             assertThat(client.awaitReceived(expected.size())).containsExactlyInAnyOrderElementsOf(expected);
+        }
+    }
+
+    @Test
+    void aGroupWithoutMembersMissesNothingInATopicThatIsCreatedLater(@TempDir Path folder) throws Exception {
+        try (var server = new MqttFixture(folder)) {
+            try (var client = TestClient.connect(server.uri(), "worker")) {
+                client.client.subscribe(FILTER, 1);
+                client.client.unsubscribe(FILTER);
+            }
+            server.restart();
+            assertThat(firstAfterJoining(server)).isEqualTo("jobs/1=before");
+
+            server.restart(); // so that no request of the last member meets the new topic
+            server.<Boolean>commit(outcome -> StateCommands.deleteTopic("jobs", outcome));
+            assertThat(firstAfterJoining(server)).isEqualTo("jobs/1=before");
+        }
+    }
+
+    @Test
+    void aGroupThatAnOperatorCreatedOrDeletedStartsAtItsSubscription(@TempDir Path folder) throws Exception {
+        try (var server = new MqttFixture(folder)) {
+            server.<GroupConfig>commit(outcome -> StateCommands.putGroup(GroupConfig.of(GROUP), outcome));
+            assertThat(firstAfterJoining(server)).isEqualTo("jobs/1=after");
+
+            server.restart(); // so that no request of the last member creates the group again
+            server.<Boolean>commit(outcome -> StateCommands.deleteGroup(GROUP, true, outcome));
+            assertThat(firstAfterJoining(server)).isEqualTo("jobs/1=after");
+        }
+    }
+
+    /** Publishes before and after joining the group, and leaves it again. */
+    private static String firstAfterJoining(MqttFixture server) throws Exception {
+        try (var client = TestClient.connect(server.uri(), "worker")) {
+            client.publish("jobs/1", "before", 1);
+            client.client.subscribe(FILTER, 1);
+            client.publish("jobs/1", "after", 1);
+            await().atMost(Duration.ofSeconds(60)).until(() -> client.received.contains("jobs/1=after"));
+            client.client.unsubscribe(FILTER);
+            return client.received.iterator().next();
         }
     }
 
