@@ -9,11 +9,15 @@ import io.ternmq.protocol.legacy.LegacyKeys;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Partitioner;
+import io.ternmq.shard.catalog.Permission;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.StateCommands;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -196,6 +200,49 @@ class OtherShardsTest {
             works.client.subscribe("$share/workers/jobs/#", 1);
             until(works, 2);
             assertThat(works.received).containsExactlyInAnyOrder("jobs/1=1", "jobs/2=2");
+        }
+    }
+
+    @Test
+    void aGroupWithoutMembersMissesNothingOfATopicThatOnlyAnotherShardHas() throws Exception {
+        try (var first = TestClient.connect(server.uri(), "first")) {
+            first.client.subscribe("$share/workers/jobs/#", 1);
+            await().atMost(PATIENCE).until(() -> server.rows("shared/1/").isEmpty());
+        }
+        server.restart();
+        publish("1");
+        try (var next = TestClient.connect(server.uri(), "next")) {
+            next.client.subscribe("$share/workers/jobs/#", 1);
+            until(next, 1);
+            assertThat(next.received).containsExactly("jobs/1=1");
+        }
+    }
+
+    @Test
+    void aWriteOnlyTopicIsDeliveredOnceItIsReadableAndHoldsBackNoOther() throws Exception {
+        permit(Permission.WRITE);
+        try (var to = TestClient.connect(server.uri(), "to", TestClient.options(DAY_S));
+                var there = TestClient.connect(other.uri(), "there")) {
+            to.client.subscribe("#", 1);
+            to.publish(NAME_IN_FIRST_SHARD, "here", 1);
+            there.publish("jobs/1", "1", 1);
+            there.publish("others/1", "passes", 1);
+            until(to, 1);
+            await().atMost(PATIENCE).until(() -> server.finished("to") == 1);
+            assertThat(to.received).containsExactly("others/1=passes");
+        }
+        server.restart();
+        permit(Permission.READ | Permission.WRITE);
+        try (var back = TestClient.connect(server.uri(), "to", TestClient.options(DAY_S))) {
+            until(back, 2);
+            assertThat(back.received).containsExactlyInAnyOrder("jobs/1=1", NAME_IN_FIRST_SHARD + "=here");
+        }
+    }
+
+    private void permit(int permission) {
+        var config = new TopicConfig("jobs", 1, 1, permission, false, Map.of());
+        for (MqttFixture shard : List.of(server, other)) {
+            shard.<Topic>commit(outcome -> StateCommands.putTopic(config, outcome));
         }
     }
 

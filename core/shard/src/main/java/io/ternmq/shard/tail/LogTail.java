@@ -10,6 +10,7 @@ import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordPlaceholders;
 import io.ternmq.protocol.message.RecordSink;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tails selected topics in chunks. Each chunk contains all messages of those topics within one range of the log, so a
- * single position tracks progress across all queues. Only a queue with an open transaction falls behind, and catches up
- * when that ends. Not thread-safe.
+ * single position tracks progress across all queues. Only a queue that is write-only or has an open transaction falls
+ * behind, and catches up when that ends. Not thread-safe.
  */
 public final class LogTail {
     /** The chunk size, measured from the first selected message. */
@@ -54,13 +55,16 @@ public final class LogTail {
         /** Whether a read includes moved messages. Those that compaction has moved are not newly sent messages. */
         private final boolean followsMoves;
 
+        private final boolean isReadable;
+
         private long next;
-        /** The position at which an open transaction stops the current read, or {@link Long#MAX_VALUE}. */
+        /** The position at which the current read must stop, or {@link Long#MAX_VALUE}. */
         private long heldAt;
 
-        Queue(int number, boolean followsMoves) {
+        Queue(int number, boolean followsMoves, boolean isReadable) {
             this.number = number;
             this.followsMoves = followsMoves;
+            this.isReadable = isReadable;
         }
 
         long movedEnd(CommitLog log) {
@@ -102,7 +106,7 @@ public final class LogTail {
         long end = first >= limit ? limit : Math.min(limit, first + CHUNK_BYTES);
         if (first < limit) {
             List<Queue> unread = queues.stream()
-                    .filter(queue -> log.queues().maxOffset(queue.number) > queue.next)
+                    .filter(queue -> queue.isReadable && log.queues().maxOffset(queue.number) > queue.next)
                     .toList();
             while (end > first + 1 && expandsTooFar(log, unread, end, scratch)) {
                 end = (first + end) >>> 1;
@@ -120,6 +124,9 @@ public final class LogTail {
         Map<Integer, Long> held = new HashMap<>();
         for (Queue queue : queues) {
             queue.heldAt = log.queues().heldPosition(queue.number);
+            if (!queue.isReadable && log.queues().maxOffset(queue.number) > queue.next) {
+                queue.heldAt = from.positionOf(queue.number);
+            }
             if (queue.heldAt != Long.MAX_VALUE) {
                 // The cursor may come from a replica that has already seen the end of the transaction.
                 queue.heldAt = Math.max(queue.heldAt, from.positionOf(queue.number));
@@ -151,11 +158,14 @@ public final class LogTail {
             return;
         }
         queues.clear();
+        // Below this level, a cursor with queues that are behind can be neither stored nor sent.
+        boolean mayFallBehind = catalog.featureLevel().isAtLeast(FeatureLevel.V0_2);
         for (Topic topic : catalog.topics()) {
-            if (selection.include(topic.name())
-                    && Permission.isReadable(topic.config().permission())) {
+            boolean isReadable = Permission.isReadable(topic.config().permission());
+            if (selection.include(topic.name()) && (isReadable || mayFallBehind)) {
                 for (int number : topic.queueNos()) {
-                    Queue queue = new Queue(number, !topic.isCompacted() || topic.isCleaned(catalog.featureLevel()));
+                    Queue queue = new Queue(
+                            number, !topic.isCompacted() || topic.isCleaned(catalog.featureLevel()), isReadable);
                     queue.next = endBefore(log, queue, from.positionOf(number), scratch);
                     queues.add(queue);
                 }
@@ -219,7 +229,7 @@ public final class LogTail {
         QueueIndex index = log.queues();
         long first = Long.MAX_VALUE;
         for (Queue queue : queues) {
-            if (index.maxOffset(queue.number) <= queue.next) {
+            if (!queue.isReadable || index.maxOffset(queue.number) <= queue.next) {
                 continue;
             }
             int count = index.copy(queue.number, queue.next, 1, entry);

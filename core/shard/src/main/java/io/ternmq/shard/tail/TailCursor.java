@@ -7,7 +7,7 @@ import java.util.Map;
  * How far a {@link LogTail} has read. It is valid in every replica of the log.
  *
  * @param position all messages before it have been read, except in the queues that are behind
- * @param behind by queue number, the lower position of each queue that an open transaction has held back
+ * @param behind by queue number, the lower position of each queue that is held back
  */
 public record TailCursor(long position, Map<Integer, Long> behind) {
     /** The maximum number of queues that are behind. One more holds back all queues. */
