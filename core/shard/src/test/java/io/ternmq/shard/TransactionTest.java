@@ -36,6 +36,8 @@ class TransactionTest {
     private static final long TIMEOUT_MS = TransactionSettings.DEFAULT.timeoutMs();
     private static final long INTERVAL_MS = TransactionSettings.DEFAULT.checkIntervalMs();
     private static final int CHECKS_MAX = TransactionSettings.DEFAULT.checksMax();
+    private static final TransactionSettings DISCARDING =
+            new TransactionSettings(TIMEOUT_MS, INTERVAL_MS, CHECKS_MAX, 100, false);
 
     /** Small segments that retention takes soon. */
     private static final LogSettings SHORT_LIVED = LogSettings.defaults()
@@ -228,7 +230,35 @@ class TransactionTest {
     }
 
     @Test
+    void byDefaultAnUndecidedTransactionStaysPendingAndIsCheckedLessOften() {
+        ShardFixture.Sent half = shard.prepare("orders", "paid");
+        advanceIntervals(CHECKS_MAX + 30);
+
+        assertThat(shard.questions).hasSize(CHECKS_MAX + 3);
+        shard.restart();
+        assertThat(shard.end(half, Verdict.COMMIT).errorCode).isNull();
+        assertThat(shard.read("orders")).containsExactly("paid");
+    }
+
+    @Test
+    void overdueTransactionsLeaveHalfOfTheLimitToNewOnes() {
+        shard.shard().transactions().setUndecidedMax(4);
+        List.of("1", "2", "3", "4").forEach(body -> shard.prepare("orders", body));
+        advanceIntervals(CHECKS_MAX + 30);
+
+        assertThat(shard.read(Names.DISCARDED_HALF_TOPIC)).containsExactly("1", "2");
+        assertThat(shard.prepare("orders", "new").stored).isTrue();
+    }
+
+    private void advanceIntervals(int count) {
+        for (int i = 0; i < count; i++) {
+            shard.advance(INTERVAL_MS);
+        }
+    }
+
+    @Test
     void undecidedTransactionIsAbandonedAndVisibleToOperators() {
+        shard.with(DISCARDING);
         ShardFixture.Sent half = shard.prepare("orders", "paid");
         shard.advance(TIMEOUT_MS);
         for (int i = 1; i < CHECKS_MAX; i++) {
@@ -249,6 +279,7 @@ class TransactionTest {
 
     @Test
     void aRestoredHalfMessageIsNotGivenUpDuringTheHold() {
+        shard.with(DISCARDING);
         shard.prepare("orders", "restored");
         long nowMs = shard.clock.time();
         var end = new RetentionHold.RestoredEnd(nowMs, shard.log().endPosition());
@@ -313,7 +344,7 @@ class TransactionTest {
 
     @Test
     void moreUndecidedThanAreAllowedAreRefusedAndTakenAgainWhenThereAreFewer() {
-        shard.with(new TransactionSettings(6_000, 30_000, 15, 2));
+        shard.with(new TransactionSettings(6_000, 30_000, 15, 2, false));
         shard.prepare("orders", "a");
         ShardFixture.Sent second = shard.prepare("orders", "b");
 

@@ -155,7 +155,7 @@ class UncopiedMessagesTest {
     @Test
     void anUndecidedMessageThatCannotBeGivenUpStaysAndHoldsUpNoOthers() {
         int checksMax = 2;
-        shard.with(new TransactionSettings(1_000, 1_000, checksMax, 100));
+        shard.with(new TransactionSettings(1_000, 1_000, checksMax, 100, false));
         int headerBytes = shard.prepare("orders", "").message(0).length();
         ShardFixture.Sent large = shard.prepare("orders", "x".repeat(RECORD_BYTES_MAX - headerBytes));
         shard.prepare("orders", "small");

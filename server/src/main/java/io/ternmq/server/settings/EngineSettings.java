@@ -84,7 +84,8 @@ public final class EngineSettings {
                 config.get(ServerSetting.TRANSACTION_TIMEOUT),
                 config.get(ServerSetting.TRANSACTION_CHECK_INTERVAL),
                 config.get(ServerSetting.TRANSACTION_CHECK_MAX),
-                config.get(ServerSetting.TRANSACTION_UNDECIDED_MAX));
+                config.get(ServerSetting.TRANSACTION_UNDECIDED_MAX),
+                !config.isSet(ServerSetting.TRANSACTION_CHECK_MAX));
     }
 
     private static LogSettings log(ServerConfig config, ShardSettings.Flush flush) {

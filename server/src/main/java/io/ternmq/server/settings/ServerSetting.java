@@ -734,8 +734,9 @@ public final class ServerSetting {
             "transaction.check-max",
             WholeNumber.of(1, 1_000_000),
             "15",
-            "Maximum number of transaction checks, counted even if no producer is online. The message"
-                    + " is then moved to the topic TRANS_CHECK_MAX_TIME_TOPIC.");
+            "Number of transaction checks, counted even if no producer is online, after which a message is moved to"
+                    + " the topic TRANS_CHECK_MAX_TIME_TOPIC. Unless set, the message stays pending instead while"
+                    + " there is room, and is checked at every tenth interval.");
 
     public static final Setting<Integer> TRANSACTION_UNDECIDED_MAX = define(
             "transaction.undecided-max",

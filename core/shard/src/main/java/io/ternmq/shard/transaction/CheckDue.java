@@ -1,5 +1,6 @@
 package io.ternmq.shard.transaction;
 
+import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.Command;
@@ -7,6 +8,7 @@ import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.record.HalfCheck;
 import io.ternmq.shard.record.HalfChecked;
 import io.ternmq.shard.record.HalfMessage;
+import io.ternmq.shard.state.HeapBytes;
 import io.ternmq.shard.state.RetentionHold;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,20 +16,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the transaction checks that are due, and discards half messages that reached the check limit. A check is
+ * Sends the transaction checks that are due, and discards the overdue half messages that are not kept. A check is
  * counted before it is sent, so a crash in between looks like a check without a response.
  */
 final class CheckDue extends Command {
     private static final Logger LOG = LoggerFactory.getLogger(CheckDue.class);
 
+    /** Spaces the checks of overdue messages, each of which can cost a producer a database query. */
+    private static final int OVERDUE_INTERVALS = 10;
+
     private final TransactionSettings settings;
+    private final int undecidedMax;
     private final HalfMessageDiscarder discarder;
     private final TransactionCheckHook checker;
     private final List<HalfMessage> toCheck = new ArrayList<>();
     private final List<HalfMessage> discarded = new ArrayList<>();
 
-    CheckDue(TransactionSettings settings, HalfMessageDiscarder discarder, TransactionCheckHook checker) {
+    CheckDue(
+            TransactionSettings settings,
+            int undecidedMax,
+            HalfMessageDiscarder discarder,
+            TransactionCheckHook checker) {
         this.settings = settings;
+        this.undecidedMax = undecidedMax;
         this.discarder = discarder;
         this.checker = checker;
     }
@@ -41,10 +52,13 @@ final class CheckDue extends Command {
                 decision.state().halfMessages().due(decision.nowMs(), TransactionCheckScheduler.COUNT_MAX)) {
             // After a restore the producers may still be missing, so their silence must not use up the checks.
             boolean isHeld = RetentionHold.holds(decision.state(), half.id(), decision.nowMs());
-            if (isHeld || half.checks() < settings.checksMax()) {
+            boolean isOverdue = !isHeld && half.checks() >= settings.checksMax();
+            if (!isOverdue || (settings.keepsOverdue() && hasRoom(decision))) {
+                long dueMs =
+                        isOverdue ? decision.nowMs() + OVERDUE_INTERVALS * settings.checkIntervalMs() : nextCheckMs;
                 int checks = half.checks() + (isHeld ? 0 : 1);
-                toCheck.add(half.checked(checks, nextCheckMs));
-                rows.add(new HalfCheck(half.id(), checks, nextCheckMs));
+                toCheck.add(half.checked(checks, dueMs));
+                rows.add(new HalfCheck(half.id(), checks, dueMs));
             } else if (discarder.discard(half, decision)) {
                 discarded.add(half);
             } else {
@@ -56,20 +70,33 @@ final class CheckDue extends Command {
         }
     }
 
+    /**
+     * Returns whether as many half messages again would be admitted. Some producers never decide a failed transaction,
+     * and their messages must not block new ones.
+     */
+    private boolean hasRoom(Decision decision) {
+        long count = (long) decision.state().halfMessages().count() - discarded.size();
+        return 2 * count <= undecidedMax
+                && decision.memory().hasCapacity(MemoryUse.TRANSACTIONS, count * HeapBytes.HALF_MESSAGE);
+    }
+
     @Override
     protected void onCommitted() {
         toCheck.forEach(checker::send);
         if (!discarded.isEmpty()) {
             LOG.warn(
                     "Moved {} undecided transactional messages of the producer groups {} to {}:"
-                            + " transaction.check-max ({}) is reached. They are not delivered, and retention deletes them",
+                            + " transaction.check-max ({}) is reached{}. They are not delivered, and retention deletes them",
                     discarded.size(),
                     discarded.stream()
                             .map(HalfMessage::producerGroup)
                             .distinct()
                             .toList(),
                     Names.DISCARDED_HALF_TOPIC,
-                    settings.checksMax());
+                    settings.checksMax(),
+                    settings.keepsOverdue()
+                            ? ", and transaction.undecided-max or the memory budget leaves no room to keep them"
+                            : "");
         }
     }
 

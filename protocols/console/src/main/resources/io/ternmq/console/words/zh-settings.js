@@ -112,7 +112,7 @@ export default {
   'log.accept-damage': '日志因数据损坏可能掩盖了状态变更而以只读方式打开时，允许继续写入。请先阅读上次启动的报告，并且只在一次启动中设置。',
   'transaction.timeout': '事务消息未决多久之后，向其生产者组发起第一次回查。消息的 CHECK_IMMUNITY_TIME_IN_SECONDS 可以延长该时间，最长七天。',
   'transaction.check-interval': '未决事务消息的回查间隔。',
-  'transaction.check-max': '事务回查次数上限，没有生产者在线时也计数。达到上限后，消息被移入主题 TRANS_CHECK_MAX_TIME_TOPIC。',
+  'transaction.check-max': '事务回查次数上限，没有生产者在线时也计数。达到上限后，消息被移入主题 TRANS_CHECK_MAX_TIME_TOPIC。未设置此项时，只要还有空间，消息就保持未决，每十个间隔回查一次。',
   'transaction.undecided-max': '未决事务消息（半消息）数上限；超出后以“busy”拒绝发送。每条约占 120 字节堆内存。',
   'connection.count-max': '连接数上限；超出的连接会被拒绝。',
   'connection.requests-max': '每个连接处理中的请求数上限；超出后服务器暂停读取该连接（背压）。',

@@ -21,4 +21,12 @@ class EngineSettingsTest {
 
         assertThat(EngineSettings.shard(config).log().retention().graceMs()).isEqualTo(grace.toMillis());
     }
+
+    @ParameterizedTest
+    @CsvSource({"transaction.timeout=6s, true", "transaction.check-max=15, false"})
+    void overdueTransactionsAreKeptUnlessTheCheckLimitIsSet(String setting, boolean isKept) {
+        ServerConfig config = ServerFixture.settings(Path.of("data"), setting);
+
+        assertThat(EngineSettings.shard(config).transactions().keepsOverdue()).isEqualTo(isKept);
+    }
 }
