@@ -20,6 +20,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import io.ternmq.broker.assignment.Assignments;
 import io.ternmq.broker.receive.ConsumeService;
@@ -98,6 +99,10 @@ class ArchitectureTest {
 
     /** Classes that are extended, and whose methods are not abstract. Empty is best. */
     private static final Set<String> OPEN_CLASSES = Set.of();
+
+    /** Included here so that the classes are imported only once. */
+    @ArchTest
+    static final ArchTests wireNames = ArchTests.in(WireNameRules.class);
 
     @ArchTest
     static final ArchRule packagesFormNoCycle = slices().matching("io.ternmq.(**)")

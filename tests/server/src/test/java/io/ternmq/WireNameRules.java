@@ -3,8 +3,6 @@ package io.ternmq;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import io.ternmq.protocol.codec.RecordCodec;
 import java.io.IOException;
@@ -16,10 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Pins the names that nodes and admin clients exchange, so that a rename cannot break a rolling upgrade. */
-@AnalyzeClasses(
-        packages = "io.ternmq",
-        importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.WithoutTestJars.class})
-class WireNamesTest {
+final class WireNameRules {
     private static final Path RELEASED = Path.of("src/test/resources/released/wire.txt");
     private static final Path UNRELEASED = Path.of("src/test/resources/wire-unreleased.txt");
     private static final Path PROPOSED = Path.of("target/wire-unreleased.txt");
@@ -35,6 +30,8 @@ class WireNamesTest {
             "RpcSession",
             "BackupSummaryText",
             "StateValue");
+
+    private WireNameRules() {}
 
     @ArchTest
     static void everyReleasedNameIsUnchanged(JavaClasses classes) throws IOException {
