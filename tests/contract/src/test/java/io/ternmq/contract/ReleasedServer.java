@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.fixtures.SearchPath;
+import io.ternmq.server.cli.InProcessTern;
 import java.io.IOException;
 import java.net.CookieManager;
 import java.net.URI;
@@ -17,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -83,8 +83,11 @@ final class ReleasedServer implements AutoCloseable {
         return response.body();
     }
 
-    String runTern(String arguments) throws IOException, InterruptedException {
-        return run(tern(arguments));
+    String runTern(String arguments) throws IOException {
+        Path credentials = Files.writeString(directory.resolve("credentials"), "user=root\nsecret=secret-of-root\n");
+        List<String> command = new ArrayList<>(List.of(arguments.split(" ")));
+        command.addAll(List.of("--connect", ADDRESS, "--credentials", credentials.toString(), "--timeout", "60"));
+        return InProcessTern.run(command);
     }
 
     static boolean isMosquittoInstalled() {
@@ -117,8 +120,12 @@ final class ReleasedServer implements AutoCloseable {
                 "-Xmx256m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
+                "-XX:MetaspaceSize=128m",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote",
                 "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
                 "--add-opens=java.base/java.nio=ALL-UNNAMED",
+                "-Dkeystore.pkcs12.keyPbeIterationCount=1",
                 "-Dio.netty.tryReflectionSetAccessible=true",
                 "-cp",
                 System.getProperty("java.class.path"),
@@ -126,8 +133,6 @@ final class ReleasedServer implements AutoCloseable {
         command.addAll(List.of(arguments.split(" ")));
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("LC_ALL", "C.UTF-8");
-        builder.environment()
-                .putAll(Map.of("TERN_CONNECT", ADDRESS, "TERN_USER", "root", "TERN_SECRET", "secret-of-root"));
         return builder;
     }
 

@@ -313,10 +313,8 @@ class DevicesTest {
                         "off",
                         "GOPATH",
                         "/usr/share/gocode",
-                        "CGO_ENABLED",
-                        "0",
-                        "GOCACHE",
-                        Path.of("target", "go-cache").toAbsolutePath().toString()));
+                        "GOTMPDIR",
+                        Path.of("target").toAbsolutePath().toString()));
 
         Process example = go.start();
 

@@ -127,6 +127,10 @@ class OpenApiTest {
         run(
                 "java",
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-XX:MetaspaceSize=128m",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote",
                 "-jar",
                 GENERATOR.toString(),
                 "generate",
@@ -148,6 +152,7 @@ class OpenApiTest {
         run(
                 "javac",
                 "-J-XX:TieredStopAtLevel=1",
+                "-J-XX:+UseSerialGC",
                 "-proc:none",
                 "-nowarn",
                 "-cp",

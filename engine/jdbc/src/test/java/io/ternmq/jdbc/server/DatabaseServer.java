@@ -14,11 +14,12 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,12 +30,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DatabaseServer implements AutoCloseable {
 
-    private static final Duration START_MAX = Duration.ofSeconds(60);
+    private static final Duration START_MAX = Duration.ofMinutes(3);
 
     /** Databases refuse to run as root. */
     private static final String USER = "nobody";
 
-    private static final Map<DatabaseKind, DatabaseServer> SHARED = new EnumMap<>(DatabaseKind.class);
+    private static final Map<DatabaseKind, AtomicReference<DatabaseServer>> SHARED = new ConcurrentHashMap<>();
 
     private final DatabaseKind kind;
     private final Path programs;
@@ -97,8 +98,13 @@ public final class DatabaseServer implements AutoCloseable {
      * @return it runs
      */
     public static DatabaseServer shared(DatabaseKind kind) {
-        synchronized (SHARED) {
-            return SHARED.computeIfAbsent(kind, DatabaseServer::own);
+        // One lock per kind, so that MySQL's slow start does not block the tests of other databases.
+        AtomicReference<DatabaseServer> server = SHARED.computeIfAbsent(kind, unused -> new AtomicReference<>());
+        synchronized (server) {
+            if (server.get() == null) {
+                server.set(own(kind));
+            }
+            return server.get();
         }
     }
 
