@@ -110,6 +110,8 @@
         <configuration>
           <!-- This module takes longest; its tests wait half of the time. -->
           <forkCount>3</forkCount>
+          <!-- GrowthTest, the longest class, starts early, so that the forks end together. -->
+          <runOrder>reversealphabetical</runOrder>
           <environmentVariables>
             <!-- A busy machine exceeds the commands' default timeout. -->
             <TERN_TIMEOUT>30</TERN_TIMEOUT>

@@ -78,8 +78,14 @@ class AddShardTest {
                 .forEach(CompletableFuture::join);
     }
 
+    @Test
+    @Tag("soak")
+    void noKeyMovesIfEveryNodeHasEveryShard() throws Exception {
+        noKeyMovesAndClientsFollow(3, 0);
+    }
+
     @ParameterizedTest(name = "{0} nodes, {1} replicas")
-    @CsvSource({"1, 0", "3, 0", "4, 3"})
+    @CsvSource({"1, 0", "4, 3"})
     void noKeyMovesAndClientsFollow(int nodes, int replicaCount) throws Exception {
         found(nodes, replicaCount);
         Map<String, List<Integer>> received = new ConcurrentHashMap<>();
