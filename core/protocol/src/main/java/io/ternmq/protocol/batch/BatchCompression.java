@@ -70,7 +70,7 @@ public final class BatchCompression {
      * @param buffer receives the records if they fit
      * @throws InvalidBatchException if the data is corrupt, or expands beyond the limit
      */
-    static ByteBuffer records(ByteBuffer batch, byte[] buffer) {
+    public static ByteBuffer records(ByteBuffer batch, byte[] buffer) {
         ByteBuffer data = batch.slice(BatchLayout.RECORDS, batch.limit() - BatchLayout.RECORDS);
         try {
             return switch (of(batch)) {

@@ -8,6 +8,7 @@ import io.ternmq.protocol.message.UniqueKeys;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.Objects;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -20,6 +21,12 @@ import org.agrona.MutableDirectBuffer;
 public final class BatchSlice {
     public static final int RANGE_BYTES = 2 * Character.BYTES;
 
+    /** A request for more messages than this may get fewer, so that its response ends with a whole batch. */
+    public static final int EXACT_COUNT_MAX = 1_024;
+
+    /** The buffers for a larger batch are not reused. */
+    private static final int REUSED_BYTES_MAX = 512 << 10;
+
     /** A consumer decompresses at most this many times the messages that it gets. */
     private static final int EXCESS_FACTOR_MAX = 4;
 
@@ -28,14 +35,16 @@ public final class BatchSlice {
     private final Decompressor decompressor;
     private RecordCursor record = new RecordCursor(ByteBuffer.allocate(0));
     private BatchIds ids = new BatchIds("0".repeat(UniqueKeys.LENGTH), null);
+    private byte[] batchBuffer = {};
+    private byte[] recordsBuffer = {};
     private long baseTimestamp;
     private boolean isAppendTime;
     private int index;
     private int end;
 
-    /** See {@link BatchCompression#records(ByteBuffer, int)}. */
+    /** See {@link BatchCompression#records(ByteBuffer, byte[])}. */
     public interface Decompressor {
-        ByteBuffer records(ByteBuffer batch, int recordsBytes);
+        ByteBuffer records(ByteBuffer batch, byte[] buffer);
     }
 
     public BatchSlice(Decompressor decompressor) {
@@ -59,8 +68,16 @@ public final class BatchSlice {
         stored.buffer().boundsCheck(at, RANGE_BYTES);
         int first = stored.buffer().getChar(at, ByteOrder.BIG_ENDIAN);
         end = first + stored.buffer().getChar(at + Character.BYTES, ByteOrder.BIG_ENDIAN);
-        ByteBuffer batch = StoredBatch.copyOfBatch(stored);
-        record = new RecordCursor(decompressor.records(batch, StoredBatch.recordsBytes(stored)));
+        int batchBytes = StoredBatch.batchBytes(stored);
+        Objects.checkFromIndexSize(0, batchBytes, stored.bodyLength());
+        batchBuffer = atLeast(batchBuffer, batchBytes);
+        stored.buffer().getBytes(stored.bodyIndex(), batchBuffer, 0, batchBytes);
+        ByteBuffer batch = ByteBuffer.wrap(batchBuffer, 0, batchBytes);
+        if (BatchCompression.of(batch) != BatchCompression.NONE) {
+            recordsBuffer =
+                    atLeast(recordsBuffer, Math.min(StoredBatch.recordsBytes(stored), ProducedBatch.RECORDS_BYTES_MAX));
+        }
+        record = new RecordCursor(decompressor.records(batch, recordsBuffer));
         ids = new BatchIds(StoredBatch.firstId(stored), StoredBatch.trailer(stored));
         isAppendTime = (stored.sysFlag() & SysFlag.APPEND_TIME) != 0;
         baseTimestamp = isAppendTime ? stored.storeTimestamp() : batch.getLong(BatchLayout.BASE_TIMESTAMP);
@@ -68,6 +85,15 @@ public final class BatchSlice {
             record.skipRecord();
         }
         index = first - 1;
+    }
+
+    private static byte[] atLeast(byte[] buffer, int bytes) {
+        return bytes <= buffer.length ? buffer : new byte[bytes];
+    }
+
+    /** Returns whether the buffers have grown too large to keep for later responses. */
+    public boolean isOversized() {
+        return Math.max(batchBuffer.length, recordsBuffer.length) > REUSED_BYTES_MAX;
     }
 
     public boolean next() {

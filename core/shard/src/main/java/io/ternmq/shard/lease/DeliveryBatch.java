@@ -1,5 +1,6 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.protocol.batch.BatchSlice;
 import io.ternmq.protocol.receive.LeasedMessages;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,6 +12,9 @@ import java.util.Map;
 
 /** Accumulates the messages selected for one request. Shard thread only. */
 final class DeliveryBatch {
+    /** A request stops before a stored batch only after it has used this share of a limit. */
+    private static final double USED_SHARE_MIN = 0.25;
+
     private final int countMax;
     private final int bytesMax;
     private final int perKeyMax;
@@ -21,6 +25,7 @@ final class DeliveryBatch {
     private long popTimeMs;
     private boolean hasMore;
     private boolean isOutOfBytes;
+    private boolean isEnded;
 
     /**
      * The selected messages of one queue. The offsets in {@code ranges} ascend, and are higher than those in
@@ -73,7 +78,18 @@ final class DeliveryBatch {
     }
 
     boolean isFull() {
-        return count >= countMax || bytes >= bytesMax;
+        return isEnded || count >= countMax || bytes >= bytesMax;
+    }
+
+    /**
+     * Ends a large request before a stored batch that does not fit whole, and returns whether it has ended. A batch that
+     * is split is read, sent and decompressed once for each part.
+     */
+    boolean endBefore(int batchCount, int meanBytes) {
+        isEnded |= countMax > BatchSlice.EXACT_COUNT_MAX
+                && (count + batchCount > countMax || bytes + (long) batchCount * meanBytes > bytesMax)
+                && (count >= countMax * USED_SHARE_MIN || bytes >= bytesMax * USED_SHARE_MIN);
+        return isEnded;
     }
 
     /** Returns whether an ordered request can take the messages of another key. */

@@ -95,7 +95,7 @@ final class QueueSelection {
                 queue.skipTo(entries.offset(i) + 1);
                 continue;
             }
-            if (batch.isFull() || !batch.fits(entries.size(i)) || !queue.hasCapacity()) {
+            if (!admits(batch, entries, i) || !queue.hasCapacity()) {
                 return false;
             }
             if (inRange) {
@@ -125,8 +125,16 @@ final class QueueSelection {
         int end = first;
         do {
             batch.count(entries.size(end++));
-        } while (end < endMax && matches(entries, end, tagFilter) && !batch.isFull() && batch.fits(entries.size(end)));
+        } while (end < endMax && matches(entries, end, tagFilter) && admits(batch, entries, end));
         return end - first;
+    }
+
+    private static boolean admits(DeliveryBatch batch, IndexEntries entries, int i) {
+        int size = entries.size(i);
+        boolean beginsStoredBatch = entries.isBatched(i) && entries.indexInRecord(i) == 0;
+        return !batch.isFull()
+                && batch.fits(size)
+                && !(beginsStoredBatch && batch.endBefore(entries.countInRecord(i), size));
     }
 
     private static boolean matches(IndexEntries entries, int index, IntPredicate tagFilter) {

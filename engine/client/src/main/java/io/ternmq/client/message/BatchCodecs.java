@@ -5,7 +5,6 @@ import io.ternmq.client.wire.NativeAccess;
 import io.ternmq.protocol.batch.BatchCompression;
 import io.ternmq.protocol.batch.BatchLayout;
 import io.ternmq.protocol.batch.Lz4Frames;
-import io.ternmq.protocol.batch.ProducedBatch;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -91,9 +90,8 @@ public final class BatchCodecs {
         return ByteBuffer.wrap(bytes.toByteArray());
     }
 
-    static ByteBuffer decompress(ByteBuffer batch, int recordsBytes) {
+    static ByteBuffer decompress(ByteBuffer batch, byte[] out) {
         if (BatchCompression.includes(nativeZstd, BatchCompression.of(batch))) {
-            byte[] out = new byte[Math.min(recordsBytes, ProducedBatch.RECORDS_BYTES_MAX)];
             try {
                 return ByteBuffer.wrap(out, 0, (int) Zstd.decompressByteArray(
                         out,
@@ -110,8 +108,8 @@ public final class BatchCodecs {
             }
         }
         return BatchCompression.of(batch) == BatchCompression.LZ4
-                ? Lz4.decompress(batch, recordsBytes)
-                : BatchCompression.records(batch, recordsBytes);
+                ? Lz4.decompress(batch, out)
+                : BatchCompression.records(batch, out);
     }
 
     /** A separate class, so that the optional library is loaded only when needed. */
@@ -122,10 +120,9 @@ public final class BatchCodecs {
         private static final LZ4Factory FACTORY =
                 NativeAccess.isQuiet() ? LZ4Factory.fastestInstance() : LZ4Factory.safeInstance();
 
-        static ByteBuffer decompress(ByteBuffer batch, int recordsBytes) {
+        static ByteBuffer decompress(ByteBuffer batch, byte[] out) {
             var data = new ByteArrayInputStream(
                     batch.array(), batch.arrayOffset() + BatchLayout.RECORDS, batch.limit() - BatchLayout.RECORDS);
-            byte[] out = new byte[Math.min(recordsBytes, ProducedBatch.RECORDS_BYTES_MAX)];
             try (var in = new LZ4FrameInputStream(
                     data,
                     FACTORY.safeDecompressor(),

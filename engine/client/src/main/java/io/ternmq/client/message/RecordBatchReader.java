@@ -24,13 +24,16 @@ import org.jspecify.annotations.Nullable;
 /** Decodes one response that consists of {@linkplain RecordBatchLayout record batches}. */
 final class RecordBatchReader {
 
+    /** Each I/O thread reuses its buffers, which therefore stay in the CPU cache. */
+    private static final ThreadLocal<BatchSlice> SLICES =
+            ThreadLocal.withInitial(() -> new BatchSlice(BatchCodecs::decompress));
+
     private final RecordReader records;
     private final String topic;
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private final MessageRecord record = new MessageRecord();
     private final DeltaRecord delta = new DeltaRecord();
     private final List<StoredMessage> messages = new ArrayList<>();
-    private @Nullable BatchSlice slice;
     private int at;
     private long sentMs;
     private long storedMs;
@@ -117,15 +120,17 @@ final class RecordBatchReader {
     }
 
     private void readSlice() {
-        if (slice == null) {
-            slice = new BatchSlice(BatchCodecs::decompress);
-        }
+        BatchSlice slice = SLICES.get();
         try {
             slice.wrap(record);
             readMessages(slice);
         } catch (RuntimeException unreadable) { // the codecs throw various unchecked exceptions
             throw new UnavailableException(
                     "a batch of " + topic + " cannot be read: " + unreadable.getMessage(), unreadable);
+        } finally {
+            if (slice.isOversized()) {
+                SLICES.remove();
+            }
         }
     }
 

@@ -37,6 +37,7 @@ public final class RecordBuffer implements RecordSink {
     private int savedBytes;
     private int codecs;
     private long decompressedBytes;
+    private int slicedCount;
 
     /** The bytes that conversions have added. Up to a limit, they do not displace records that the caller expects to fit. */
     private int addedBytes;
@@ -91,12 +92,20 @@ public final class RecordBuffer implements RecordSink {
 
     @Override
     public boolean wantsBatch(int count, int batchCount, int batchBytes, int meanMessageBytes) {
-        return BatchSlice.pays(count, batchCount, batchBytes, meanMessageBytes);
+        return endsBefore(count, batchCount) || BatchSlice.pays(count, batchCount, batchBytes, meanMessageBytes);
+    }
+
+    /** A large pull leaves a batch to the next one rather than split it, which would send it twice. */
+    private boolean endsBefore(int countLeft, int batchCount) {
+        return slicedCount >= BatchSlice.EXACT_COUNT_MAX && countLeft < batchCount;
     }
 
     @Override
     public int acceptBatch(MessageRecord batch, long offset, int countLeft) {
         if (decompressedBytes > 0 && decompressedBytes + StoredBatch.recordsBytes(batch) > DECOMPRESSED_BYTES_MAX) {
+            return FULL;
+        }
+        if (endsBefore(countLeft, StoredBatch.count(batch))) {
             return FULL;
         }
         int count = (int) Math.min(countLeft, StoredBatch.endOffset(batch) - offset);
@@ -115,6 +124,7 @@ public final class RecordBuffer implements RecordSink {
         batches.end();
         BatchSlice.write(batch, offset, count, view, end);
         end += length;
+        slicedCount += count;
         decompressedBytes += StoredBatch.recordsBytes(batch);
         return true;
     }

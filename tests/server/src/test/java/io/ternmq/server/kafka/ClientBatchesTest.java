@@ -14,6 +14,12 @@ import io.ternmq.SendReceipt;
 import io.ternmq.StartAt;
 import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
+import io.ternmq.engine.Engine;
+import io.ternmq.engine.GroupMember;
+import io.ternmq.engine.LeasedMessage;
+import io.ternmq.engine.MemberOptions;
+import io.ternmq.engine.ReadRequest;
+import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.server.PatientClient;
@@ -25,6 +31,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -96,6 +103,53 @@ class ClientBatchesTest {
             assertHalvesEqual(fields(read(mq, Filter.tags("paid"), COUNT / 4, COUNT)));
             assertHalvesEqual(readWithKafka());
             assertThat(isLastInBatch(mq)).isEqualTo(isWhole);
+        }
+    }
+
+    @Test
+    void largeResponsesEndWithAWholeBatch() {
+        int batchCount = 300;
+        try (TernMQ mq = PatientClient.open(server.url())) {
+            mq.admin().putTopic(topic, 1);
+            List<String> bodies =
+                    IntStream.range(0, 12 * batchCount).mapToObj(i -> "m" + i).toList();
+            try (var producer = server.producer("compression.type=lz4", "linger.ms=60000", "batch.size=100000")) {
+                for (int i = 0; i < bodies.size(); i++) {
+                    var unused = producer.send(
+                            new ProducerRecord<>(topic, 0, null, bodies.get(i).getBytes(UTF_8)));
+                    if ((i + 1) % batchCount == 0) {
+                        producer.flush();
+                    }
+                }
+            }
+            Engine engine = EngineMQ.engineOf(mq);
+            var pull = new ReadRequest(
+                    ReadRequest.TOOLS_GROUP, engine.readable(topic).join().get(0), 0, Filter.all(), 1_400, PATIENCE);
+            assertThat(engine.read(pull).join().nextOffset()).isEqualTo(4L * batchCount);
+
+            var options = new MemberOptions(
+                    topic,
+                    MemberOptions.Mode.LEASED,
+                    Map.of(topic, Filter.all()),
+                    false,
+                    Optional.empty(),
+                    StartAt.EARLIEST);
+            List<StoredMessage> all = new ArrayList<>();
+            try (GroupMember member = engine.join(options, () -> {}).join()) {
+                repeatUntil(() -> {
+                    List<LeasedMessage> leases = member.receive(
+                                    new GroupMember.LeaseRequest(topic, 1_400, PATIENCE, POLL))
+                            .join();
+                    leases.forEach(lease -> all.add(lease.message()));
+                    if (leases.size() > batchCount) { // the client asks for few until it has recognized the server
+                        assertThat(all.size() % batchCount).isZero();
+                    }
+                    return all.size() >= bodies.size();
+                });
+            }
+            assertThat(all)
+                    .extracting(message -> new String(message.body(), UTF_8))
+                    .isEqualTo(bodies);
         }
     }
 
