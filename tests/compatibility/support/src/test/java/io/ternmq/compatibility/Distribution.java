@@ -6,11 +6,15 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The server as it is shipped, which the build has put together before these tests. */
 final class Distribution {
+
+    private static final Set<Jdk> PREPARED = new HashSet<>();
 
     private Distribution() {}
 
@@ -25,6 +29,14 @@ final class Distribution {
         if (folder.isEmpty() || !Files.exists(launcher)) {
             return Optional.empty();
         }
+        if (!PREPARED.contains(jdk)) {
+            prepare(launcher, jdk);
+            PREPARED.add(jdk);
+        }
+        return Optional.of(List.of(launcher.toString()));
+    }
+
+    private static void prepare(Path launcher, Jdk jdk) throws IOException {
         Path lockFile = launcher.resolveSibling("../built").normalize();
         try (var channel = FileChannel.open(lockFile, StandardOpenOption.WRITE)) {
             FileLock unusedLock = channel.lock(); // ends with the channel
@@ -35,6 +47,5 @@ final class Distribution {
             prepare.environment().put("TERN_JAVA_OPTS", ServerProcess.QUICK_COMPILER);
             prepare.start().onExit().join();
         }
-        return Optional.of(List.of(launcher.toString()));
     }
 }
