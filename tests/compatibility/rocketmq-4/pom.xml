@@ -13,8 +13,8 @@
   <description>The shared scenarios, run with the official RocketMQ 4.x client. Tests only.</description>
 
   <properties>
-    <!-- Scenarios about the server's storage run with the newer client; -DexcludedGroups= runs them here, too. -->
-    <excludedGroups>soak,storage</excludedGroups>
+    <!-- Scenarios in which the client plays no part run with the newer one; -DexcludedGroups= runs them here, too. -->
+    <excludedGroups>soak,server-side</excludedGroups>
   </properties>
 
   <dependencies>

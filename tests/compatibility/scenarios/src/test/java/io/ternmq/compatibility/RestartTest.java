@@ -71,7 +71,7 @@ class RestartTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("storage")
+    @Tag("server-side")
     void messagesTopicsAndOffsetsAreThereAgain(End end) throws Exception {
         String topic = mq.topic(2);
         String group = newGroup();
@@ -113,7 +113,7 @@ class RestartTest {
     }
 
     @Test
-    @Tag("storage")
+    @Tag("server-side")
     void aFailedMessageComesOnceMoreThoughTheServerWasKilled() throws Exception {
         String topic = mq.topic(1);
         String group = newGroup();
@@ -155,7 +155,7 @@ class RestartTest {
     }
 
     @Test
-    @Tag("storage")
+    @Tag("server-side")
     void aMessageWaitingForItsTimeSurvives() throws Exception {
         String topic = mq.topic(1);
         var delayed = RocketMqClients.message(topic, "delayed");
