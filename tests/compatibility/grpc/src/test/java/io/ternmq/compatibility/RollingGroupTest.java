@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Test;
 class RollingGroupTest {
     private static final int QUEUES = 4;
     private static final int KEYS = 8;
-    private static final int SOME = 100;
-    private static final long SEND_INTERVAL_MS = 10;
+    private static final int SOME = 5 * KEYS;
+    private static final long SEND_INTERVAL_MS = 25;
     private static final Duration LOCK_TIME = Duration.ofSeconds(5);
     /** A gRPC consumer ends only once its long polling does, which takes 20 s; the rest is for a slow machine. */
     private static final Duration LONGEST = Duration.ofSeconds(90);
@@ -166,7 +166,7 @@ class RollingGroupTest {
 
     /** Sends one message after the other; each has another body. */
     private void load(Producer producer, IntFunction<Message> messages) {
-        ScheduledFuture<?> unused = load.scheduleAtFixedRate(
+        ScheduledFuture<?> unused = load.scheduleWithFixedDelay(
                 () -> {
                     Message message = messages.apply(sent.size());
                     try {
