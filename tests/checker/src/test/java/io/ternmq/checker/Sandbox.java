@@ -1,5 +1,6 @@
 package io.ternmq.checker;
 
+import io.ternmq.checker.testbed.Testbed;
 import io.ternmq.checker.testbed.Version;
 import io.ternmq.fixtures.SearchPath;
 import java.io.IOException;
@@ -77,6 +78,7 @@ final class Sandbox {
                     "ip link set lo up && \"$0\" prepare",
                     version.launcher().toString());
             prepare.environment().put("JAVA_HOME", System.getProperty("java.home"));
+            prepare.environment().put("TERN_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
             prepare.redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .start()
@@ -94,7 +96,8 @@ final class Sandbox {
         // The shell is the first process of the namespace, and reaps orphans.
         command.addAll(List.of("bash", "-c", "\"$@\"; exit", "bash"));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xmx1g"));
+        command.addAll(Testbed.JVM_OPTIONS);
+        command.addAll(List.of("-XX:+UseSerialGC", "-Xmx1g", "-Djvm.pages=" + System.getProperty("jvm.pages", "")));
         command.add("-Dternmq.log-level=WARN"); // the output is the report
         command.add("-Dternmq.dist=" + current().distribution().toAbsolutePath());
         command.add("-Dternmq.dist.foreign=" + !current().isOnClassPath());

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * The machines of one run. It needs network, mount and PID namespaces of its own, and cleans up nothing: processes and
@@ -16,11 +17,16 @@ import java.util.function.BooleanSupplier;
  */
 public final class Testbed {
     private static final Duration PROCEDURE_TIMEOUT = Duration.ofMinutes(2);
-    static final List<String> JVM_OPTIONS = List.of(
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:-BytecodeVerificationRemote",
-            "-XX:-UsePerfData");
+    /** For every JVM of a run. {@code .ci/run} sets {@code jvm.pages} where the kernel has huge pages. */
+    public static final List<String> JVM_OPTIONS = Stream.of(
+                    "-XX:TieredStopAtLevel=1",
+                    "-XX:+UnlockDiagnosticVMOptions",
+                    "-XX:-BytecodeVerificationRemote",
+                    "-XX:-UsePerfData",
+                    "-XX:MetaspaceSize=128m",
+                    System.getProperty("jvm.pages", ""))
+            .filter(option -> !option.isEmpty())
+            .toList();
 
     private final Path scratch;
     private final Path output;
