@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class OrderlyCrashTest {
     private static final int QUEUES = 2;
     private static final int MESSAGES = 4_000;
+    private static final int BATCH_SIZE = 100;
     private static final int HELD_MS = 50;
 
     /** Held since the restart, before all is looked at: five seconds' worth. */
@@ -69,8 +71,11 @@ class OrderlyCrashTest {
         Waiting.soon().ignoreExceptions().until(() -> members(group).size() == 2);
         var producer = mq.producer();
         var queues = mq.queuesOf(topic);
-        for (int i = 0; i < MESSAGES; i++) {
-            producer.send(message(topic, "m" + i), queues.get(i % QUEUES));
+        for (int i = 0; i < MESSAGES / BATCH_SIZE; i++) {
+            var batch = IntStream.range(i * BATCH_SIZE, (i + 1) * BATCH_SIZE)
+                    .mapToObj(number -> message(topic, "m" + number))
+                    .toList();
+            producer.send(batch, queues.get(i % QUEUES));
         }
         // each has one queue by now, and far more of its messages than it can hold until all is over
         Waiting.within(Duration.ofSeconds(90))
