@@ -260,7 +260,7 @@
             <exclude>**/ProcessDeathTest.java</exclude>
           </excludes>
           <!-- There is no option that TernMQ would need. -->
-          <argLine>-Xmx512m -XX:MetaspaceSize=128m ${jvm.pages} ${jvm.tmpdir} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m @{jvm.coverage}</argLine>
+          <argLine>-Xmx512m -XX:MetaspaceSize=128m ${jvm.pages} ${jvm.tmpdir} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote @{jvm.coverage}</argLine>
           <systemPropertyVariables>
             <!-- The samples' settings are on the class path, and only for them. -->
             <spring.config.name>none</spring.config.name>

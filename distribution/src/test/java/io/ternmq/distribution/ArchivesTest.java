@@ -121,6 +121,7 @@ class ArchivesTest {
             Files.createSymbolicLink(bin.resolve("bash"), Path.of(System.getenv("TERN_BASH")));
         }
         Map<String, String> variables = new HashMap<>(Map.of("PATH", bin + ":" + System.getenv("PATH")));
+        variables.put("TERN_JAVA_OPTS", "-XX:TieredStopAtLevel=1"); // the deploy example runs with the defaults
 
         assertThat(shell(directory, variables, "tern --help").succeeds()).contains("server");
         try (Program server = shell(directory, variables, Packages.readmeCommand("server") + " --port 0")) {

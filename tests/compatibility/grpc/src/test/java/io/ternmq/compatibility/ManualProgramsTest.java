@@ -132,17 +132,13 @@ class ManualProgramsTest {
         int status = ToolProvider.getSystemJavaCompiler()
                 .run(null, errors, errors, "-proc:none", "-cp", libraries, source.toString());
         assertThat(status).as(errors.toString(StandardCharsets.UTF_8)).isZero();
-        return new ProcessBuilder(
-                Jdk.own().command(),
-                ServerProcess.QUICK_COMPILER,
-                "-XX:+UseSerialGC",
-                "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote",
-                "-Dcom.rocketmq.remoting.client.connect.timeout=15000",
-                "-Duser.home=" + directory,
-                "-cp",
-                directory + File.pathSeparator + libraries,
-                name);
+        return new ProcessBuilder(Jdk.own()
+                .shortLived(
+                        "-Dcom.rocketmq.remoting.client.connect.timeout=15000",
+                        "-Duser.home=" + directory,
+                        "-cp",
+                        directory + File.pathSeparator + libraries,
+                        name));
     }
 
     private static String serverClassPath() throws IOException {

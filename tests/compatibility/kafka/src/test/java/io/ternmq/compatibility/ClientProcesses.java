@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -59,16 +58,7 @@ final class ClientProcesses {
     }
 
     static ProcessBuilder java(String classPath, String mainClass, List<String> arguments) throws IOException {
-        var command = new ArrayList<>(List.of(
-                Jdk.own().command(),
-                ServerProcess.QUICK_COMPILER,
-                "-XX:+UseSerialGC",
-                "-Xmx512m",
-                "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote",
-                "-cp",
-                classPath,
-                mainClass));
+        var command = Jdk.own().shortLived("-Xmx512m", "-cp", classPath, mainClass);
         command.addAll(arguments);
         return new ProcessBuilder(command);
     }

@@ -37,17 +37,15 @@ final class MqAdmin implements AutoCloseable {
 
     /** The same for a server with users: the file conf/tools.yml of that folder says who asks. */
     static MqAdmin start(String address, Path home) throws IOException {
-        var command = List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx96m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Duser.home=" + System.getProperty("user.home"),
-                "-Drocketmq.home.dir=" + home.toAbsolutePath(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                MqAdmin.class.getName(),
-                address);
+        var command = Jdk.own()
+                .shortLived(
+                        "-Xmx96m",
+                        "-Duser.home=" + System.getProperty("user.home"),
+                        "-Drocketmq.home.dir=" + home.toAbsolutePath(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        MqAdmin.class.getName(),
+                        address);
         var started = new MqAdmin(new ProcessBuilder(command)
                 .directory(Path.of("target").toFile()) // some commands leave files where they run
                 .redirectError(ProcessBuilder.Redirect.DISCARD)

@@ -6,8 +6,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -42,9 +40,7 @@ final class OrderlyProcess implements AutoCloseable {
 
     /** Notes what it holds under that name. */
     static OrderlyProcess start(String address, String group, String topic, Ways ways, Noted noted) throws IOException {
-        var command = new ArrayList<String>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        var command = Jdk.own().shortLived("-Xmx64m");
         command.add("-Duser.home=" + System.getProperty("user.home"));
         ways.properties().forEach((name, value) -> command.add("-D" + name + "=" + value));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), OrderlyProcess.class.getName()));

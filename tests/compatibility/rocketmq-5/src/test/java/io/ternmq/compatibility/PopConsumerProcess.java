@@ -3,8 +3,6 @@ package io.ternmq.compatibility;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
@@ -20,18 +18,16 @@ final class PopConsumerProcess implements AutoCloseable {
     }
 
     static PopConsumerProcess start(String address, String group, String topic) throws IOException {
-        var command = List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx64m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Duser.home=" + System.getProperty("user.home"),
-                "-cp",
-                System.getProperty("java.class.path"),
-                PopConsumerProcess.class.getName(),
-                address,
-                group,
-                topic);
+        var command = Jdk.own()
+                .shortLived(
+                        "-Xmx64m",
+                        "-Duser.home=" + System.getProperty("user.home"),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        PopConsumerProcess.class.getName(),
+                        address,
+                        group,
+                        topic);
         return new PopConsumerProcess(new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start());

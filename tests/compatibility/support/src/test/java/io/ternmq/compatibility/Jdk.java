@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
@@ -48,6 +50,23 @@ record Jdk(Path home, int feature) {
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty(); // no JDK, whatever else it is
         }
+    }
+
+    /** Returns a modifiable command for a JVM that lives for seconds, and so spends most of its time starting. */
+    List<String> shortLived(String... arguments) {
+        var words = new ArrayList<>(List.of(
+                command(),
+                ServerProcess.QUICK_COMPILER,
+                "-XX:+UseSerialGC",
+                "-XX:MetaspaceSize=128m", // avoids full collections while classes load
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote"));
+        String pages = System.getProperty("jvm.pages", "");
+        if (!pages.isEmpty()) {
+            words.add(pages);
+        }
+        words.addAll(List.of(arguments));
+        return words;
     }
 
     /** What is started to run Java. */
