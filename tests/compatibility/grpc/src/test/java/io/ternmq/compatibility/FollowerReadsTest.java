@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -56,6 +57,7 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -160,16 +162,16 @@ class FollowerReadsTest {
                 assertThat(all).extracting(FollowerReadsTest::number).isEqualTo(numbers(BATCH, 1));
                 assertThat(brokerId(consumer, queue)).isZero();
                 servedMax += servedMaxPerPass;
-            } while (!anotherFollowerReports(earlier));
+            } while (!isReported(() -> !earlier.containsAll(servingFollowers())));
         }
 
         assertThat(servedTotal()).isLessThanOrEqualTo(servedMax);
     }
 
     /** A follower reports what it has served with its next offer. */
-    private static boolean anotherFollowerReports(Set<String> earlier) throws Exception {
+    private static boolean isReported(Callable<Boolean> condition) throws Exception {
         for (int scrape = 0; scrape < 20; scrape++) {
-            if (!earlier.containsAll(servingFollowers())) {
+            if (condition.call()) {
                 return true;
             }
         }
@@ -186,8 +188,11 @@ class FollowerReadsTest {
 
     @Test
     @Order(2)
-    void aPushConsumerGetsOnlyItsTagAndCommitsItsOffsets() throws Exception {
-        long before = servedTotal();
+    void aPushConsumerGetsOnlyItsTagAndCommitsItsOffsets() throws Throwable {
+        repeatUntilFollowersServe(this::consumeOneTagInANewGroup);
+    }
+
+    private void consumeOneTagInANewGroup() throws Exception {
         String group = unique("push");
         Map<String, List<Integer>> byBroker = new ConcurrentHashMap<>();
         var consumer = configured(new DefaultMQPushConsumer(group));
@@ -210,27 +215,38 @@ class FollowerReadsTest {
                                 .values())
                         .extracting(offsets -> offsets.getConsumerOffset())
                         .containsExactly((long) PER_QUEUE, (long) PER_QUEUE));
-        Waiting.soon().until(() -> servedTotal() > before + PER_QUEUE / 4);
     }
 
     @Test
     @Order(3)
-    void aReaderAndABroadcastConsumerAreServedByFollowers() throws Exception {
-        long before = servedTotal();
-        try (Reader reader = mq.reader(TOPIC).startAt(StartAt.EARLIEST).open()) {
-            assertThat(readAll(reader, new ArrayList<>())).isEqualTo(numbers(0, 1));
-        }
-        Waiting.soon().until(() -> servedTotal() > before + PER_QUEUE / 4);
+    void aReaderAndABroadcastConsumerAreServedByFollowers() throws Throwable {
+        repeatUntilFollowersServe(() -> {
+            try (Reader reader = mq.reader(TOPIC).startAt(StartAt.EARLIEST).open()) {
+                assertThat(readAll(reader, new ArrayList<>())).isEqualTo(numbers(0, 1));
+            }
+        });
+        repeatUntilFollowersServe(() -> {
+            var count = new AtomicInteger();
+            var consumer = mq.consumer(unique("broadcast"))
+                    .broadcast()
+                    .startAt(StartAt.EARLIEST)
+                    .on(TOPIC, message -> count.incrementAndGet())
+                    .start();
+            shutdowns.add(consumer::close);
+            Waiting.soon().until(() -> count.get() == 2 * PER_QUEUE);
+        });
+    }
 
-        long afterReader = servedTotal();
-        var count = new AtomicInteger();
-        var consumer = mq.consumer(unique("broadcast"))
-                .broadcast()
-                .startAt(StartAt.EARLIEST)
-                .on(TOPIC, message -> count.incrementAndGet())
-                .start();
-        shutdowns.add(consumer::close);
-        Waiting.soon().until(() -> count.get() == 2 * PER_QUEUE && servedTotal() > afterReader + PER_QUEUE / 4);
+    /** The leader serves a whole pass if the followers' last offers are late, or behind its log. */
+    private static void repeatUntilFollowersServe(Executable pass) throws Throwable {
+        for (int passes = 0; passes < PASSES_MAX; passes++) {
+            long before = servedTotal();
+            pass.execute();
+            if (isReported(() -> servedTotal() > before + PER_QUEUE / 4)) {
+                return;
+            }
+        }
+        throw new AssertionError("followers served none of " + PASSES_MAX + " passes: " + served());
     }
 
     @Test

@@ -27,6 +27,9 @@ record RealKafka(Process process, String address) implements AutoCloseable {
             transaction.state.log.min.isr=1
             transaction.state.log.num.partitions=1
             group.initial.rebalance.delay.ms=0
+            # On a busy machine, the broker would otherwise exit or be fenced.
+            initial.broker.registration.timeout.ms=240000
+            broker.session.timeout.ms=240000
             """.formatted(port, port - 1, folder.resolve("kafka")));
         ClientProcesses.output(ClientProcesses.java(
                 ClientProcesses.CLASS_PATH,
@@ -39,11 +42,13 @@ record RealKafka(Process process, String address) implements AutoCloseable {
         var kafka = new RealKafka(process, "127.0.0.1:" + port);
         try (Admin admin = new KafkaClients(kafka.address).admin()) {
             Waiting.within(Duration.ofMinutes(4))
+                    .failFast(() -> !process.isAlive())
                     .ignoreExceptions()
                     .until(() -> !admin.describeCluster().nodes().get().isEmpty());
         } catch (RuntimeException late) {
             kafka.close();
-            throw late;
+            throw new IllegalStateException(
+                    "Kafka did not start: " + Files.readString(folder.resolve("kafka.log")), late);
         }
         return kafka;
     }

@@ -55,7 +55,9 @@ class SpringBootJarTest {
                 .redirectOutput(said.toFile())
                 .start();
         try {
-            assertThat(application.waitFor(RUN_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
+            assertThat(application.waitFor(RUN_SECONDS_MAX, TimeUnit.SECONDS))
+                    .as("has ended; its output: %s", Files.readString(said))
+                    .isTrue();
         } finally {
             application.destroyForcibly();
         }

@@ -40,10 +40,16 @@ class SpringTest {
         shop = new SpringApplicationBuilder(Shop.class)
                 .web(WebApplicationType.NONE)
                 .properties(Map.of(
-                        "rocketmq.name-server", server.address(),
-                        "rocketmq.producer.group", "shop",
-                        "spring.main.banner-mode", "off",
-                        "logging.level.root", "warn"))
+                        "rocketmq.name-server",
+                        server.address(),
+                        "rocketmq.producer.group",
+                        "shop",
+                        "rocketmq.producer.send-message-timeout",
+                        ANSWER_MS,
+                        "spring.main.banner-mode",
+                        "off",
+                        "logging.level.root",
+                        "warn"))
                 .run();
     }
 
@@ -52,8 +58,12 @@ class SpringTest {
     private static void makeTopics() throws MQClientException {
         var producer = new DefaultMQProducer("shop-operator");
         producer.setNamesrvAddr(server.address());
-        producer.setMqClientApiTimeout(60_000);
         producer.start();
+        // createTopic ignores the client's timeout settings.
+        producer.getDefaultMQProducerImpl()
+                .getMqClientFactory()
+                .getMQAdminImpl()
+                .setTimeoutMillis(60_000);
         try {
             for (String topic : List.of(Shop.ORDERS, Shop.STEPS, Shop.PRICES, Shop.PAYMENTS, Shop.QUESTIONS)) {
                 producer.createTopic("TBW102", topic, 2, Map.of());
