@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A tour of the console without a broker. The soak tests run all of {@link ConsoleTest} on every kind of queue. */
+/** A tour of the console without a broker. The soak tests run the {@link ConsoleScenarios} on every kind of queue. */
 class ConsoleOnEveryQueueTest {
 
     @ParameterizedTest
@@ -47,7 +47,7 @@ class ConsoleOnEveryQueueTest {
 
     @Nested
     @Tag("soak")
-    class OnCluster extends ConsoleTest {
+    class OnCluster extends ConsoleScenarios {
         @Override
         Console.Setup setup() {
             return Console.Setup.CLUSTER;
@@ -56,7 +56,7 @@ class ConsoleOnEveryQueueTest {
 
     @Nested
     @Tag("soak")
-    class OnPostgreSql extends ConsoleTest {
+    class OnPostgreSql extends ConsoleScenarios {
         @Override
         Console.Setup setup() {
             return Console.Setup.POSTGRESQL;
@@ -65,7 +65,7 @@ class ConsoleOnEveryQueueTest {
 
     @Nested
     @Tag("soak")
-    class OnMySql extends ConsoleTest {
+    class OnMySql extends ConsoleScenarios {
         @Override
         Console.Setup setup() {
             return Console.Setup.MYSQL;
@@ -74,7 +74,7 @@ class ConsoleOnEveryQueueTest {
 
     @Nested
     @Tag("soak")
-    class OnEmbedded extends ConsoleTest {
+    class OnEmbedded extends ConsoleScenarios {
         @Override
         Console.Setup setup() {
             return Console.Setup.EMBEDDED;
