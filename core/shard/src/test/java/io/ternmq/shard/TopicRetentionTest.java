@@ -4,6 +4,7 @@ import static io.ternmq.shard.RetentionSimulation.SEGMENT_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.ternmq.fixtures.Seeds;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.storage.FaultyDisk;
@@ -56,20 +57,22 @@ class TopicRetentionTest {
 
     @Test
     void keepsWhatTheModelRequiresThroughFaultsAndStaysWithinTheDiskBound() throws IOException {
-        simulate(0, 4);
+        assertThat(simulate(LongStream.range(0, 4)))
+                .as("moved, deleted, copied whole")
+                .allMatch(seen -> seen > 0);
     }
 
     @Test
     @Tag("soak")
     void survivesManyMoreSeeds() throws IOException {
-        simulate(Long.getLong("ternmq.seed", 100), Integer.getInteger("ternmq.seeds", 500));
+        simulate(Seeds.range(500));
     }
 
-    private static void simulate(long firstSeed, int count) throws IOException {
+    private static List<Integer> simulate(LongStream seeds) throws IOException {
         int moved = 0;
         int gone = 0;
         int copies = 0;
-        for (long seed : LongStream.range(firstSeed, firstSeed + count).toArray()) {
+        for (long seed : seeds.toArray()) {
             RetentionSimulation simulation = new RetentionSimulation(seed);
             try {
                 simulation.run();
@@ -80,9 +83,7 @@ class TopicRetentionTest {
             gone += simulation.goneCount();
             copies += simulation.followerCopies();
         }
-        assertThat(List.of(moved, gone, copies))
-                .as("moved, deleted, copied whole")
-                .allMatch(seen -> seen > 0);
+        return List.of(moved, gone, copies);
     }
 
     @Test

@@ -46,6 +46,7 @@ class FleetTest {
     private static final int PATIENCE_S = 300;
 
     @Test
+    @Tag("short-form")
     void aSmallHeapHoldsItsShareOfTheConnections(@TempDir Path folder) throws Exception {
         runInOwnJvm(folder, 64, 12_500);
     }

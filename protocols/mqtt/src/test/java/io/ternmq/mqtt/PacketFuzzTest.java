@@ -46,6 +46,7 @@ class PacketFuzzTest {
     private final Random random = new Random(SEED);
 
     @Test
+    @Tag("short-form")
     void noConversationHarmsTheServer(@TempDir Path folder) throws IOException {
         converse(folder, 600);
     }

@@ -60,7 +60,10 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Short runs with fixed seeds. Together they cover every target, workload and fault, except the steps of growth. */
+/**
+ * Short runs with a fixed seed, or that of {@code -Dternmq.seed}. Together they cover every target, workload and fault,
+ * except the steps of growth.
+ */
 class GuaranteesTest {
     private static final Path RUNS = Path.of("target", "runs");
     private static final String PROCESSORS = "processors";
@@ -229,7 +232,8 @@ class GuaranteesTest {
     /** Returns the shortest run in which all the faults occur. */
     private static Scenario once(Deployment target, List<Workload> workloads, Fault... faults) {
         return IntStream.rangeClosed(1, faults.length)
-                .mapToObj(rounds -> new Scenario(target, 1, rounds, List.of(faults), workloads))
+                .mapToObj(rounds ->
+                        new Scenario(target, Long.getLong("ternmq.seed", 1), rounds, List.of(faults), workloads))
                 .filter(scenario -> scenario.schedule().faults().toList().containsAll(List.of(faults)))
                 .findFirst()
                 .orElseThrow();

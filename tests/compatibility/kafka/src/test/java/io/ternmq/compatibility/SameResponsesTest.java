@@ -42,6 +42,7 @@ class SameResponsesTest {
     private int barrierCount;
 
     @Test
+    @Tag("short-form")
     void everyFieldThatDiffersIsInTheManual() throws Exception {
         run(1_000);
     }

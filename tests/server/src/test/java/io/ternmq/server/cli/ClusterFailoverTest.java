@@ -68,7 +68,7 @@ class ClusterFailoverTest {
 
     @Test
     void routesAndKeysDependOnTheTopicAloneAndProbesAreAnsweredWithoutALeader() throws Exception {
-        try (var cluster = new DocumentedCluster(directory, 3)) {
+        try (var cluster = DocumentedCluster.forkedInSoak(directory, 3)) {
             cluster.follow(START);
             cluster.check();
             Map<String, Long> expected = new TreeMap<>();

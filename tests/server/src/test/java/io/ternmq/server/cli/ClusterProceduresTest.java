@@ -39,7 +39,7 @@ class ClusterProceduresTest {
     @ParameterizedTest(name = "{0} shards")
     @ValueSource(ints = {1, 3})
     void nodesAreAddedRemovedReplacedAndRestarted(int shards) throws Exception {
-        try (var cluster = new DocumentedCluster(directory, shards)) {
+        try (var cluster = DocumentedCluster.forkedInSoak(directory, shards)) {
             cluster.follow(START);
             cluster.check();
             for (int round = 0; round < ROUNDS; round++) {
@@ -84,7 +84,7 @@ class ClusterProceduresTest {
     @ParameterizedTest(name = "{0} shards")
     @ValueSource(ints = {1, 3})
     void aSingleServerGrowsIntoAClusterThatIsRestoredAndRescued(int shards) throws Exception {
-        try (var cluster = new DocumentedCluster(directory, shards)) {
+        try (var cluster = DocumentedCluster.forkedInSoak(directory, shards)) {
             try (var single = ServerFixture.start(directory.resolve("data"))) {
                 assertThat(cluster.run("tern pub before --body single --connect " + single.address()))
                         .isZero();
@@ -124,7 +124,7 @@ class ClusterProceduresTest {
     /** From one node to two, the group depends on the new node's vote as soon as the change begins. */
     @Test
     void aJoinThatIsInterruptedAtAnyStepIsResumed() throws Exception {
-        try (var cluster = new DocumentedCluster(directory, 1)) {
+        try (var cluster = DocumentedCluster.forkedInSoak(directory, 1)) {
             cluster.start("tern server --data n1 --port 10911 --cluster " + address(1))
                     .awaitReady();
             cluster.send(1);
@@ -175,7 +175,7 @@ class ClusterProceduresTest {
 
     @Test
     void aNodeWithACorruptRaftLogRejoinsUnderANewIdAndNoRemovalCostsTheQuorum() throws Exception {
-        try (var cluster = new DocumentedCluster(directory, 1)) {
+        try (var cluster = DocumentedCluster.forkedInSoak(directory, 1)) {
             cluster.follow(START);
             cluster.check();
             cluster.transferTo(1);
@@ -285,7 +285,7 @@ class ClusterProceduresTest {
     @Test
     @Tag("soak")
     void aNodeThatWasPausedForMoreThanAMinuteLeadsAgain() throws Exception {
-        try (var cluster = new DocumentedCluster(directory, 1)) {
+        try (var cluster = DocumentedCluster.forked(directory, 1)) {
             cluster.follow(START);
             cluster.transferTo(3);
             var paused = (TestNode.Forked) cluster.node(3);

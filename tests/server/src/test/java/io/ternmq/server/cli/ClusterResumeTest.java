@@ -88,7 +88,7 @@ class ClusterResumeTest {
     @ParameterizedTest(name = "{0} shards")
     @ValueSource(ints = {1, 3})
     void clientsResumeWithoutWaitingForALeaseOrARouteRefresh(int shards) throws Exception {
-        try (var cluster = new DocumentedCluster(directory, shards)) {
+        try (var cluster = DocumentedCluster.forked(directory, shards)) {
             List<String> commands = documented("## Start a cluster");
             for (int node = 1; node <= 3; node++) {
                 TestNode unused =

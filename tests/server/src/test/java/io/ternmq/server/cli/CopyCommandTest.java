@@ -191,6 +191,7 @@ class CopyCommandTest {
 
     @ParameterizedTest
     @CsvSource({"POSTGRESQL,SHARDS", "SHARDS,MYSQL", "MARIADB,FILE", "FILE,SERVER", "SERVER,POSTGRESQL"})
+    @Tag("short-form")
     void everythingArrives(Kind source, Kind target) {
         String from = create(source);
         String to = create(target);

@@ -9,6 +9,7 @@ import io.ternmq.ReceivedMessage;
 import io.ternmq.TernMQ;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.server.PatientClient;
 import java.io.IOException;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
@@ -52,7 +53,7 @@ class CopyUnderLoadTest {
         private volatile boolean isClosed;
 
         Shop(String address) {
-            mq = TernMQ.open(address);
+            mq = PatientClient.open(address);
             mq.consumer("billing")
                     .on("orders", order -> handled.add(order.text()))
                     .start();
@@ -98,7 +99,7 @@ class CopyUnderLoadTest {
             String to = "tern://" + cluster.nodes();
             var tern = new CommandRun();
             Future<Integer> copy;
-            try (TernMQ target = TernMQ.open(to)) {
+            try (TernMQ target = PatientClient.open(to)) {
                 try (var shop = new Shop(from)) {
                     await().atMost(TestNode.TIMEOUT).until(() -> acknowledged.size() > 100);
                     Process killed = fork("copy", from, to, "--follow");

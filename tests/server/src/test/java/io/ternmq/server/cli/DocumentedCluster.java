@@ -35,7 +35,7 @@ import org.awaitility.core.ConditionFactory;
  * documented ports, 10911 to 13911. Remembers every acknowledged message.
  */
 final class DocumentedCluster implements AutoCloseable {
-    /** Above 0, nodes are processes and procedures are repeated so often; set by {@code bench/soak --cluster}. */
+    /** How often procedures are repeated, or 0 for their short forms; set by {@code bench/soak --cluster}. */
     static final int SOAK_ROUNDS = Integer.getInteger("ternmq.cluster.rounds", 0);
 
     private static final Path DOCS = Path.of("..", "..", "docs");
@@ -45,6 +45,7 @@ final class DocumentedCluster implements AutoCloseable {
 
     private final Path directory;
     private final int shards;
+    private final boolean forks;
     private final List<Integer> ports;
     private final Map<Integer, TestNode> running = new TreeMap<>();
     private final Map<Integer, String> commands = new HashMap<>();
@@ -55,7 +56,23 @@ final class DocumentedCluster implements AutoCloseable {
     private int sequence;
     private String authorization = "";
 
+    /** Returns a cluster whose nodes are processes. */
+    static DocumentedCluster forked(Path directory, int shards) throws IOException {
+        return new DocumentedCluster(directory, shards, true);
+    }
+
+    /** For tests whose long forms kill nodes with SIGKILL. */
+    static DocumentedCluster forkedInSoak(Path directory, int shards) throws IOException {
+        return new DocumentedCluster(directory, shards, SOAK_ROUNDS > 0);
+    }
+
+    /** The nodes run in this JVM. */
     DocumentedCluster(Path directory, int shards) throws IOException {
+        this(directory, shards, false);
+    }
+
+    private DocumentedCluster(Path directory, int shards, boolean forks) throws IOException {
+        this.forks = forks;
         this.directory = directory;
         this.shards = shards;
         this.ports = NodePorts.find(4);
@@ -133,7 +150,7 @@ final class DocumentedCluster implements AutoCloseable {
         List<String> all = arguments(
                 command + (shards > 1 && command.contains("--cluster") ? " --set cluster.shards=" + shards : ""));
         List<String> arguments = all.subList(1, all.size());
-        TestNode node = SOAK_ROUNDS > 0
+        TestNode node = forks
                 ? new TestNode.Forked(arguments, directory.resolve("n" + number + "-" + sequence++ + ".log"))
                 : new TestNode.InProcess(arguments, interrupted);
         running.put(number, node);

@@ -59,6 +59,7 @@ class GrowthTest {
     }
 
     @Test
+    @Tag("short-form")
     void partitionsAreRejectedAndFitAtTheNextStart(@TempDir Path folder) throws Exception {
         storedStateIsRejectedAndFitsAtTheNextStart(HttpGrowth.PARTITIONS, folder);
     }
@@ -110,6 +111,7 @@ class GrowthTest {
     }
 
     @Test
+    @Tag("short-form")
     void grpcConnectionsWithTlsAreChargedWhatTheyTake(@TempDir Path folder) throws Exception {
         tlsConnectionsAreChargedWhatTheyTake(TlsGrowth.connectionsTo("grpc"), folder);
     }
@@ -128,6 +130,7 @@ class GrowthTest {
     }
 
     @Test
+    @Tag("short-form")
     void grantsAreRejectedAndFitAtTheNextStart(@TempDir Path folder) throws Exception {
         accountsAreRejectedAndFitAtTheNextStart(HttpGrowth.GRANTS, folder);
     }
