@@ -182,18 +182,21 @@ abstract class ConsoleScenarios {
         shop.mq().send(Message.to("accounts").orderingGroup("account-7").body("poison"));
         shop.mq().send(Message.to("accounts").orderingGroup("account-7").body("next"));
         Duration lease = Duration.ofMinutes(5);
-        try (var receiver = shop.mq().receiver("ledger", "accounts").ordered().open()) {
-            assertThat(receiver.receive(1, lease)).hasSize(1);
-            page.go(console.page("groups/ledger"));
+        Duration wait = Duration.ofSeconds(WAIT_S_MAX);
+        try (var receiver = shop.mq().receiver("teller", "accounts").ordered().open()) {
+            assertThat(receiver.receive(1, lease, wait)).hasSize(1);
+            // A database counts a message as waiting once a receive has passed over it.
+            assertThat(receiver.receive(1, lease, Duration.ofSeconds(1))).isEmpty();
+            page.go(console.page("groups/teller"));
             page.sees("Blocked keys");
             page.sees("account-7");
             page.click("Skip");
             page.click("Skip 1 message");
             page.sees("Skipped 1 message");
-            assertThat(receiver.receive(1, lease).get(0).message().text()).isEqualTo("next");
+            assertThat(receiver.receive(1, lease, wait).get(0).message().text()).isEqualTo("next");
             page.leave();
         }
-        shop.mq().admin().deleteGroup("ledger");
+        shop.mq().admin().deleteGroup("teller");
         shop.mq().admin().deleteTopic("accounts");
     }
 
