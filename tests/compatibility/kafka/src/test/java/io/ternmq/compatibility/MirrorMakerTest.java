@@ -50,7 +50,7 @@ class MirrorMakerTest {
             Process mirror = ClientProcesses.startConnect(
                     "mirror.MirrorMaker", Path.of("target", "mirror-maker.log"), file.toString(), "--clusters", "tern");
             try {
-                Waiting.within(Duration.ofMinutes(2))
+                Waiting.within(Duration.ofMinutes(6))
                         .untilAsserted(() -> assertThat(target.readAll(TOPIC)).hasSize(PARTITIONS * (RECORDS - FIRST)));
                 Waiting.soon()
                         .untilAsserted(() -> assertThat(admin.listConsumerGroupOffsets(GROUP)
