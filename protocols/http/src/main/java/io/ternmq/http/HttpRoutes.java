@@ -196,7 +196,7 @@ final class HttpRoutes {
             }
         } catch (RejectedException rejected) {
             boolean isAnonymous =
-                    rejected.errorCode() == ErrorCode.UNAUTHENTICATED && request.getHeader("Authorization") == null;
+                    rejected.errorCode() == ErrorCode.UNAUTHENTICATED && !access.authenticator.hasToken(request);
             problem(context, isAnonymous ? access.authenticator.authenticationRequired() : Problem.of(rejected));
         } catch (ProblemException invalid) {
             problem(context, invalid.problem());

@@ -30,9 +30,8 @@ public final class HttpAuthenticator {
 
     /** Authenticates a request; rejects an unknown token. */
     public CallerIdentity authenticate(HttpServerRequest request, HostAddress from) {
-        String authorization = request.getHeader("Authorization");
-        if (authorization != null && authorization.startsWith(BEARER)) {
-            Principal principal = authenticateBearer(from, authorization);
+        if (hasToken(request)) {
+            Principal principal = authenticateBearer(from, request.getHeader("Authorization"));
             return new CallerIdentity(() -> authentication.current(principal), principal.name());
         }
         SessionCookies.Session session = cookies.find(request);
@@ -42,6 +41,12 @@ public final class HttpAuthenticator {
         return session.isUser()
                 ? user(session.name())
                 : new CallerIdentity(() -> serverToken == null ? anonymous() : Principal.OWNER, session.name());
+    }
+
+    /** Other schemes, such as Basic, are ignored, because they may be meant for a proxy in front of the server. */
+    public boolean hasToken(HttpServerRequest request) {
+        String authorization = request.getHeader("Authorization");
+        return authorization != null && authorization.startsWith(BEARER);
     }
 
     private CallerIdentity user(String name) {
@@ -78,7 +83,8 @@ public final class HttpAuthenticator {
                 "Authentication required",
                 "Authorization: missing or invalid (expected: 'Bearer TOKEN', with "
                         + (authentication.isRequired()
-                                ? "the token of a user" + (serverToken == null ? "" : ", or " + serverTokenHint)
+                                ? "the token of a user from 'tern token create'"
+                                        + (serverToken == null ? "" : ", or " + serverTokenHint)
                                 : serverTokenHint)
                         + ")");
     }

@@ -91,6 +91,18 @@ class SecretRotationTest {
     }
 
     @Test
+    void basicAuthenticationIsToldToUseAToken() throws Exception {
+        var request = server.request("GET", "/topics", "").header("Authorization", "Basic c2hvcDpzZWNyZXQ=");
+
+        var response = server.userHttp.send(request.build(), BodyHandlers.ofString());
+
+        assertThat(response.statusCode()).isEqualTo(401);
+        assertThat(response.body())
+                .contains("Bearer TOKEN", "tern token create")
+                .doesNotContain("c2hvcD");
+    }
+
+    @Test
     void aSessionOfTheOldSecretEndsWithTheOverlap() throws Exception {
         try (var scene = new Scene(server, Scene.Right.GRANTED)) {
             rotate(scene);
