@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param sealedSecret the signing secret of applications, encrypted by {@link SecretBox}; null if there is none
  * @param grants permissions in addition to the role
  * @param secretChanges how often the secret has changed; a login by secret remembers this count
- * @param previous the secret that the last change replaced, if that change was a rotation
+ * @param previous the secret that the last change replaced; kept after it expires, to tell its clients from guessers
  * @param acls the ACLs as Kafka's clients wrote them, for the grants that were made from ACLs
  * @param scram at most one for each hash function; empty if there is a secret
  */

@@ -170,7 +170,10 @@ public final class AccountRecords {
                     : new RejectedException(
                             ErrorCode.ILLEGAL, "user: " + prepared.name + " (expected: one that does not exist yet)");
         }
-        return put(edit, prepared, before, null);
+        String old = before == null ? null : before.sealedSecret();
+        boolean keepsOld = prepared.box != null && edit.featureLevel().isAtLeast(FeatureLevel.V0_2);
+        // Expires at time 0, so that a node whose clock is behind rejects it too.
+        return put(edit, prepared, before, old != null && keepsOld ? new Account.PreviousSecret(old, 0) : null);
     }
 
     /** Replaces a user's secret, and keeps the old one valid for the overlap. A repeat does not extend the overlap. */

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.naming.InvalidNameException;
@@ -135,13 +136,15 @@ public final class Authentication implements Authenticator {
         }
         loginThrottle.admit(from, name);
         retryUnreadableSecret(name);
-        List<UserSecret> secrets = validSecrets(find(name));
+        CachedUser user = find(name);
+        List<UserSecret> secrets = validSecrets(user);
         for (int i = 0; i < secrets.size(); i++) {
             if (secrets.get(i).hasSigned(signature, content)) {
                 loginThrottle.succeeded(from, name);
                 return secrets.get(i).principal();
             }
         }
+        rejectIfExpired(from, name, user, secret -> secret.hasSigned(signature, content));
         throw failed(
                 from,
                 name,
@@ -162,7 +165,7 @@ public final class Authentication implements Authenticator {
                         (user == null ? "" : credentials(user.account) + user.secrets.size()) + password))
                 .getLong();
         if (loginThrottle.isRepeated(from, name, digest)) {
-            throw new RejectedException(ErrorCode.UNAUTHENTICATED, WRONG_PASSWORD);
+            throw new RejectedException(ErrorCode.UNAUTHENTICATED, passwordProblem(name, user, password));
         }
         loginThrottle.admit(from, name);
         for (UserSecret secret : validSecrets(user)) {
@@ -175,7 +178,29 @@ public final class Authentication implements Authenticator {
             loginThrottle.succeeded(from, name);
             return user.principal();
         }
-        throw failed(from, name, digest, WRONG_PASSWORD);
+        throw failed(from, name, digest, passwordProblem(name, user, password));
+    }
+
+    private String passwordProblem(String name, @Nullable CachedUser user, String password) {
+        UserSecret expired = expiredSecret(user);
+        return expired != null && expired.matches(password) ? secretExpired(name) : WRONG_PASSWORD;
+    }
+
+    /**
+     * Signatures and proofs differ each time, so the throttle would take a forgotten client for one that guesses, and
+     * block the new secret too.
+     */
+    private void rejectIfExpired(
+            HostAddress from, String name, @Nullable CachedUser user, Predicate<UserSecret> isProved) {
+        UserSecret expired = expiredSecret(user);
+        if (expired != null && isProved.test(expired)) {
+            loginThrottle.usedExpiredSecret(from, name);
+            throw new RejectedException(ErrorCode.UNAUTHENTICATED, secretExpired(name));
+        }
+    }
+
+    private static String secretExpired(String name) {
+        return "this secret of user '" + name + "' has expired (expected: the user's new secret)";
     }
 
     /** Returns whether a login with the user's right password would take the slow hash. Does not block. */
@@ -208,6 +233,7 @@ public final class Authentication implements Authenticator {
                 return accepted(from, secret.principal(), signature);
             }
         }
+        rejectIfExpired(from, name, user, secret -> secret.verify(proof) != null);
         throw failed(
                 from,
                 name,
@@ -281,8 +307,11 @@ public final class Authentication implements Authenticator {
         CachedUser user = find(login.name());
         Principal.TokenLogin token = login.token();
         Long secret = login.secretChanges();
-        if (user == null || (token != null && !isValid(token)) || (secret != null && !isValid(user.account, secret))) {
+        if (user == null || (token != null && !isValid(token))) {
             return Principal.UNAUTHENTICATED;
+        }
+        if (secret != null && !isValid(user.account, secret)) {
+            return Principal.SECRET_EXPIRED;
         }
         Principal now = user.principal();
         if (now.hasSameVersion(login)) {
@@ -302,8 +331,13 @@ public final class Authentication implements Authenticator {
         if (user == null) {
             return List.of();
         }
-        boolean hasExpired = user.secrets.size() > 1 && user.account.previousAt(clock.time()) == null;
-        return hasExpired ? user.currentSecret : user.secrets;
+        return expiredSecret(user) == null ? user.secrets : user.currentSecret;
+    }
+
+    private @Nullable UserSecret expiredSecret(@Nullable CachedUser user) {
+        return user != null && user.secrets.size() > 1 && user.account.previousAt(clock.time()) == null
+                ? user.secrets.get(1)
+                : null;
     }
 
     /** A higher count than the account's comes from a node that is ahead of this one. */

@@ -98,13 +98,7 @@ public final class LoginThrottle {
     synchronized void failed(HostAddress from, String name, boolean isOfUser, long digest) {
         HostAddress address = from.withoutPort();
         long nowMs = clock.time();
-        if (records.size() >= COUNT_MAX) {
-            evict(nowMs);
-        }
-        isEmpty = false;
-        History record = history(new Source(address, name), nowMs);
-        record.unreported++;
-        record.isOfUser = isOfUser;
+        History record = addToReport(new Source(address, name), isOfUser, nowMs);
         if (record.isWrong(digest)) {
             return; // a concurrent attempt with the same password
         }
@@ -121,6 +115,22 @@ public final class LoginThrottle {
             int doublings = Math.min(record.failures - FREE_BY_NAME - 1, 10);
             record.blockedUntilMs = nowMs + Math.min(BACKOFF_MS_MAX, BACKOFF_MS_MIN << doublings);
         }
+    }
+
+    /** Records a failure that is no guess. It neither extends a backoff nor lifts one. */
+    synchronized void usedExpiredSecret(HostAddress from, String name) {
+        History unused = addToReport(new Source(from.withoutPort(), name), true, clock.time());
+    }
+
+    private History addToReport(Source source, boolean isOfUser, long nowMs) {
+        if (records.size() >= COUNT_MAX) {
+            evict(nowMs);
+        }
+        isEmpty = false;
+        History record = history(source, nowMs);
+        record.unreported++;
+        record.isOfUser = isOfUser;
+        return record;
     }
 
     private History history(Source source, long nowMs) {

@@ -72,7 +72,8 @@ public interface Authenticator {
      * Returns an up-to-date principal for an earlier login, with the user's current rights.
      *
      * @return {@link Principal#UNAUTHENTICATED} if the user was disabled or deleted (even if the name is in use again), if the login's
-     *     token or secret is no longer valid, or if the login was anonymous and the server now requires one
+     *     token is no longer valid, or if the login was anonymous and the server now requires one;
+     *     {@link Principal#SECRET_EXPIRED} if its secret is no longer valid
      */
     Principal current(Principal login);
 

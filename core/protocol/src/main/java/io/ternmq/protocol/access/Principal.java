@@ -36,6 +36,9 @@ public final class Principal {
     /** An unauthenticated client while authentication is required. Has no permissions. */
     public static final Principal UNAUTHENTICATED = new Principal("", 0, Role.APPLICATION, List.of());
 
+    /** Like {@link #UNAUTHENTICATED}, for a client whose secret has expired since it logged in. */
+    public static final Principal SECRET_EXPIRED = new Principal("", 0, Role.APPLICATION, List.of());
+
     /** Permissions are cached for up to this many names, and computed on each call beyond that. */
     private static final int CACHED_MAX = 4_096;
 
@@ -148,7 +151,7 @@ public final class Principal {
 
     /** Returns whether the caller is authenticated, or authentication is not required. */
     public boolean isAuthenticated() {
-        return this != UNAUTHENTICATED;
+        return this != UNAUTHENTICATED && this != SECRET_EXPIRED;
     }
 
     /** Returns whether the role allows sending to and receiving from every topic. */
@@ -468,10 +471,12 @@ public final class Principal {
                 : unauthenticated();
     }
 
-    private static RejectedException unauthenticated() {
+    private RejectedException unauthenticated() {
         return new RejectedException(
                 ErrorCode.UNAUTHENTICATED,
-                "no login (expected: the name and secret of a user, since this server has users)");
+                this == SECRET_EXPIRED
+                        ? "the secret of this login has expired (expected: the user's new secret)"
+                        : "no login (expected: the name and secret of a user, since this server has users)");
     }
 
     @Override

@@ -135,7 +135,9 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     }
 
     String loginAdvice() {
-        return loginAdvice;
+        return principal == Principal.SECRET_EXPIRED
+                ? "the secret that user '" + login.name() + "' logged in with has expired"
+                : loginAdvice;
     }
 
     /** Passes the next request to the handler as bare bytes, as SASL needs after version 0 of its handshake. */
