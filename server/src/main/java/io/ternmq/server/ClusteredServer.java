@@ -323,7 +323,7 @@ public final class ClusteredServer implements AutoCloseable {
     }
 
     /** Returns whether this node has caught up and serves clients, directly or by proxy, like {@code /health/ready}. */
-    boolean isReady() {
+    public boolean isReady() {
         NodeHttp nodeHttp = http;
         return nodeHttp != null && nodeHttp.isCaughtUp() && shards.stream().anyMatch(NodeShard::isReady);
     }

@@ -51,6 +51,11 @@ public final class StopSignal implements AutoCloseable {
         signalled.await();
     }
 
+    /** Returns whether the signal has arrived within the timeout. */
+    public boolean await(long timeoutMs) throws InterruptedException {
+        return signalled.await(timeoutMs, TimeUnit.MILLISECONDS);
+    }
+
     /** The shutdown hook; the process exits when it returns. */
     private void stop() {
         stopped = true;

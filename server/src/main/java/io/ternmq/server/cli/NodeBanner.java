@@ -16,15 +16,24 @@ final class NodeBanner {
 
     private final NodeConfig config;
     private final int kafkaPort;
+    private final boolean isReady;
 
-    NodeBanner(NodeConfig config, int kafkaPort) {
+    NodeBanner(NodeConfig config, int kafkaPort, boolean isReady) {
+        this.isReady = isReady;
         this.kafkaPort = kafkaPort;
         this.config = config;
     }
 
+    static String headline(boolean isReady) {
+        return "TernMQ " + Version.current()
+                + (isReady
+                        ? " is ready, a node of a cluster"
+                        : " has started, and waits to reach its cluster's leaders and catch up");
+    }
+
     String text() {
         List<Integer> ports = config.cluster().ports();
-        var lines = new StringBuilder("TernMQ " + Version.current() + " is ready, a node of a cluster\n");
+        var lines = new StringBuilder(headline(isReady)).append('\n');
         lines.append("  clients   ").append(at(ports.get(0))).append('\n');
         lines.append("  node      ").append(config.cluster().own()).append('\n');
         if (ports.get(GRPC) > 0) {
@@ -62,6 +71,7 @@ final class NodeBanner {
             fields.put("kafka", at(kafkaPort));
         }
         fields.put("data", dataDirectory().toString());
+        fields.put("ready", isReady);
         return JsonText.line(fields);
     }
 

@@ -8,19 +8,24 @@ import java.io.IOException;
 
 /** {@code tern server} for a cluster node. A separate class, so that a standalone server loads no cluster classes. */
 final class NodeCommand {
+    private static final long POLL_MS = 100;
 
     private NodeCommand() {}
 
     static int serve(ServerArguments parsed, Console console) throws IOException {
         try (var signal = new StopSignal()) {
             try (ClusteredServer server = ClusteredServer.start(parsed.settings(), signal::isStopped)) {
-                var readiness = new NodeBanner(server.config(), server.kafkaPort());
+                boolean isReady = server.isReady();
+                var readiness = new NodeBanner(server.config(), server.kafkaPort(), isReady);
                 console.out().println(parsed.json() ? readiness.json() : readiness.text());
                 console.out().flush();
                 var unused = server.failure().thenAccept(reason -> {
                     console.err().println("tern server: this node cannot continue: " + reason);
                     signal.fail();
                 });
+                if (!isReady && !parsed.json()) {
+                    announceWhenReady(server, signal, console);
+                }
                 signal.await();
             } catch (IOException e) {
                 // After a stop signal, the exception only means that the node was stopped while it was still joining
@@ -34,5 +39,16 @@ final class NodeCommand {
             Thread.currentThread().interrupt();
         }
         return ExitStatus.OK;
+    }
+
+    private static void announceWhenReady(ClusteredServer server, StopSignal signal, Console console)
+            throws InterruptedException {
+        while (!signal.await(POLL_MS)) {
+            if (server.isReady()) {
+                console.out().println(NodeBanner.headline(true));
+                console.out().flush();
+                return;
+            }
+        }
     }
 }

@@ -35,7 +35,20 @@ class NodeBannerTest {
         assertThat(banner("mqtt.enabled=false").text()).doesNotContain("  MQTT  ");
     }
 
+    @Test
+    void saysReadyOnlyIfTheNodeIs() {
+        NodeBanner waiting = banner("mqtt.enabled=false", false);
+
+        assertThat(waiting.text()).contains("has started, and waits").doesNotContain("is ready");
+        assertThat(waiting.json()).containsPattern("\"ready\": ?false");
+        assertThat(banner("mqtt.enabled=false", true).text()).contains("is ready");
+    }
+
     private static NodeBanner banner(String setting) {
+        return banner(setting, true);
+    }
+
+    private static NodeBanner banner(String setting, boolean isReady) {
         var node = new NodeAddress("127.0.0.1", 10911);
         var cluster = new ClusterSettings(
                 node,
@@ -50,6 +63,7 @@ class NodeBannerTest {
                 "");
         return new NodeBanner(
                 new NodeConfig(ServerArguments.parse(List.of("--set", setting)).settings(), cluster, "127.0.0.1"),
-                9092);
+                9092,
+                isReady);
     }
 }

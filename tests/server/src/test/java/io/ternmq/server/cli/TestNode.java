@@ -118,7 +118,10 @@ interface TestNode {
 
         @Override
         public void awaitReady() throws IOException {
-            await().atMost(TIMEOUT).until(() -> !process.isAlive() || output().contains("is ready"));
+            await().atMost(TIMEOUT)
+                    .until(() -> !process.isAlive()
+                            || output().contains("is ready")
+                            || output().contains("has started, and waits"));
             if (!process.isAlive()) {
                 throw new IOException("exit status " + process.exitValue() + ": " + output());
             }
