@@ -271,8 +271,7 @@ final class RequestPipeline {
 
     private void write(ByteBuf response) {
         int bytes = response.readableBytes();
-        ByteBuf frame =
-                channel.alloc().ioBuffer(Integer.BYTES + bytes).writeInt(bytes).writeBytes(response);
+        ByteBuf frame = ResponseFrames.copyOf(response, channel.alloc());
         response.release();
         connection.memory().hold(bytes);
         channel.write(frame).addListener(written -> connection.memory().release(bytes));
