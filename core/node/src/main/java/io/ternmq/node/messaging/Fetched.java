@@ -15,7 +15,7 @@ public record Fetched(List<Part> parts) {
      *
      * @param result has the offset at which to continue. Its offset range begins at the log start offset, and is
      *     {@link Messaging#NONE} after an error
-     * @param records for {@link io.ternmq.protocol.message.BatchedRecords}; must not be modified
+     * @param records for {@link io.ternmq.protocol.message.BatchedRecords}; the caller owns the array
      * @param error why the partition cannot be read; null if it can
      * @param detail describes the error
      */

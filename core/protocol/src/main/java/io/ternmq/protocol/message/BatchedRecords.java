@@ -36,6 +36,17 @@ public final class BatchedRecords {
         this.view = new UnsafeBuffer(bytes);
     }
 
+    /** Returns whether there are records, and each is a {@link #storedBatch}. */
+    public static boolean areStoredBatches(byte[] bytes) {
+        var records = new BatchedRecords(bytes);
+        while (records.next()) {
+            if (records.storedBatch() == null) {
+                return false;
+            }
+        }
+        return bytes.length > 0;
+    }
+
     /** Advances to the next message; returns false if there is none. */
     public boolean next() {
         if (next == bytes.length) {
@@ -50,6 +61,9 @@ public final class BatchedRecords {
         int length = view.getInt(next + MessageRecordLayout.TOTAL_SIZE, ByteOrder.BIG_ENDIAN);
         base.wrap(view, next, length);
         offset = base.queueOffset();
+        if (base.isBatch()) {
+            return next + length;
+        }
         bornTimestamp = base.bornTimestamp();
         sysFlag = base.sysFlag();
         propertiesIndex = base.propertiesIndex();
@@ -60,7 +74,10 @@ public final class BatchedRecords {
         return next + length;
     }
 
-    /** Returns the current record if it is a {@link io.ternmq.protocol.batch.StoredBatch}, otherwise null. */
+    /**
+     * Returns the current record if it is a {@link io.ternmq.protocol.batch.StoredBatch}, otherwise null. Of the other
+     * accessors, only {@link #offset} applies to a batch.
+     */
     public @Nullable MessageRecord storedBatch() {
         return base.isBatch() ? base : null;
     }

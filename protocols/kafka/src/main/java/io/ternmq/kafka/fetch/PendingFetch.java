@@ -249,8 +249,9 @@ final class PendingFetch {
         if (nextOffset <= offset || (encodedBytes > 0 && lengthMax < BatchEncoder.CONTROL_BATCH_BYTES)) {
             return ByteBuffer.allocate(0);
         }
-        var batch = new BatchEncoder(
-                offset, part.records().length, topics.directory().isCompacted(position.topic()));
+        BatchEncoder batch = exchange.version() >= ZSTD_VERSION && BatchedRecords.areStoredBatches(part.records())
+                ? BatchEncoder.inPlace(offset, part.records())
+                : new BatchEncoder(offset, part.records().length, topics.directory().isCompacted(position.topic()));
         batch.limit(lengthMax, encodedBytes == 0);
         for (var messages = new BatchedRecords(part.records()); messages.next(); ) {
             long first = Math.max(offset, messages.offset());

@@ -78,9 +78,21 @@ public final class BatchEncoder {
      * @param isCompacted whether the topic is compacted, so that another protocol's empty body is a tombstone
      */
     public BatchEncoder(long baseOffset, int bytesExpected, boolean isCompacted) {
+        this(baseOffset, new byte[BatchLayout.RECORDS + RECORD_OVERHEAD_BYTES + bytesExpected], isCompacted);
+    }
+
+    private BatchEncoder(long baseOffset, byte[] out, boolean isCompacted) {
         this.isCompacted = isCompacted;
         this.baseOffset = baseOffset;
-        this.out = new byte[BatchLayout.RECORDS + RECORD_OVERHEAD_BYTES + bytesExpected];
+        this.out = out;
+    }
+
+    /**
+     * Returns an encoder that overwrites its input, which must be one or more stored batches. Only {@link #addStored}
+     * may add them, in order. Each loses its record's header, so the output never reaches the next one.
+     */
+    public static BatchEncoder inPlace(long baseOffset, byte[] storedBatches) {
+        return new BatchEncoder(baseOffset, storedBatches, false);
     }
 
     /** Returns a batch that ends before {@code nextOffset}, and has only a commit marker of no producer. */
@@ -182,11 +194,12 @@ public final class BatchEncoder {
         if (count > 0) {
             writeHeader(length, stored.queueOffset());
         }
+        baseOffset = StoredBatch.endOffset(stored); // before the copy may overwrite the record
+        length = at;
         reserve(bytes + HEADER_BYTES);
         stored.buffer().getBytes(stored.bodyIndex(), out, at, bytes);
         start = at + bytes;
         length = start + HEADER_BYTES;
-        baseOffset = StoredBatch.endOffset(stored);
         baseTimestamp = NONE;
         maxTimestamp = NONE;
         count = 0;
