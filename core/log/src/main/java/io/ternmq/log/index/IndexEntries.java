@@ -108,6 +108,15 @@ public final class IndexEntries {
         return skippedCount;
     }
 
+    /** Counts the messages from entry {@code begin} on whose positions ascend by one, as those of a batch do. */
+    int countConsecutive(int begin, long firstPosition) {
+        int end = begin;
+        while (end < count && sizes[end] != 0 && positions[end] == firstPosition + end - begin) {
+            end++;
+        }
+        return end - begin;
+    }
+
     void begin(long offset) {
         firstOffset = offset;
         skippedCount = 0;

@@ -298,16 +298,13 @@ public final class QueueIndex implements AutoCloseable {
         long baseOffset = entries.offset(i) - entries.indexInRecord(i);
         long position = entries.recordPosition(i);
         int count = entries.countInRecord(i);
-        for (int done = 0; count > 1 && done < count; ) {
+        int done = entries.indexInRecord(i) == 0 ? entries.countConsecutive(i, position) : 0;
+        while (count > 1 && done < count) {
             int copied = views.copyWithTrimmed(queueNo, baseOffset + done, count - done, scratch);
-            for (int k = 0; k < copied; k++) {
-                if (scratch.indexedSize(k) == 0 || scratch.position(k) != position + done++) {
-                    return false;
-                }
-            }
-            if (copied == 0) {
+            if (copied == 0 || scratch.countConsecutive(0, position + done) < copied) {
                 return false;
             }
+            done += copied;
         }
         return true;
     }
