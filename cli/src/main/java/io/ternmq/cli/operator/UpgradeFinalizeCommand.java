@@ -32,7 +32,8 @@ final class UpgradeFinalizeCommand extends LeafCommand {
     @Override
     public Integer call() throws IOException {
         return server.administer(context, admin -> {
-            int wanted = level != null ? level : admin.cluster().upgradeStatus().newestLevel();
+            int newest = UpgradeStatusCommand.status(admin.cluster()).newestLevel();
+            int wanted = level != null ? level : newest;
             boolean isChanged = admin.cluster().finalizeUpgrade(wanted);
             return printResult(
                     Map.of("level", wanted, "changed", isChanged),

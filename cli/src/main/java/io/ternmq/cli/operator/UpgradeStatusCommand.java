@@ -1,5 +1,8 @@
 package io.ternmq.cli.operator;
 
+import java.util.stream.Collectors;
+import io.ternmq.admin.ClusterAdmin;
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.ClusterAdmin.UpgradeStatus;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.LeafCommand;
@@ -27,7 +30,7 @@ final class UpgradeStatusCommand extends LeafCommand {
     @Override
     public Integer call() throws IOException {
         return server.administer(context, admin -> {
-            UpgradeStatus status = admin.cluster().upgradeStatus();
+            UpgradeStatus status = status(admin.cluster());
             return printResult(
                     Map.of("level", status.level(), "newestLevel", status.newestLevel()),
                     "feature level " + status.level()
@@ -35,5 +38,28 @@ final class UpgradeStatusCommand extends LeafCommand {
                                     ? ", the newest"
                                     : "; 'tern upgrade finalize' raises it to " + status.newestLevel()));
         });
+    }
+
+    /** A leader of version 0.1 only says that it does not know the operation, so this adds the nodes' versions. */
+    static UpgradeStatus status(ClusterAdmin cluster) {
+        try {
+            return cluster.upgradeStatus();
+        } catch (AdminException rejected) {
+            if (!rejected.detail().contains("operation: cluster.upgradeStatus")) {
+                throw rejected;
+            }
+            throw AdminException.unsupported("version 0.1 has no feature levels; upgrade every node first"
+                    + cluster.nodes().stream()
+                            .map(node -> ". " + node.address() + version(cluster, node.address()))
+                            .collect(Collectors.joining()));
+        }
+    }
+
+    private static String version(ClusterAdmin cluster, String address) {
+        try {
+            return " runs " + cluster.inspect(address).version();
+        } catch (AdminException unknown) {
+            return ": " + unknown.detail();
+        }
     }
 }

@@ -120,6 +120,12 @@ class UpgradeCommandTest {
             await().atMost(TestNode.TIMEOUT).untilAsserted(() -> tern.succeed("pub orders --body before"));
             await().atMost(TestNode.TIMEOUT).untilAsserted(() -> {
                 int unused = tern.alone(
+                        "cluster", "transfer", "127.0.0.1:" + ports.get(2), "--node", "127.0.0.1:" + ports.get(0));
+                tern.fail("upgrade finalize");
+                assertThat(tern.err()).contains("upgrade every node first", ports.get(2) + " runs 0.1");
+            });
+            await().atMost(TestNode.TIMEOUT).untilAsserted(() -> {
+                int unused = tern.alone(
                         "cluster", "transfer", "127.0.0.1:" + ports.get(0), "--node", "127.0.0.1:" + ports.get(0));
                 tern.fail("upgrade finalize");
                 assertThat(tern.err()).contains(ports.get(2) + " runs an earlier version");
