@@ -10,6 +10,7 @@ import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.SendListener;
 import io.ternmq.engine.StaleRouteException;
 import io.ternmq.runtime.message.Awaiting;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -317,6 +318,11 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
             return;
         }
         Duration backOff = partition == null ? LOOKUP_BACK_OFF : BACK_OFF.multipliedBy(1L << Math.min(attempt - 1, 10));
+        if (partition != null
+                && cause instanceof UnavailableException
+                && cause.getCause() instanceof ConnectException) {
+            attempt--;
+        }
         if (isRetriable(cause) && hasAttemptsLeft() && !wouldTimeOut(backOff)) {
             exclude(partition);
             if (place != null) {
@@ -378,8 +384,8 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
     }
 
     /**
-     * Returns whether another attempt is allowed. A failed route lookup does not count as an attempt, so during a
-     * server restart only the timeout limits the retries.
+     * Returns whether another attempt is allowed. A failed route lookup or connection does not count as an attempt, so
+     * during a server restart or an election only the timeout limits the retries.
      */
     private boolean hasAttemptsLeft() {
         return attempt < plan.attempts() && plan.attempts() > 1;
@@ -398,7 +404,7 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
     }
 
     private void exclude(@Nullable Partition partition) {
-        if (partition != null) {
+        if (partition != null && (failed == null || !failed.contains(partition))) {
             List<Partition> excluded = failed == null ? new ArrayList<>() : new ArrayList<>(failed);
             excluded.add(partition);
             failed = excluded;

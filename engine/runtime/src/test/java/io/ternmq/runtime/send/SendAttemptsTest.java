@@ -17,6 +17,7 @@ import io.ternmq.UnavailableException;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.runtime.StandInEngine;
 import io.ternmq.runtime.message.Awaiting;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -71,6 +72,21 @@ class SendAttemptsTest {
         assertThat(engine.sent.get(1).message().id())
                 .isEqualTo(engine.sent.get(0).message().id());
         assertThat(send).isCompletedWithValue(answer(1));
+    }
+
+    /** The other nodes name a stopped leader until they have elected the next one. */
+    @Test
+    void refusedConnectionsAreRetriedUntilTheTimeout() {
+        var refused = new UnavailableException("cannot connect", new ConnectException("Connection refused"));
+        CompletableFuture<SendReceipt> send = send("m");
+        for (int i = 0; i < 10; i++) {
+            engine.sent.get(i).answer().completeExceptionally(refused);
+            assertThat(send).isNotDone();
+            engine.scheduled.remove().run();
+        }
+        nowNs += plan.timeout().toNanos();
+        engine.sent.get(10).answer().completeExceptionally(refused);
+        assertThat(failure(send)).isSameAs(refused);
     }
 
     @ParameterizedTest
