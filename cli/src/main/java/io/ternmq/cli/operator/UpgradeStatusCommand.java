@@ -1,14 +1,14 @@
 package io.ternmq.cli.operator;
 
-import java.util.stream.Collectors;
-import io.ternmq.admin.ClusterAdmin;
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.ClusterAdmin;
 import io.ternmq.admin.ClusterAdmin.UpgradeStatus;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.LeafCommand;
 import io.ternmq.cli.command.ServerOptions;
 import java.io.IOException;
 import java.util.Map;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

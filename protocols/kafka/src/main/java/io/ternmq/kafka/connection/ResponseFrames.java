@@ -15,11 +15,13 @@ final class ResponseFrames {
     static ByteBuf copyOf(ByteBuf response, ByteBufAllocator allocator) {
         int bytes = response.readableBytes();
         int firstBytes = Math.min(bytes, PIECE_BYTES - Integer.BYTES);
-        ByteBuf first = allocator.ioBuffer(Integer.BYTES + firstBytes).writeInt(bytes).writeBytes(response, firstBytes);
+        ByteBuf first =
+                allocator.ioBuffer(Integer.BYTES + firstBytes).writeInt(bytes).writeBytes(response, firstBytes);
         if (firstBytes == bytes) {
             return first;
         }
-        CompositeByteBuf frame = allocator.compositeDirectBuffer(Integer.MAX_VALUE).addComponent(true, first);
+        CompositeByteBuf frame =
+                allocator.compositeDirectBuffer(Integer.MAX_VALUE).addComponent(true, first);
         try {
             while (response.isReadable()) {
                 int pieceBytes = Math.min(response.readableBytes(), PIECE_BYTES);

@@ -251,7 +251,8 @@ final class PendingFetch {
         }
         BatchEncoder batch = exchange.version() >= ZSTD_VERSION && BatchedRecords.areStoredBatches(part.records())
                 ? BatchEncoder.inPlace(offset, part.records())
-                : new BatchEncoder(offset, part.records().length, topics.directory().isCompacted(position.topic()));
+                : new BatchEncoder(
+                        offset, part.records().length, topics.directory().isCompacted(position.topic()));
         batch.limit(lengthMax, encodedBytes == 0);
         for (var messages = new BatchedRecords(part.records()); messages.next(); ) {
             long first = Math.max(offset, messages.offset());
