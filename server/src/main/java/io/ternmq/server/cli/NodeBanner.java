@@ -37,7 +37,7 @@ final class NodeBanner {
         lines.append("  clients   ").append(at(ports.get(0))).append('\n');
         lines.append("  node      ").append(config.cluster().own()).append('\n');
         if (ports.get(GRPC) > 0) {
-            lines.append("  gRPC      ").append(at(ports.get(GRPC))).append(", with TLS or without\n");
+            lines.append("  gRPC      ").append(at(ports.get(GRPC))).append('\n');
         }
         if (ports.get(HTTP) > 0) {
             lines.append("  HTTP      http://").append(at(ports.get(HTTP))).append("/\n");

@@ -33,7 +33,7 @@ final class ServerBanner {
         lines.append("  broker    ").append(at(server.brokerPort()));
         lines.append(" and ").append(server.brokerPort() - 2).append('\n');
         if (server.grpcPort() > 0) {
-            lines.append("  gRPC      ").append(at(server.grpcPort())).append(", with TLS or without\n");
+            lines.append("  gRPC      ").append(at(server.grpcPort())).append('\n');
         }
         if (!server.httpPorts().isEmpty()) {
             lines.append("  HTTP      ").append(httpAddresses()).append('\n');

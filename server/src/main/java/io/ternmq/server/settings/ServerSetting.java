@@ -149,7 +149,7 @@ public final class ServerSetting {
             "tls.required",
             new YesNo(),
             "false",
-            "Whether TLS is required for RocketMQ and Kafka clients, and for HTTP clients on other machines. "
+            "Whether TLS is required for the clients of every protocol, except HTTP clients on this machine. "
                     + "Otherwise both TLS and plaintext are accepted.");
 
     public static final Setting<String> TLS_CLIENT_AUTHORITIES = define(

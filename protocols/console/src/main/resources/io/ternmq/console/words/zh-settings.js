@@ -18,7 +18,7 @@ export default {
   'access.key-file': '用于加密用户密钥的密钥文件，在首次保存用户密钥或告警渠道时创建。集群的所有节点必须使用同一密钥。留空则为 data.dir 中的 access.key。',
   'tls.certificate': '服务器 TLS 证书及其证书链的 PEM 文件，变更后自动重新加载。留空则每次启动时生成自签名证书。',
   'tls.key': 'tls.certificate 的私钥文件，PEM（PKCS#8）格式，不带密码。',
-  'tls.required': '是否要求 RocketMQ、Kafka 客户端和其他机器上的 HTTP 客户端使用 TLS。否则 TLS 和明文都接受。',
+  'tls.required': '是否要求所有协议的客户端使用 TLS（本机的 HTTP 客户端除外）。否则 TLS 和明文都接受。',
   'tls.client-authorities': '用于验证客户端证书的 CA 证书 PEM 文件。设置后，TLS 客户端必须出示证书（双向 TLS），除非 tls.*-client-auth 为其监听端口另作规定。需要同时设置 tls.certificate。',
   'tls.remoting-client-auth': 'Remoting 客户端和 tern 使用 TLS 时是否需要证书。仅在设置了 tls.client-authorities 时生效。',
   'tls.grpc-client-auth': 'gRPC 客户端使用 TLS 时是否需要证书。仅在设置了 tls.client-authorities 时生效。',
