@@ -42,6 +42,11 @@ final class KafkaThroughputClient implements ThroughputClient {
     public void createTopic(String topic) throws InterruptedException, ExecutionException {
         var created = new NewTopic(topic, Optional.of(PARTITIONS), Optional.empty());
         admin.createTopics(List.of(created)).all().get();
+        // Waits for the leaders. A batch that Kafka rejects meanwhile can be retried until it expires.
+        try (var consumer = new KafkaConsumer<>(
+                Map.<String, Object>of(SERVERS, address), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            var unused = consumer.endOffsets(partitions(topic));
+        }
         var earliest =
                 new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
         admin.incrementalAlterConfigs(
@@ -75,11 +80,15 @@ final class KafkaThroughputClient implements ThroughputClient {
                 Map.<String, Object>of(SERVERS, address, "auto.offset.reset", "earliest", "fetch.max.wait.ms", "10"),
                 new ByteArrayDeserializer(),
                 new ByteArrayDeserializer())) {
-            consumer.assign(IntStream.range(0, PARTITIONS)
-                    .mapToObj(partition -> new TopicPartition(topic, partition))
-                    .toList());
+            consumer.assign(partitions(topic));
             poll(topic, count, () -> consumer.poll(TIMEOUT).count());
         }
+    }
+
+    private static List<TopicPartition> partitions(String topic) {
+        return IntStream.range(0, PARTITIONS)
+                .mapToObj(partition -> new TopicPartition(topic, partition))
+                .toList();
     }
 
     private static void poll(String topic, int count, IntSupplier poll) {

@@ -25,12 +25,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.HdrHistogram.ConcurrentHistogram;
+import org.agrona.collections.LongHashSet;
 import org.jspecify.annotations.Nullable;
 
 /** Sends and reads {@link OrderEvents} with TernMQ's client. */
 final class TernEvents implements AutoCloseable {
+    private static final long ID_HASH_FACTOR = 1_000_003;
+
     private final TernMQ mq;
     private final Producer producer;
     private final OrderEvents events;
@@ -48,7 +51,7 @@ final class TernEvents implements AutoCloseable {
     void sendAndLease(EventsRound round, int count, int inFlightMax) throws InterruptedException, ExecutionException {
         List<Message> messages = create(round.topic());
         round.measure("send", () -> send(messages, count, inFlightMax));
-        round.measure("read", () -> lease(round.topic(), "of-", count, message -> {}));
+        round.measure("read", () -> lease(round.topic(), "of-", count, message -> true));
         if (round.isWarmUp()) {
             verify(round.topic(), messages, count);
         }
@@ -108,14 +111,15 @@ final class TernEvents implements AutoCloseable {
         return count;
     }
 
-    private int lease(String topic, String groupPrefix, int count, Consumer<ReceivedMessage> action)
+    private int lease(String topic, String groupPrefix, int count, Predicate<ReceivedMessage> counts)
             throws InterruptedException {
         var left = new CountDownLatch(count);
         // Closing waits for the last acknowledgements, so they are part of the measurement.
         try (Subscription subscription = mq.consumer(groupPrefix + topic)
                 .on(topic, message -> {
-                    action.accept(message);
-                    left.countDown();
+                    if (counts.test(message)) {
+                        left.countDown();
+                    }
                 })
                 .start()) {
             if (!left.await(TIMEOUT_S, TimeUnit.SECONDS)) {
@@ -132,9 +136,25 @@ final class TernEvents implements AutoCloseable {
             Message sent = messages.get(i % messages.size());
             difference.add(hash(sent.keys(), (byte[]) Objects.requireNonNull(sent.body()), sent.properties()));
         }
-        lease(topic, "check-", count, read -> difference.add(-hash(read.keys(), read.body(), read.properties())));
+        var ids = new LongHashSet();
+        var duplicates = new LongAdder();
+        lease(topic, "check-", count, read -> {
+            long id = read.id().chars().asLongStream().reduce(0, (sum, next) -> sum * ID_HASH_FACTOR + next);
+            synchronized (ids) {
+                if (!ids.add(id)) {
+                    duplicates.increment();
+                    return false;
+                }
+            }
+            difference.add(-hash(read.keys(), read.body(), read.properties()));
+            return true;
+        });
         if (difference.sum() != 0) {
             throw new IllegalStateException(topic + ": the events that were read are not those that were sent");
+        }
+        if (duplicates.sum() > 0) {
+            throw new IllegalStateException(topic + ": all events are intact, but " + duplicates
+                    + " arrived twice (expected: none, unless requests time out on a busy machine)");
         }
     }
 
