@@ -321,6 +321,7 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
         if (partition != null
                 && cause instanceof UnavailableException
                 && cause.getCause() instanceof ConnectException) {
+            backOff = failed == null ? backOff : LOOKUP_BACK_OFF;
             attempt--;
         }
         if (isRetriable(cause) && hasAttemptsLeft() && !wouldTimeOut(backOff)) {
