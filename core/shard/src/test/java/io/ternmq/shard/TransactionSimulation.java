@@ -8,6 +8,7 @@ import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.transaction.TransactionEnd;
 import io.ternmq.shard.transaction.TransactionEnd.Verdict;
+import io.ternmq.shard.transaction.TransactionSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,7 +48,8 @@ final class TransactionSimulation {
     TransactionSimulation(long seed) {
         random = new Random(seed);
         disk = new FaultyDisk(seed);
-        shard = new ShardFixture(disk::root, SETTINGS);
+        shard = new ShardFixture(disk::root, SETTINGS)
+                .with(new TransactionSettings(6_000, 30_000, 15, 200_000, seed % 2 == 0));
         troubles = new DiskFaults(random, disk, shard);
     }
 

@@ -25,6 +25,9 @@ final class CheckDue extends Command {
     /** Spaces the checks of overdue messages, each of which can cost a producer a database query. */
     private static final int OVERDUE_INTERVALS = 10;
 
+    /** Giving up so few frees no useful memory, which deduplication ids may have filled. */
+    private static final int KEPT_COUNT_MIN = 1_000;
+
     private final TransactionSettings settings;
     private final int undecidedMax;
     private final HalfMessageDiscarder discarder;
@@ -77,7 +80,8 @@ final class CheckDue extends Command {
     private boolean hasRoom(Decision decision) {
         long count = (long) decision.state().halfMessages().count() - discarded.size();
         return 2 * count <= undecidedMax
-                && decision.memory().hasCapacity(MemoryUse.TRANSACTIONS, count * HeapBytes.HALF_MESSAGE);
+                && (count <= KEPT_COUNT_MIN
+                        || decision.memory().hasCapacity(MemoryUse.TRANSACTIONS, count * HeapBytes.HALF_MESSAGE));
     }
 
     @Override
