@@ -5,9 +5,8 @@ import io.ternmq.node.ShardHandle;
 import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.state.StateKey;
-import io.ternmq.protocol.state.StateKind;
-import io.ternmq.protocol.state.StateType;
 import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.state.GroupStartRows;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -23,15 +22,9 @@ import org.slf4j.LoggerFactory;
  * The position is later converted to offsets in the shard that it
  * refers to. Subscribing therefore does not depend on that shard's leader. Older releases kept a group's progress in
  * the same rows.
- *
- * <p>The metadata shard's own row only records that the group has started. Offsets cannot tell, because a group has
- * none while its topic does not exist. Version 0.1 ignores that row.
  */
 public final class GroupStarts {
     private static final Logger LOG = LoggerFactory.getLogger(GroupStarts.class);
-
-    /** By shard and group. */
-    private static final StateType<Long> POSITIONS = StateType.of(StateKind.MQTT_GROUP_START, Long.class);
 
     private static final long RETRY_MS = 1_000;
 
@@ -51,14 +44,10 @@ public final class GroupStarts {
         this.links = links;
         this.warnings = new RateLimitedLog(LOG, context::nowMs);
         AtomicBatch orphans = store.newBatch();
-        store.table().keys(POSITIONS).stream()
+        store.table().keys(GroupStartRows.TYPE).stream()
                 .filter(key -> context.catalog().group(key.name(1)) == null)
                 .forEach(orphans::remove);
         store.store(orphans, new LoggingCallback<>("the cleanup of deleted groups"));
-    }
-
-    private static StateKey<Long> key(int shard, String group) {
-        return POSITIONS.key(Integer.toString(shard), group);
     }
 
     /** @param endPosition returns the end of another shard's log */
@@ -66,19 +55,20 @@ public final class GroupStarts {
         boolean isNew = context.catalog().group(group) == null;
         AtomicBatch positions = store.newBatch();
         for (int shard = 1; shard <= links.size(); shard++) {
-            if (isNew || store.table().get(key(shard, group)) == null) {
-                positions.put(key(shard, group), endPosition.applyAsLong(shard));
+            if (isNew || store.table().get(GroupStartRows.position(shard, group)) == null) {
+                positions.put(GroupStartRows.position(shard, group), endPosition.applyAsLong(shard));
             }
         }
         // Store the end positions only for a new group. If an existing group has no offsets in a shard, that shard got
         // the topic after the group started, so the group must not skip any message there.
-        StateKey<Long> started = key(0, group);
+        StateKey<Long> started = GroupStartRows.started(group);
+        long topicHash = topic.hashCode();
         AtomicBatch start = store.newBatch();
-        start.putForClient(started, 0L);
+        start.putForClient(started, topicHash);
         start.ifNotStarted(group, topic, positions);
         start.startGroup(group, topic, Decision::nextOffset);
-        // The row of a deleted group stays until the next restart.
-        batch.ifValue(started, row -> isNew || row == null, start);
+        // A leader of version 0.1 leaves the row of a deleted group, and a filter can be mapped to another topic.
+        batch.ifValue(started, row -> isNew || row == null || row != topicHash, start);
     }
 
     /**
@@ -88,7 +78,7 @@ public final class GroupStarts {
     public BitSet pendingShards(String group, String topic) {
         BitSet pending = new BitSet();
         for (int shard = 1; shard <= links.size(); shard++) {
-            StateKey<Long> key = key(shard, group);
+            StateKey<Long> key = GroupStartRows.position(shard, group);
             Long position = store.table().get(key);
             if (position != null) {
                 pending.set(shard);

@@ -63,6 +63,8 @@ class SharedSubscriptionTest {
 
             server.restart(); // so that no request of the last member creates the group again
             server.<Boolean>commit(outcome -> StateCommands.deleteGroup(GROUP, true, outcome));
+            assertThat(server.rows("shared/")).isEmpty();
+            server.<GroupConfig>commit(outcome -> StateCommands.putGroup(GroupConfig.of(GROUP), outcome));
             assertThat(firstAfterJoining(server)).isEqualTo("jobs/1=after");
         }
     }

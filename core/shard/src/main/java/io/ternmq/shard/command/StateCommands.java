@@ -22,6 +22,7 @@ import io.ternmq.shard.record.LeasesForgotten;
 import io.ternmq.shard.record.OffsetsCommitted;
 import io.ternmq.shard.record.OffsetsDeleted;
 import io.ternmq.shard.state.GroupRows;
+import io.ternmq.shard.state.GroupStartRows;
 import io.ternmq.shard.state.HeapBytes;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.Progress;
@@ -126,6 +127,9 @@ public final class StateCommands {
     /** Deletes a group as part of another command. Returns whether it existed. */
     public static boolean deleteGroup(Decision decision, String group, boolean withProgress) {
         var deleted = decision.state().groups().decideDelete(group);
+        if (deleted.isPresent()) {
+            decision.delete(GroupStartRows.started(group));
+        }
         deleted.ifPresent(record -> append(decision, record));
         if (withProgress) {
             deleteOffsets(decision, group);
