@@ -515,6 +515,7 @@ abstract class ConsumeContract {
     private Subscription broadcasting(Path offsets, MessageHandler handler) {
         return mq.consumer(group)
                 .on(topic, handler)
+                .concurrency(1)
                 .broadcast()
                 .offsetsIn(offsets)
                 .startAt(StartAt.LATEST)
