@@ -209,14 +209,14 @@ class ClusterHttpTest {
 
     @Test
     void aTimedMessageIsCancelledWhereverItLies() throws Exception {
-        makeTopic("later", "{\"partitions\": 1}");
+        makeTopic("timed", "{\"partitions\": 1}");
         for (int i = 0; i < BROKERS.size(); i++) {
             String handle =
-                    sent(0, "later/messages?delay=1h", "x").get("handle").asText();
+                    sent(0, "timed/messages?delay=1h", "x").get("handle").asText();
             assertThat(send("DELETE", 0, "/api/v1/timed-messages/" + handle, "").statusCode())
                     .isBetween(200, 204);
         }
-        assertThat(get(0, "/api/v1/timed-messages").findValuesAsText("topic")).doesNotContain("later");
+        assertThat(get(0, "/api/v1/timed-messages").findValuesAsText("topic")).doesNotContain("timed");
     }
 
     @Test
@@ -313,11 +313,11 @@ class ClusterHttpTest {
 
     @Test
     void deadLettersAreShownAndSentAgainWithTheirShard() throws Exception {
-        send("PUT", 0, "/api/v1/groups/failing", "{\"retriesMax\": 0}");
+        send("PUT", 0, "/api/v1/groups/faulty", "{\"retriesMax\": 0}");
         List<String> sent = sendToEach("broken", 1);
         for (int taken = 0; taken < sent.size(); ) {
             JsonNode messages = new ObjectMapper()
-                    .readTree(send("POST", 0, "/api/v1/groups/failing/take?topic=broken&wait=10s", "")
+                    .readTree(send("POST", 0, "/api/v1/groups/faulty/take?topic=broken&wait=10s", "")
                             .body());
             for (JsonNode message : messages.get("items")) {
                 String lease = message.get("lease").asText();
@@ -325,14 +325,14 @@ class ClusterHttpTest {
                 taken++;
             }
         }
-        String export = "/api/v1/dead-letters/export?format=csv&group=failing";
+        String export = "/api/v1/dead-letters/export?format=csv&group=faulty";
         await().atMost(LONGEST)
                 .until(() -> send("GET", 0, export, "").body().lines().count() == 1 + sent.size());
         assertThat(send("GET", 0, export, "").body().lines().skip(1))
                 .extracting(line -> line.replaceAll(".*,([^,]+),\\d+$", "$1"))
                 .containsExactlyInAnyOrderElementsOf(BROKERS);
 
-        String job = json(send("POST", 0, "/api/v1/groups/failing/dead-letters/redrive", "{}"))
+        String job = json(send("POST", 0, "/api/v1/groups/faulty/dead-letters/redrive", "{}"))
                 .get("id")
                 .asText();
         await().atMost(LONGEST)
