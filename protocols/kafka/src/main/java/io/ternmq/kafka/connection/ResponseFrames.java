@@ -6,7 +6,7 @@ import io.netty.buffer.CompositeByteBuf;
 
 /** Copies responses into the buffers that a socket writes. */
 final class ResponseFrames {
-    /** The largest buffer that Netty caches per thread. A large frame in one piece would be mapped and zeroed anew. */
+    /** The largest buffer that Netty caches per thread. A single large buffer would be allocated each time. */
     static final int PIECE_BYTES = 32 * 1024;
 
     private ResponseFrames() {}
