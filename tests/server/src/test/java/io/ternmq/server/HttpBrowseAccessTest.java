@@ -65,10 +65,12 @@ class HttpBrowseAccessTest {
             JsonNode foreign = deadLetter("secret-topic", "secret-group", "secret salary");
             JsonNode sendOnly = deadLetter("outbox", "shipping", "secret parcel");
             ok(admin, "POST", "groups/billing/take?wait=30s&topic=secret-topic", "");
+            JsonNode inOwnGroup = deadLetter("secret-bonus", "billing", "secret bonus");
             createUsers();
 
             seesItsOwn(own);
             isDenied(own, foreign, sendOnly);
+            isDenied(own, inOwnGroup, sendOnly);
             noRouteRevealsAnythingElse(own, foreign);
 
             ok(admin, "DELETE", "users/shop/grants?kind=topic&pattern=orders", "");
@@ -97,6 +99,8 @@ class HttpBrowseAccessTest {
                 "topics/orders/messages/" + own.at("/original/offsetId").asText(),
                 "topics/orders/messages/export",
                 "topics/%25DLQ%25billing/messages/" + own.at("/dead/offsetId").asText(),
+                "topics/%25DLQ%25billing/messages",
+                "topics/%25DLQ%25billing/messages?key=k",
                 "groups/billing/dead-letters",
                 "groups/billing/dead-letters/" + own.at("/dead/offsetId").asText(),
                 "dead-letters/messages?group=billing",
@@ -188,7 +192,7 @@ class HttpBrowseAccessTest {
         JsonNode dead = await().atMost(Duration.ofSeconds(30))
                 .until(
                         () -> first("GET", "dead-letters/messages"),
-                        newest -> newest.path("group").asText().equals(group));
+                        newest -> newest.toString().contains(body));
         return json.valueToTree(
                 Map.of("original", first("GET", "topics/" + topic + "/messages"), "dead", dead.get("message")));
     }

@@ -202,6 +202,55 @@ class StoreServerTest {
                 .contains("user put", "token create", "group delete");
     }
 
+    @Test
+    void aDeadLetterNeedsTheRightOnItsOriginalTopic() throws Exception {
+        startOne();
+        a.text("PUT", "groups/billing", "{\"retriesMax\":0}");
+        for (String topic : List.of("salaries", "orders")) {
+            a.text("PUT", "topics/" + topic, "{\"partitions\":1}");
+            a.text("POST", "topics/" + topic + "/messages?key=k", "{\"body\":\"one of the " + topic + "\"}");
+            String lease = a.json("POST", "groups/billing/take?wait=30s&topic=" + topic, "")
+                    .findPath("lease")
+                    .asText();
+            a.text("POST", "leases/" + lease + "/give-back", "");
+            await().atMost(PATIENCE)
+                    .until(() -> a.send("GET", "groups/billing/dead-letters", "")
+                            .body()
+                            .contains("one of the " + topic));
+        }
+        String hidden = a.get("groups/billing/dead-letters?text=salaries")
+                .findPath("id")
+                .asText();
+        a.text("PUT", "users/ada", "{\"role\":\"admin\",\"password\":\"a good one\"}");
+        HttpApi admin = DatabaseServers.api(first, logIn(a));
+        admin.text("PUT", "users/shop", """
+                {"grants": [{"kind": "topic", "pattern": "orders", "rights": ["receive"]},
+                            {"kind": "group", "pattern": "*", "rights": ["receive"]}]}""");
+        HttpApi shop = DatabaseServers.api(
+                first,
+                admin.json("POST", "tokens", "{\"user\":\"shop\"}").get("token").asText());
+
+        String messages = "topics/%25DLQ%25billing/messages";
+        for (String list : List.of(
+                messages,
+                messages + "?limit=1",
+                messages + "?key=k",
+                "groups/billing/dead-letters",
+                "dead-letters/messages?group=billing")) {
+            assertThat(shop.text("GET", list, ""))
+                    .as(list)
+                    .contains("one of the orders")
+                    .doesNotContain("salaries");
+        }
+        for (String one : List.of(messages + "/" + hidden, "groups/billing/dead-letters/" + hidden)) {
+            assertThat(admin.text("GET", one, "")).contains("salaries");
+            assertThat(shop.send("GET", one, "").statusCode()).isEqualTo(404);
+        }
+        assertThat(shop.send("POST", "groups/web/take?wait=30s&topic=%25DLQ%25billing", "")
+                        .statusCode())
+                .isEqualTo(403);
+    }
+
     private void startOne() throws IOException {
         servers = new DatabaseServers(DatabaseServer.shared(DatabaseKind.POSTGRESQL), folder);
         first = servers.start();

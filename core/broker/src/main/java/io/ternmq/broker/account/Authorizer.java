@@ -2,7 +2,10 @@ package io.ternmq.broker.account;
 
 import io.ternmq.protocol.access.Authenticator;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.RejectedException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,10 +52,17 @@ public final class Authorizer {
                         || authentication.currentPrincipal(name).isAuthenticated());
     }
 
-    /** Returns whether a message of the topic may be delivered to a member of the group. */
-    public boolean mayDeliver(Principal login, String topic, String group) {
+    /** Returns whether the message may be delivered to a member of the group. */
+    public boolean mayDeliver(Principal login, MessageRecord message, String group) {
         Principal now = current(login);
-        return now.mayReceive(group) && now.mayReceiveWithoutGroup(topic);
+        return now.mayReceive(group) && now.mayReadMessage(message.topic(), message::property);
+    }
+
+    /** Returns the check that each message of the topic must pass; null if {@link #requireDeliver} covers them all. */
+    public @Nullable Predicate<MessageRecord> messageCheck(Principal login, String topic) {
+        return login.name().isEmpty() || !Names.isGroupTopic(topic)
+                ? null
+                : message -> current(login).mayReadMessage(topic, message::property);
     }
 
     /**

@@ -10,6 +10,7 @@ import io.ternmq.shard.lease.LeaseSnapshot;
 import io.ternmq.shard.lease.Leases;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,10 @@ final class InFlight {
         String name = shard.group(group).name();
         List<LeaseSnapshot> open =
                 shard.execute(outcome -> shard.shard().leases().list(name, countMax, outcome));
-        return open.stream().map(this::view).toList();
+        return open.stream()
+                .filter(lease -> shard.principal().mayViewTopic(lease.topic()))
+                .map(this::view)
+                .toList();
     }
 
     List<BlockedKeyView> blockedKeys(String group, int countMax) {
@@ -36,23 +40,26 @@ final class InFlight {
         return found.stream().flatMap(each -> Stream.ofNullable(view(each))).toList();
     }
 
-    /** Returns null if the message has been deleted. */
+    /** Returns null if the message has been deleted, or if the caller may not read it. */
     private @Nullable BlockedKeyView view(Leases.BlockingLease blocking) {
         LeaseSnapshot lease = blocking.lease();
-        return shard.reader()
+        Optional<BlockedKeyView> view = shard.reader()
                 .readOne(
                         blocking.queueNo(),
                         lease.offset(),
                         shard.scratch(),
-                        record -> new BlockedKeyView(
-                                OrderingKey.of(record),
-                                lease.topic(),
-                                lease.queueId(),
-                                lease.offset(),
-                                lease.attempts(),
-                                blocking.waitingCount(),
-                                shard.label(),
-                                shard.partitionNumber(lease.topic(), lease.queueId())));
+                        record -> Optional.of(record)
+                                .filter(shard::mayRead)
+                                .map(readable -> new BlockedKeyView(
+                                        OrderingKey.of(readable),
+                                        lease.topic(),
+                                        lease.queueId(),
+                                        lease.offset(),
+                                        lease.attempts(),
+                                        blocking.waitingCount(),
+                                        shard.label(),
+                                        shard.partitionNumber(lease.topic(), lease.queueId()))));
+        return view == null ? null : view.orElse(null);
     }
 
     TraceRules.Progress progress(QueueRef queue, long offset) {

@@ -141,16 +141,17 @@ public final class Messages implements MessageAdmin {
         long[] positions = query.byTag() ? positionsByTag(query) : positionsByKey(query);
         MatchingRecords matching = new MatchingRecords(query, hasMoved(query.topic()), sink);
         for (int i = 0; i < positions.length && matching.wantsMore(); i++) {
-            boolean unused = shard.reader().readAt(positions[i], withoutDeleted(matching), shard.scratch());
+            boolean unused = shard.reader().readAt(positions[i], onlyVisible(matching), shard.scratch());
         }
     }
 
     /** The log and its key index keep the records of a deleted topic until retention has freed their space. */
-    private RecordSink withoutDeleted(RecordSink sink) {
+    private RecordSink onlyVisible(RecordSink sink) {
         DeletedTopics deleted = DeletedTopics.of(shard.broker().catalog());
         var record = new MessageRecord();
-        return (buffer, index, length, offset) ->
-                !deleted.contains(record.wrap(buffer, index, length)) && sink.accept(buffer, index, length, offset);
+        return (buffer, index, length, offset) -> !deleted.contains(record.wrap(buffer, index, length))
+                && shard.mayRead(record)
+                && sink.accept(buffer, index, length, offset);
     }
 
     private long[] positionsByTag(MessageKeyQuery query) {
@@ -246,11 +247,11 @@ public final class Messages implements MessageAdmin {
      * @return false if the message no longer exists
      */
     public boolean read(long position, RecordSink sink) {
-        if (shard.broker().readMessage(position, withoutDeleted(sink), shard.scratch())) {
+        if (shard.broker().readMessage(position, onlyVisible(sink), shard.scratch())) {
             return true;
         }
         long half = shard.execute(outcome -> StateCommands.locateHalfMessage(position, outcome));
-        return half != position && shard.broker().readMessage(half, withoutDeleted(sink), shard.scratch());
+        return half != position && shard.broker().readMessage(half, onlyVisible(sink), shard.scratch());
     }
 
     @Override

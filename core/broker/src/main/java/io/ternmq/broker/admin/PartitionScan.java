@@ -153,7 +153,7 @@ final class PartitionScan implements MergedScan.Source<MessageView> {
         if (found != null || offset >= end) {
             return false;
         }
-        if (filter.test(record.wrap(buffer, index, length))) {
+        if (access.mayRead(record.wrap(buffer, index, length)) && filter.test(record)) {
             found = MessageViews.of(record, Math.min(query.bodyBytesMax(), PEEKED_BYTES_MAX), access);
         }
         return true;

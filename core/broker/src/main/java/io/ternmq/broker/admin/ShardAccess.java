@@ -6,6 +6,7 @@ import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
@@ -297,5 +298,10 @@ public final class ShardAccess {
             throw new RejectedException(
                     isChange ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.STOPPED, "the server is stopping");
         }
+    }
+
+    /** Returns whether the caller may see the message, which for a retry or dead letter depends on its origin. */
+    boolean mayRead(MessageRecord message) {
+        return principal.mayRead() || principal.mayReadMessage(message.topic(), message::property);
     }
 }

@@ -70,14 +70,12 @@ public final class ConsumerInspector {
      * member's user may receive that message.
      */
     public void requireDeliver(Member member, String group, byte[] record) {
-        String topic = new MessageRecord()
-                .wrap(new UnsafeBuffer(record), 0, record.length)
-                .topic();
-        if (!authorizer.mayDeliver(member.principal(), topic, group)) {
+        MessageRecord message = new MessageRecord().wrap(new UnsafeBuffer(record), 0, record.length);
+        if (!authorizer.mayDeliver(member.principal(), message, group)) {
             throw new RejectedException(
                     ErrorCode.NOT_PERMITTED,
-                    "client: " + member.clientId() + " (expected: one whose user may receive from the topic '" + topic
-                            + "')");
+                    "client: " + member.clientId() + " (expected: one whose user may receive this message of '"
+                            + message.topic() + "')");
         }
     }
 

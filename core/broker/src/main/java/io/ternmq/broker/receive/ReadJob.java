@@ -62,6 +62,7 @@ final class ReadJob {
     private final EpochHistory epochs;
     private final ConsumeLimiter consumeLimiter;
     private final @Nullable RecordFilter filter;
+    private final @Nullable ReadRestriction restriction;
     private final @Nullable Connection member;
     private @Nullable QueueClaim claim;
     private @Nullable AcknowledgedOffsets done;
@@ -92,10 +93,13 @@ final class ReadJob {
         this.claim = claim;
         this.member = client.member();
         RecordFilter subscribed = TagCollisionFilter.matcher(request.subscription(), request.isExact());
-        this.filter = Names.isRetryTopic(request.topic())
+        RecordFilter wanted = Names.isRetryTopic(request.topic())
                 ? withoutDeleted(
                         subscribed, DeletedTopics.of(consumeService.broker().catalog()))
                 : subscribed;
+        var check = consumeService.broker().authorizer().messageCheck(principal, request.topic());
+        this.restriction = check == null ? null : new ReadRestriction(check, request);
+        this.filter = restriction == null ? wanted : restriction.filter(wanted);
         this.limits = new ReadLimits(request.countMax(), request.bytesMax(), SCAN_COUNT_MAX, request.bytesMax());
         this.offset = request.offset();
     }
@@ -198,7 +202,7 @@ final class ReadJob {
 
     private void read() {
         skipAcknowledged();
-        long end = request.readsUncommitted() ? queues().highWatermark(queueNo) : queues().maxOffset(queueNo);
+        long end = readsUncommitted() ? queues().highWatermark(queueNo) : queues().maxOffset(queueNo);
         long available = end - offset;
         if (available == 0) {
             nothingFound(offset);
@@ -213,6 +217,11 @@ final class ReadJob {
                 readOnReaderThread();
             }
         }
+    }
+
+    /** A read of uncommitted records applies no filter. */
+    private boolean readsUncommitted() {
+        return request.readsUncommitted() && restriction == null;
     }
 
     /** Skips messages that were already acknowledged by lease. */
@@ -337,7 +346,7 @@ final class ReadJob {
         boolean completed = false;
         try {
             FirstStoreTimeSink oldest = new FirstStoreTimeSink(response.begin(bytesExpected, onEventLoop));
-            ReadResult result = read(oldest, scratch);
+            ReadResult result = read(restriction == null ? oldest : restriction.sink(oldest), scratch);
             readBytes = result.bytes();
             completed = true;
             return response.needsReaderThread() ? this::readOnReaderThread : () -> onRead(result, oldest.storedMs());
@@ -349,7 +358,7 @@ final class ReadJob {
     }
 
     private ReadResult read(RecordSink records, ReadScratch scratch) {
-        if (request.readsUncommitted()) {
+        if (readsUncommitted()) {
             return shard().reader().readUncommitted(queueNo, offset, limits, records, scratch);
         }
         TagFilter tags = tags();
@@ -365,6 +374,15 @@ final class ReadJob {
             return;
         }
         response.discard();
+        if (restriction != null) {
+            try {
+                authorize();
+                restriction.requireNotStopped(principal);
+            } catch (RejectedException rejection) {
+                response.onRejected(rejection);
+                return;
+            }
+        }
         switch (result.end()) {
             case BEFORE_MIN -> end(OffsetReadResult.Kind.OUT_OF_RANGE, queues().minOffset(queueNo));
             case BEHIND_MAX -> onOffsetPastEnd();

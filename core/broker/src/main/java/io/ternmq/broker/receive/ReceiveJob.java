@@ -235,6 +235,7 @@ final class ReceiveJob {
         for (LeasedMessages taken : poll.leased()) {
             DeliveryPlan deliveryPlan = DeliveryPlan.of(taken);
             var reader = new LeasedMessageReader(deliveryPlan, wanted, sink, 2 * request.bytesMax());
+            reader.restrictTo(broker().authorizer().messageCheck(principal, taken.topic()));
             reader.read(shard().reader(), shard().queues().minOffset(taken.queueNo()), scratch);
             oldestMs = Math.min(oldestMs, reader.oldestMs());
             deliveries.add(deliveryPlan);

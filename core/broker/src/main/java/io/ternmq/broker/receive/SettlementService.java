@@ -29,7 +29,12 @@ public final class SettlementService {
      * @param callback gets {@link LeaseStatus#DONE} on success; an already acknowledged message cannot be changed
      */
     public void settle(Client client, LeaseHandle lease, Settlement settlement, Callback<ChangedLease> callback) {
-        client.principal().requireReceive(lease.queue().group());
+        if (settlement instanceof Settlement.Released) { // returns the messages of a consumer that has lost the topic
+            client.principal().requireReceive(lease.queue().group());
+        } else {
+            client.principal()
+                    .requireReceive(lease.queue().topic(), lease.queue().group());
+        }
         client.submit(command(lease, settlement, client, callback), callback);
     }
 

@@ -7,6 +7,7 @@ import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.broker.send.SendCommand.Request;
 import io.ternmq.log.append.CommandLimits;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.batch.BatchSummary;
@@ -129,7 +130,7 @@ public final class ProduceService {
      */
     public void send(Client client, ProduceRequest produceRequest, ProduceCallback answer) {
         try {
-            client.principal().requireSend(produceRequest.topic());
+            client.principal().requireSendOrSendBack(produceRequest.topic());
             Topic topic = topic(produceRequest.topic());
             if (topic == null || !isForwardable(produceRequest)) {
                 requirePartitions(produceRequest, topic);
@@ -156,9 +157,13 @@ public final class ProduceService {
     }
 
     private void sendTo(Topic topic, Client client, ProduceRequest produceRequest, ProduceCallback answer) {
+        boolean isSingle = produceRequest.count() == 1 && !produceRequest.isAppend();
+        if (Names.isRetryTopic(topic.name()) && (!isSingle || produceRequest instanceof ProducedBatch)) {
+            client.principal().requireSend(topic.name());
+        }
         if (produceRequest instanceof ProducedBatch batch && staysWhole(batch, topic)) {
             sendWhole(client, batch, topic, answer);
-        } else if (produceRequest.count() == 1 && !produceRequest.isAppend()) {
+        } else if (isSingle) {
             sendOne(client, produceRequest, topic, answer);
         } else {
             sendBatch(client, produceRequest, topic, answer);
@@ -257,6 +262,9 @@ public final class ProduceService {
         RecordWriter writer = writer();
         long nowMs = shard.timeMs();
         SentProperties properties = writer.next(produceRequest, topic, nowMs);
+        if (Names.isRetryTopic(topic.name())) {
+            authorizeSendBack(client.principal(), topic.name(), writer);
+        }
         check(produceRequest, topic, properties);
         int destination = isForwardable(produceRequest) ? destination(produceRequest, topic, writer, nowMs) : -1;
         if (destination >= 0) {
@@ -278,6 +286,23 @@ public final class ProduceService {
             cancel(request, writer, nowMs);
         } else {
             submit(produceRequest, placement.place(request, writer, nowMs), nowMs);
+        }
+    }
+
+    private static void authorizeSendBack(Principal sender, String retryTopic, RecordWriter writer) {
+        if (sender.maySendBack(retryTopic, writer.propertiesMap()::get)) {
+            return;
+        }
+        // RocketMQ's ordered consumers name the original topic without their namespace.
+        String group = Names.groupOf(retryTopic);
+        String namespace = group.substring(0, group.indexOf('%') + 1);
+        Map<String, String> qualified = writer.change(properties ->
+                properties.computeIfPresent(PropertyNames.RETRY_TOPIC, (name, origin) -> namespace + origin));
+        if (!sender.maySendBack(retryTopic, qualified::get)) {
+            throw new RejectedException(
+                    ErrorCode.NOT_PERMITTED,
+                    "the user '" + sender.name() + "' may not send this message to '" + retryTopic
+                            + "' (expected: a topic that the user may receive in its property RETRY_TOPIC)");
         }
     }
 

@@ -78,7 +78,7 @@ public final class SendBackService {
                     MessageRecord record = new MessageRecord().wrap(buffer, index, length);
                     // Authorize the topic: the client can pass the position of any message, and the whole group can
                     // read the copy.
-                    if (broker.authorizer().mayDeliver(principal, record.topic(), request.group())) {
+                    if (broker.authorizer().mayDeliver(principal, record, request.group())) {
                         copy[0] = unlessDeleted(
                                 record, new SendBackCopier().copy(record, group, request.wish(), shard.timeMs()));
                     }

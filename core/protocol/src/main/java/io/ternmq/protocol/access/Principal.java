@@ -5,20 +5,24 @@ import io.ternmq.admin.AclOperation;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Right;
 import io.ternmq.admin.Role;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateId;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An authenticated caller and its permissions. The {@code require} methods throw if the permission is missing; a
- * successful check costs one map lookup and no allocation. A group's retry and dead-letter topics are covered by the
- * permissions on the group. Effectively immutable and thread-safe.
+ * successful check costs one map lookup and no allocation. A group's retry and dead-letter topics need the permission
+ * on the group, and each message in them also {@linkplain #mayReadMessage that on its original topic}.
+ * Effectively immutable and thread-safe.
  */
 public final class Principal {
     /**
@@ -44,6 +48,8 @@ public final class Principal {
 
     /** Separates the parts of an identity. This character cannot occur in a user name. */
     private static final char IDENTITY_SEPARATOR = '/';
+
+    private static final String EVERY_NAME = "*";
 
     private final String name;
     private final String identity;
@@ -240,18 +246,58 @@ public final class Principal {
     }
 
     /**
-     * Returns whether this principal has the right on the topic. Sending to a retry topic needs only the group's
-     * receive right, because some clients nack a message that way.
+     * Returns whether the caller may see a stored message. A retry or dead letter is protected like its original.
+     *
+     * @param topic the topic that holds the message
+     * @param property looks up the message's properties
      */
+    public boolean mayReadMessage(String topic, Function<String, @Nullable String> property) {
+        return mayRead()
+                || (mayUse(Right.RECEIVE, topic)
+                        && (!Names.isGroupTopic(topic) || mayReceiveOriginal(topic, property)));
+    }
+
+    /** Returns whether the caller may nack a message by sending it to the retry topic, as RocketMQ's clients can. */
+    public boolean maySendBack(String retryTopic, Function<String, @Nullable String> property) {
+        return maySend(retryTopic)
+                || (mayUse(Right.RECEIVE, retryTopic)
+                        && property.apply(PropertyNames.RETRY_TOPIC) != null
+                        && mayReceiveOriginal(retryTopic, property));
+    }
+
+    /** Like {@link #requireSend}, but admits a consumer to its retry topic, where {@link #maySendBack} decides. */
+    public void requireSendOrSendBack(String topic) {
+        if (!maySend(topic) && !(Names.isRetryTopic(topic) && mayUse(Right.RECEIVE, topic))) {
+            requireSend(topic);
+        }
+    }
+
+    private boolean mayReceiveOriginal(String groupTopic, Function<String, @Nullable String> property) {
+        String source = Objects.requireNonNullElse(property.apply(PropertyNames.RETRY_TOPIC), groupTopic);
+        String origin = Names.isGroupTopic(source)
+                ? Objects.requireNonNullElse(property.apply(PropertyNames.DEAD_LETTER_ORIGIN_TOPIC), source)
+                : source;
+        if (!Names.isGroupTopic(origin)) {
+            return mayUse(Right.RECEIVE, origin);
+        }
+        // The original topic is unknown. The pattern * does not show that the group is the caller's own.
+        return mayReceiveEveryTopic()
+                || grantsOn(Grant.Kind.GROUP, Names.groupOf(origin))
+                        .anyMatch(grant -> grant.rights().contains(Right.RECEIVE)
+                                && !grant.pattern().equals(EVERY_NAME));
+    }
+
+    private boolean mayReceiveEveryTopic() {
+        return has(Right.RECEIVE, topicRights(EVERY_NAME));
+    }
+
     private boolean mayUse(Right right, String topic) {
-        if (Names.isRetryTopic(topic)) {
-            return has(Right.RECEIVE, groupRights(Names.groupOfRetryTopic(topic)));
+        if (!Names.isGroupTopic(topic)) {
+            return has(right, topicRights(topic));
         }
-        if (Names.isDeadLetterTopic(topic)) {
-            return right == Right.RECEIVE
-                    && has(Right.RECEIVE, groupRights(topic.substring(Names.DEAD_LETTER_PREFIX.length())));
-        }
-        return has(right, topicRights(topic));
+        return has(Right.RECEIVE, groupRights(Names.groupOf(topic)))
+                && (right == Right.RECEIVE
+                        || (right == Right.SEND && Names.isRetryTopic(topic) && mayReceiveEveryTopic()));
     }
 
     // ---- MQTT: needs a grant on either the broker topic or an MQTT topic filter
@@ -274,7 +320,8 @@ public final class Principal {
      *     permitted
      */
     public boolean mayReceivePublished(String topic, String mqttName, String clientId) {
-        return mayReceiveWithoutGroup(topic) || (hasMqttRight(Right.RECEIVE, mqttName, clientId) && isOrdinary(topic));
+        return mayReadMessage(topic, property -> null)
+                || (hasMqttRight(Right.RECEIVE, mqttName, clientId) && isOrdinary(topic));
     }
 
     /** Returns whether a grant on an MQTT topic filter covers the name. Ignores the role and all other grants. */
@@ -288,7 +335,7 @@ public final class Principal {
     }
 
     private static boolean isOrdinary(String topic) {
-        return !Names.isInternalTopic(topic) && !Names.isRetryTopic(topic) && !Names.isDeadLetterTopic(topic);
+        return !Names.isInternalTopic(topic) && !Names.isGroupTopic(topic);
     }
 
     // ---- topics and groups

@@ -97,6 +97,16 @@ public final class Names {
         return topic.startsWith(DEAD_LETTER_PREFIX);
     }
 
+    /** Returns whether the topic holds a group's retries or dead letters. */
+    public static boolean isGroupTopic(String topic) {
+        return isRetryTopic(topic) || isDeadLetterTopic(topic);
+    }
+
+    /** Returns the group of a retry or dead-letter topic. */
+    public static String groupOf(String topic) {
+        return topic.substring((isRetryTopic(topic) ? RETRY_PREFIX : DEAD_LETTER_PREFIX).length());
+    }
+
     /** Returns whether the topic is a system topic: never deleted, and changed only by the broker. */
     public static boolean isSystemTopic(String topic) {
         return SYSTEM_TOPICS.contains(topic);

@@ -14,6 +14,7 @@ import org.agrona.collections.LongArrayList;
  * @param foreign meant for consumers of another topic
  * @param exhausted out of retries
  * @param overflow did not fit into the response
+ * @param withheld left to other consumers, because this one has no right on their original topic
  */
 public record DeliveryPlan(
         LeasedMessages leased,
@@ -22,7 +23,8 @@ public record DeliveryPlan(
         LongArrayList skipped,
         List<Foreign> foreign,
         LongArrayList exhausted,
-        LongArrayList overflow) {
+        LongArrayList overflow,
+        LongArrayList withheld) {
     /** A message that belongs to a topic other than the requested one. */
     public record Foreign(long offset, String topic) {}
 
@@ -32,6 +34,7 @@ public record DeliveryPlan(
                 new LongArrayList(taken.offsets().length, LongArrayList.DEFAULT_NULL_VALUE),
                 new LongArrayList(),
                 new ArrayList<>(0),
+                new LongArrayList(),
                 new LongArrayList(),
                 new LongArrayList());
     }

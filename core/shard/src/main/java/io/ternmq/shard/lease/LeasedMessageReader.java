@@ -17,6 +17,7 @@ import io.ternmq.protocol.receive.LeaseExpiry;
 import io.ternmq.protocol.receive.LeasedMessageSink;
 import io.ternmq.shard.command.DeletedTopics;
 import io.ternmq.shard.retry.EarlierAttempts;
+import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,7 @@ public final class LeasedMessageReader implements RecordSink {
     private final boolean readsRetries;
 
     private final MessageRecord record = new MessageRecord();
+    private @Nullable Predicate<MessageRecord> permitted;
     private int next;
     private int runEnd;
     /** Whether the other messages of the last message's batch need no inspection. */
@@ -64,6 +66,11 @@ public final class LeasedMessageReader implements RecordSink {
         this.bytesMax = bytesMax;
         this.isOfRetryTopic = !deliveryPlan.leased().topic().equals(wanted.topic());
         this.readsRetries = Names.isRetryTopic(deliveryPlan.leased().topic());
+    }
+
+    /** Withholds the messages that fail the check; null for none. Call before {@link #read}. */
+    public void restrictTo(@Nullable Predicate<MessageRecord> check) {
+        permitted = check;
     }
 
     /** @param minOffset the queue's first retained offset */
@@ -109,7 +116,7 @@ public final class LeasedMessageReader implements RecordSink {
 
     @Override
     public boolean takesBatches() {
-        return sink.takesBatches() && !readsRetries && !isOfRetryTopic && wanted.matcher() == null;
+        return sink.takesBatches() && permitted == null && !readsRetries && !isOfRetryTopic && wanted.matcher() == null;
     }
 
     @Override
@@ -174,12 +181,16 @@ public final class LeasedMessageReader implements RecordSink {
             deliveryPlan.skipped().addLong(offsets[next]);
             return true;
         }
+        String origin = isOfRetryTopic ? message.property(PropertyNames.RETRY_TOPIC) : null;
+        if (origin != null && !origin.equals(wanted.topic())) {
+            deliveryPlan.foreign().add(new DeliveryPlan.Foreign(offsets[next], origin));
+            return true;
+        }
+        if (permitted != null && !permitted.test(message)) {
+            deliveryPlan.withheld().addLong(offsets[next]);
+            return true;
+        }
         if (isOfRetryTopic) {
-            String topic = message.property(PropertyNames.RETRY_TOPIC);
-            if (topic != null && !topic.equals(wanted.topic())) {
-                deliveryPlan.foreign().add(new DeliveryPlan.Foreign(offsets[next], topic));
-                return true;
-            }
             if (reconsumeTimes > Math.max(wanted.retryMax(), RetryCopier.retryMax(message))) {
                 // The message is over its retry limit. Do not send it, because clients would treat it as consumed.
                 deliveryPlan.exhausted().addLong(offsets[next]);
@@ -192,7 +203,11 @@ public final class LeasedMessageReader implements RecordSink {
         if (oldestMs == Long.MAX_VALUE) {
             oldestMs = message.storeTimestamp();
         }
-        mayCopy = !readsRetries && !isOfRetryTopic && wanted.matcher() == null && message.reconsumeTimes() == 0;
+        mayCopy = permitted == null
+                && !readsRetries
+                && !isOfRetryTopic
+                && wanted.matcher() == null
+                && message.reconsumeTimes() == 0;
         return switch (sink.accept(message, entry(index, length, reconsumeTimes))) {
             case TAKEN -> {
                 deliveryPlan.sent().addLong(offsets[next]);

@@ -14,6 +14,9 @@ import org.agrona.collections.LongArrayList;
  * them back, their leases simply expire.
  */
 public final class UnsentLeases {
+    /** Keeps withheld messages out of the way of those that their consumer may receive. */
+    private static final long WITHHELD_DELAY_MS = 3_000;
+
     private final Leases leases;
     private final Consumer<Command> submit;
     private final String group;
@@ -48,6 +51,10 @@ public final class UnsentLeases {
     public void settleUnsent(DeliveryPlan deliveryPlan) {
         LeasedMessages leased = deliveryPlan.leased();
         release(leased, deliveryPlan.overflow());
+        if (!deliveryPlan.withheld().isEmpty()) {
+            submit.accept(leases.revertDelivery(
+                    handle(leased, deliveryPlan.withheld().toLongArray()), WITHHELD_DELAY_MS, Outcome.ignored()));
+        }
         if (!deliveryPlan.skipped().isEmpty()) {
             submit.accept(
                     leases.acknowledge(handle(leased, deliveryPlan.skipped().toLongArray()), Outcome.ignored()));

@@ -162,9 +162,9 @@ public final class SendBackCopier {
     }
 
     private static void setOriginalTopic(MessageRecord record, Map<String, String> properties) {
-        if (Names.isDeadLetterTopic(record.topic())) {
-            // Overwrite the original topic. The current group consumed this message from a dead-letter topic, so for
-            // this group that topic is the original one.
+        if (!Names.isRetryTopic(record.topic())) {
+            // The property decides who receives the copy, so a producer's value must not survive. For a group that
+            // consumes a dead-letter topic, that topic is the original one.
             properties.put(PropertyNames.RETRY_TOPIC, record.topic());
         } else {
             properties.putIfAbsent(PropertyNames.RETRY_TOPIC, record.topic());

@@ -168,11 +168,21 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
         Deque<LeasedMessage> left = new ArrayDeque<>(leased);
         return threads.submit(() -> {
                     settings.refresh();
-                    authenticator
-                            .current(login)
-                            .requireReceive(take.subscription().topic(), take.group());
+                    String topic = take.subscription().topic();
+                    Principal user = authenticator.current(login);
+                    user.requireReceive(topic, take.group());
                     List<Leased> messages = new ArrayList<>();
                     for (long bytes = 0; !left.isEmpty() && !cancelled.isDone(); ) {
+                        if (!user.mayReadMessage(
+                                topic, ((RowOrigin) left.element().message().origin()).all()::get)) {
+                            if (!messages.isEmpty()) {
+                                break;
+                            }
+                            throw new RejectedException(
+                                    ErrorCode.NOT_PERMITTED,
+                                    "the user '" + user.name() + "' may not receive the next message of '" + topic
+                                            + "' (expected: the right to receive from its original topic)");
+                        }
                         bytes += left.element().message().body().length;
                         if (bytes > RESPONSE_BYTES_MAX && !messages.isEmpty()) {
                             break;

@@ -2,19 +2,25 @@ package io.ternmq.web.database;
 
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
+import io.ternmq.admin.DeadLetterAdmin.DeadLetter;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.MessageView;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.Role;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.admin.common.PageSize;
+import io.ternmq.admin.common.SearchRules;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.naming.Names;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * engine has no users. An operation that is not listed here needs a role.
  */
 final class GrantChecks {
+
+    private static final int REFILLS_MAX = 100;
 
     private GrantChecks() {}
 
@@ -48,6 +56,22 @@ final class GrantChecks {
                 target.deadLetters().summaries().stream()
                         .filter(summary -> principal.mayViewTopic(Names.deadLetterTopic(summary.group())))
                         .toList();
+            case "messages.browse" -> readable(principal, call, target, (MessageView message) -> message);
+            case "deadLetters.list", "deadLetters.search" -> readable(principal, call, target, DeadLetter::message);
+            case "messages.byKey" ->
+                ((List<?>) Objects.requireNonNull(call.applyTo(target)))
+                        .stream()
+                                .filter(message -> mayRead(principal, call, (MessageView) message))
+                                .toList();
+            case "messages.get", "deadLetters.get" -> {
+                Object found = Objects.requireNonNull(call.applyTo(target));
+                if (!mayRead(
+                        principal, call, found instanceof DeadLetter letter ? letter.message() : (MessageView) found)) {
+                    throw SearchRules.unknownMessage(
+                            topic(call), String.valueOf(call.arguments().get(1)));
+                }
+                yield found;
+            }
             default -> {
                 Object result = call.applyTo(target);
                 yield result instanceof GroupView group ? visiblePart(principal, group) : result;
@@ -91,6 +115,37 @@ final class GrantChecks {
                     principal.requireOperator();
                 }
             }
+        }
+    }
+
+    private static String topic(AdminCall call) {
+        return call.operation().name().startsWith("deadLetters.") ? Names.deadLetterTopic(name(call)) : name(call);
+    }
+
+    private static boolean mayRead(Principal principal, AdminCall call, MessageView message) {
+        return principal.mayReadMessage(topic(call), message.properties()::get);
+    }
+
+    /** Refills the page after hidden messages, because a short page would reveal that they match the query. */
+    @SuppressWarnings("unchecked") // the caller knows the operation's result
+    private static <T> Page<T> readable(
+            Principal principal, AdminCall call, AdminAreas target, Function<T, MessageView> message) {
+        List<@Nullable Object> arguments = new ArrayList<>(call.arguments());
+        int pageIndex = List.of(call.operation().method().getParameterTypes()).indexOf(Page.Request.class);
+        int limit = ((Page.Request) Objects.requireNonNull(arguments.get(pageIndex))).limit();
+        List<T> items = new ArrayList<>();
+        PageSize size = new PageSize();
+        for (int refills = 0; ; refills++) {
+            var page = (Page<T>) Objects.requireNonNull(new AdminCall(call.operation(), arguments).applyTo(target));
+            List<T> shown = page.items().stream()
+                    .filter(item -> mayRead(principal, call, message.apply(item)))
+                    .toList();
+            items.addAll(shown);
+            boolean fits = shown.stream().map(message).allMatch(view -> size.add(view, view.body().length));
+            if (page.next() == null || shown.size() == page.items().size() || !fits || refills == REFILLS_MAX) {
+                return new Page<>(items, page.next());
+            }
+            arguments.set(pageIndex, new Page.Request(page.next(), limit - items.size()));
         }
     }
 

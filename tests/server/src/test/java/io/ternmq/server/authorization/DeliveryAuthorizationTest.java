@@ -35,6 +35,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Protocol × way of receiving × right: only a user who has the right at the time of delivery gets the message. */
@@ -281,6 +283,84 @@ class DeliveryAuthorizationTest {
         }
         await().until(() ->
                 server.admin("GET", "/transactions", "").get("items").isEmpty());
+    }
+
+    @ParameterizedTest
+    @EnumSource(Transport.class)
+    void aDeadLetterNeedsTheRightOnItsOriginalTopic(Transport transport) throws Exception {
+        try (Scene scene = new Scene(server, Right.GRANTED)) {
+            scene.grant("group", "*", "receive");
+            scene.grant("topic", "clicks", "receive");
+            String topic = "%DLQ%" + scene.group;
+            server.admin("PUT", "/topics/" + topic, "{'partitions': 1}");
+            var request = transport.connect(scene, topic);
+            publishDeadLetter(scene, PAYLOAD);
+            await().until(() ->
+                    server.adminRemoting.number(RequestCode.GET_MAX_OFFSET, topic, scene.group, "offset") == 1);
+            server.adminRemoting.send(RequestCode.SEND_MESSAGE_V2, topic, 0, Map.of(), PAYLOAD + " of unknown origin");
+            server.adminRemoting.send(
+                    RequestCode.SEND_MESSAGE_V2, topic, 0, Map.of("RETRY_TOPIC", "clicks"), "a click");
+
+            assertThat(request.get().join()).contains("a click").doesNotContain(PAYLOAD);
+            if (transport == Transport.HTTP_TAKE) { // once, because it takes seconds
+                assertAvailable(scene, topic, 1);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REMOTING_PULL", "GRPC_PULL"})
+    void aPullNeitherGetsNorSkipsTheRetryOfAnotherTopic(Transport transport) throws Exception {
+        try (Scene scene = new Scene(server, Right.GRANTED)) {
+            scene.grant("group", scene.group, "receive");
+            String topic = "%RETRY%" + scene.group;
+            var request = transport.connect(scene, topic);
+            server.adminRemoting.send(
+                    RequestCode.SEND_MESSAGE_V2, topic, 0, Map.of("RETRY_TOPIC", scene.topic), PAYLOAD);
+
+            assertThat(request.get().join()).contains(Transport.REJECTED).doesNotContain(PAYLOAD);
+
+            scene.grant("topic", scene.topic, "receive");
+            assertThat(request.get().join()).contains(PAYLOAD);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "payroll, clicks, true",
+        "payroll, salaries, false",
+        "payroll, , false",
+        "payroll, %DLQ%payroll, false",
+        "eu%web, views, true",
+        "us%web, views, false"
+    })
+    void aConsumerSendsToARetryTopicOnlyWhatItMayReceive(String group, String origin, boolean isAccepted) {
+        try (Scene scene = new Scene(server, Right.GRANTED)) {
+            scene.grant("group", "*", "receive");
+            scene.grant("topic", "clicks", "receive");
+            scene.grant("topic", "eu%views", "receive");
+            RemotingClient client = scene.closeLater(new RemotingClient(server, scene.user));
+            Map<String, String> properties = origin == null ? Map.of() : Map.of("RETRY_TOPIC", origin);
+
+            assertThat(client.send(RequestCode.SEND_MESSAGE_V2, "%RETRY%" + group, 0, properties, "again"))
+                    .isEqualTo(isAccepted ? ResponseCode.SUCCESS : ResponseCode.NO_PERMISSION);
+        }
+    }
+
+    @Test
+    void aProducerCannotChooseTheOriginOfADeadLetter() {
+        try (Scene scene = new Scene(server, Right.GRANTED)) {
+            server.adminRemoting.send(
+                    RequestCode.SEND_MESSAGE_V2, scene.topic, 0, Map.of("RETRY_TOPIC", "clicks"), PAYLOAD);
+            server.admin("PUT", "/groups/" + scene.group, "{'retriesMax': 0}");
+            server.admin(
+                    "POST", "/leases/" + scene.take(scene.topic).path("lease").asText() + "/give-back", "");
+
+            await().untilAsserted(() -> assertThat(server.admin("GET", "/groups/" + scene.group + "/dead-letters", "")
+                            .toString())
+                    .contains(PAYLOAD)
+                    .doesNotContain("clicks"));
+        }
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.ternmq.server.kafka;
 
 import static io.ternmq.server.kafka.KafkaSaslTest.login;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.kafka.clients.admin.ScramMechanism.SCRAM_SHA_256;
 import static org.apache.kafka.clients.admin.ScramMechanism.SCRAM_SHA_512;
 import static org.apache.kafka.common.acl.AclOperation.ALL;
@@ -17,6 +18,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.Credentials;
+import io.ternmq.Lease;
+import io.ternmq.StartAt;
+import io.ternmq.TernMQ;
+import io.ternmq.server.PatientClient;
 import io.ternmq.tls.PemFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -189,6 +195,46 @@ class KafkaAclTest {
         }
         assertThat(operations(root, "orders")).hasSize(8);
         assertThat(clusterOperations(root)).contains(ALTER, CREATE, DESCRIBE);
+    }
+
+    @Test
+    void anAclOnEveryGroupOpensNoRetriesOrDeadLettersOfOtherTopics() throws Exception {
+        alter(password("web", SCRAM_SHA_256, 4_096, SECRET)).get();
+        allow("web", "GROUP LITERAL *", READ);
+        allow("web", "TOPIC LITERAL clicks", READ);
+        try (TernMQ queue = PatientClient.at(server.url())
+                .credentials(new Credentials("root", SECRET))
+                .open()) {
+            for (String topic : List.of("bonuses", "clicks")) {
+                root.createTopics(List.of(topic(topic))).all().get();
+                try (var producer = server.producer(login("SCRAM-SHA-256", "root", SECRET));
+                        var receiver = queue.receiver("payroll", topic)
+                                .startAt(StartAt.EARLIEST)
+                                .open()) {
+                    for (int partition = 0; partition < 2; partition++) {
+                        producer.send(new ProducerRecord<>(topic, partition, null, topic.getBytes(UTF_8)))
+                                .get();
+                        await().atMost(Duration.ofMinutes(1))
+                                .until(() -> receiver.receive(1, Duration.ofMinutes(1)), leases -> !leases.isEmpty())
+                                .forEach(Lease::deadLetter);
+                    }
+                }
+            }
+        }
+        for (String isolation : List.of("read_committed", "read_uncommitted")) {
+            try (var web = server.consumer(login(
+                    "SCRAM-SHA-256", "web", SECRET, "auto.offset.reset=earliest", "isolation.level=" + isolation))) {
+                web.assign(List.of(new TopicPartition("%DLQ%payroll", 0)));
+                assertThat(web.poll(Duration.ofMinutes(1)))
+                        .extracting(record -> new String(record.value(), UTF_8))
+                        .containsOnly("clicks");
+            }
+        }
+        try (var web = server.producer(login("SCRAM-SHA-256", "web", SECRET, "enable.idempotence=false"))) {
+            assertFail(
+                    TopicAuthorizationException.class,
+                    web.send(new ProducerRecord<>("%RETRY%payroll", 0, null, new byte[1])));
+        }
     }
 
     @Test
