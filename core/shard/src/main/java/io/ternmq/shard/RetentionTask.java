@@ -98,7 +98,7 @@ final class RetentionTask {
         this.relocators = relocators;
         this.listener = listener;
         this.expired = new ExpiredCounts(log.queues());
-        this.expiry = new Expiry(log, state, settings.segmentBytes(), clockJumps::agesAt, expired);
+        this.expiry = new Expiry(log, state, settings.segmentBytes(), clockJumps::agesAt, expired, compaction);
         this.pace = new LogPace(log, state, settings, expiry, compaction, delayed, timed);
         this.cleaner = new LogCleaner(log, state, clockJumps::agesAt, expiry::recount);
         log.addBackgroundWork(expiry::survey);

@@ -11,23 +11,18 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
 import io.ternmq.log.TestBatches;
 import io.ternmq.log.storage.FaultyDisk;
-import io.ternmq.log.storage.LogDirectory;
-import io.ternmq.log.storage.OpenMode;
-import io.ternmq.log.storage.StorageFile;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.SysFlag;
-import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.CommittedOffset;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -67,7 +62,6 @@ final class RetentionSimulation {
             .withKeyRunEntries(255)
             .withScrub(0);
 
-    private final long seed;
     private final Random random;
     private final FaultyDisk disk;
     private final ShardFixture shard;
@@ -76,13 +70,11 @@ final class RetentionSimulation {
     private final List<Queue> queues = new ArrayList<>();
     private final Map<String, String> newestByKey = new HashMap<>();
     private final Map<String, Long> timers = new HashMap<>();
-    private FaultyDisk followerDisk;
-    private ShardLog follower;
+    private final SimulatedFollower follower;
     private long sentBytes;
     private int nextValue;
     private int movedCount;
     private int goneCount;
-    private int followerCopies;
 
     private record Stored(String body, String key, long firstPosition, long storedMs, int size) {}
 
@@ -105,13 +97,12 @@ final class RetentionSimulation {
     }
 
     RetentionSimulation(long seed) throws IOException {
-        this.seed = seed;
+
         random = new Random(seed);
         disk = new FaultyDisk(seed);
         shard = new ShardFixture(disk::root, SETTINGS);
         troubles = new DiskFaults(random, disk, shard);
-        followerDisk = new FaultyDisk(seed + 1);
-        follower = openFollower();
+        follower = new SimulatedFollower(seed, SETTINGS, shard, disk);
     }
 
     int movedCount() {
@@ -123,7 +114,7 @@ final class RetentionSimulation {
     }
 
     int followerCopies() {
-        return followerCopies;
+        return follower.copyCount();
     }
 
     void run() throws IOException {
@@ -164,7 +155,7 @@ final class RetentionSimulation {
             step();
             queues.forEach(this::updateModel);
             if (isFollowed && random.nextInt(4) == 0) {
-                follow();
+                follower.catchUp(random);
             }
         }
     }
@@ -338,58 +329,6 @@ final class RetentionSimulation {
         shard.work();
     }
 
-    private ShardLog openFollower() throws IOException {
-        ShardSettings settings = ShardSettings.of(SETTINGS.withoutBackgroundThread(77), Flush.SYNC);
-        return ShardLog.open(settings, followerDisk.root(), shard.clock, ShardListener.NO_OP);
-    }
-
-    /** Catches up as a cluster's follower does: by entries, or from a checkpoint if the leader has deleted them. */
-    private void follow() throws IOException {
-        CommitLog leader = shard.log();
-        if (shard.shard().stats().stoppedReason() != null) {
-            return;
-        }
-        if (follower.log().endPosition() < leader.startPosition()) {
-            follower.close();
-            followerDisk = new FaultyDisk(seed + ++followerCopies);
-            copyFiles(leader);
-            follower = openFollower();
-        } else if (random.nextInt(20) == 0) {
-            followerDisk.kill();
-            follower = openFollower();
-        }
-        CommitLog log = follower.log();
-        ByteBuffer bytes = ByteBuffer.allocate(1 << 19);
-        while (leader.copyBytes(log.endPosition(), bytes.clear()) >= 0) {
-            assertThat(log.appendReplicated(bytes.flip())).isTrue();
-        }
-        log.fsync();
-        while (log.workOnCheckpoint(shard.clock.time()) > 0 || log.isCheckpointing()) {
-            log.maintain();
-        }
-        while (log.maintain()) {
-            log.fsync();
-        }
-        follower.publishAll();
-    }
-
-    private void copyFiles(CommitLog leader) throws IOException {
-        LogDirectory from = disk.root();
-        LogDirectory to = followerDisk.root();
-        try (StorageFile source = from.open(leader.newestCheckpoint(), OpenMode.READ);
-                StorageFile target = to.open(leader.newestCheckpoint(), OpenMode.CREATE)) {
-            ByteBuffer bytes = ByteBuffer.allocate((int) disk.size(leader.newestCheckpoint()));
-            int unused = source.read(bytes, 0);
-            target.write(bytes.flip(), 0);
-        }
-        ByteBuffer bytes = ByteBuffer.allocate(1 << 19);
-        for (long at = leader.startPosition(); leader.copyBytes(at, bytes.clear()) >= 0; at += bytes.limit()) {
-            try (StorageFile target = to.child("log").open("%020d.log".formatted(at), OpenMode.CREATE)) {
-                target.write(bytes.flip(), 0);
-            }
-        }
-    }
-
     private static int queueNo(Catalog catalog, Queue queue) {
         return catalog.topic(queue.topic).queueNo(queue.id);
     }
@@ -469,7 +408,7 @@ final class RetentionSimulation {
     private void settle() throws IOException {
         for (int i = 0; i < 8; i++) { // longer than any timer
             shard.run(1_200_000);
-            follow();
+            follower.catchUp(random);
         }
         for (Queue queue : queues) {
             TopicRetention policy = shard.shard().catalog().topic(queue.topic).retention();

@@ -33,7 +33,9 @@ import io.ternmq.shard.command.AwaitMessages;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.command.TopicDeletion;
 import io.ternmq.shard.dedup.RecentSends;
 import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.shard.retention.Purge;
@@ -47,6 +49,7 @@ import io.ternmq.shard.transaction.HalfRule;
 import io.ternmq.shard.transaction.TransactionEnd;
 import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 import io.ternmq.shard.transaction.TransactionSettings;
+import io.ternmq.shard.upgrade.Upgrade;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -59,6 +62,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -122,6 +126,16 @@ final class ShardFixture implements AutoCloseable {
 
     Answer<Long> purge(String topic) {
         return tell(outcome -> Purge.of(topic, shard.queues(), outcome));
+    }
+
+    void delete(String topic) {
+        this.<OptionalLong>ask(
+                outcome -> StateCommand.write(outcome, decision -> TopicDeletion.decide(decision, topic)));
+    }
+
+    void finalizeUpgrade() {
+        this.<Boolean>ask(
+                outcome -> StateCommand.write(outcome, decision -> Upgrade.raise(decision, FeatureLevel.V0_2)));
     }
 
     /** Lets time pass, waking the shard whenever a task is due, with its background work in between. */

@@ -55,7 +55,9 @@ final class RecentReads {
 
         /** Estimates the size of {@code count} records from the record that {@link #isInMemory} looked up last. */
         int expectedBytes(long count) {
-            int recordBytes = first.count() == 0 || first.isHole(0) ? RECORD_BYTES : first.retainedBytes(0);
+            int recordBytes = first.count() == 0 || first.isHole(0)
+                    ? RECORD_BYTES
+                    : first.isBatched(0) ? first.retainedBytes(0) : first.size(0);
             return (int) Math.min(Integer.MAX_VALUE, Math.min(count, COUNT_MAX) * recordBytes);
         }
     }

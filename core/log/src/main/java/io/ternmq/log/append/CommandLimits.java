@@ -3,6 +3,7 @@ package io.ternmq.log.append;
 import io.ternmq.log.entry.BatchRow;
 import io.ternmq.log.entry.ControlRecordLayout;
 import io.ternmq.log.entry.EntryLayout;
+import io.ternmq.log.index.IndexedSize;
 import io.ternmq.protocol.batch.BatchSummary;
 import org.jspecify.annotations.Nullable;
 
@@ -65,5 +66,13 @@ public record CommandLimits(int recordBytesMax, int commandBytesMax) {
                 ? "request: " + commandBytes + " bytes in the log (expected: at most " + commandBytesMax
                         + " at once; send it in parts)"
                 : null;
+    }
+
+    /** Returns the least that a message with this {@link IndexedSize} adds to its entry's table. */
+    public static int rowBytesMin(int indexedSize) {
+        if (indexedSize == 0 || IndexedSize.isBatched(indexedSize)) {
+            return 0;
+        }
+        return IndexedSize.isDelta(indexedSize) ? EntryLayout.DELTA_ROW_BYTES : (int) messageBytes(0, 0);
     }
 }

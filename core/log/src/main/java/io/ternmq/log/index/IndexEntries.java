@@ -85,9 +85,9 @@ public final class IndexEntries {
         return position(i) - indexInRecord(i);
     }
 
-    /** Returns what the message adds to the size of its topic: its share of a batch, or else its {@link #size}. */
+    /** Returns what the message adds to the size of its topic: its share of the record, as stored. */
     public int retainedBytes(int i) {
-        return isBatched(i) ? (storedBytes(i) + indexInRecord(i)) / countInRecord(i) : size(i);
+        return isBatched(i) ? (storedBytes(i) + indexInRecord(i)) / countInRecord(i) : storedBytes(i);
     }
 
     public int crc(int i) {

@@ -17,6 +17,8 @@ import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.copy.MessageCopier;
 import io.ternmq.shard.copy.Relocator;
 import io.ternmq.shard.state.ShardState;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
@@ -76,6 +78,10 @@ public final class Compaction implements Relocator {
     private final SkippableChunks chunks = new SkippableChunks();
     private volatile @Nullable CompactionScan scan;
     private boolean moving;
+
+    /** By queue number, the moved messages whose size in the log may have changed. */
+    private final Map<Integer, Long> resizedCounts = new HashMap<>();
+
     private final WholeBatches wholeBatches = new WholeBatches();
     private @Nullable BatchValidator validator;
 
@@ -106,12 +112,12 @@ public final class Compaction implements Relocator {
         this.retainedListBytesMax = retainedListBytesMax;
     }
 
-    /** Estimates what a message takes in the log, with its part of the entry's table; 0 for a hole. */
+    /** Estimates what a message takes in the log once it is moved, with its part of the entry's table; 0 for a hole. */
     public static int logBytes(IndexEntries entries, int i) {
         if (entries.isBatched(i)) {
             return entries.retainedBytes(i) + BATCHED_ROW_BYTES + ROW_BYTES / entries.countInRecord(i);
         }
-        return entries.isHole(i) ? 0 : entries.size(i) + ROW_BYTES;
+        return entries.isHole(i) ? 0 : entries.storedBytes(i) + ROW_BYTES;
     }
 
     /** Runs one step of the pending scan on the log's background thread, and returns whether more work may remain. */
@@ -202,6 +208,18 @@ public final class Compaction implements Relocator {
      */
     public long blockedPosition() {
         return blockedPosition;
+    }
+
+    /**
+     * Returns, by queue number, how many messages moves may have resized since the last call. They are reported again
+     * until the index has their new sizes.
+     */
+    public Map<Integer, Long> takeResizedCounts() {
+        Map<Integer, Long> counts = Map.copyOf(resizedCounts);
+        if (log.movesSettled()) {
+            resizedCounts.clear();
+        }
+        return counts;
     }
 
     /** Discards the scan. The log must not be trimmed without a new one. */
@@ -336,6 +354,9 @@ public final class Compaction implements Relocator {
             return -1;
         }
         if (status == ReadStatus.READ) {
+            if (movesAll) {
+                resizedCounts.merge(queueNo, 1L, Long::sum);
+            }
             retryDeadlineMs = 0;
             return size;
         }

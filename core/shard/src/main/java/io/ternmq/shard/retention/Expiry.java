@@ -11,7 +11,7 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.command.TopicDeletion;
-import io.ternmq.shard.compaction.WholeBatches;
+import io.ternmq.shard.compaction.Compaction;
 import io.ternmq.shard.record.QueuesTrimmed;
 import io.ternmq.shard.retention.TopicTally.Kind;
 import io.ternmq.shard.state.ShardState;
@@ -70,6 +70,7 @@ public final class Expiry {
     private final long segmentBytes;
     private final LongFunction<LongUnaryOperator> agesAt;
     private final ExpiredCounts expired;
+    private final Compaction compaction;
     private final RetriedOffsets retried;
     private boolean hasOldRetries;
     private QueueTally.@Nullable Source source;
@@ -111,12 +112,14 @@ public final class Expiry {
             ShardState state,
             long segmentBytes,
             LongFunction<LongUnaryOperator> agesAt,
-            ExpiredCounts expired) {
+            ExpiredCounts expired,
+            Compaction compaction) {
         this.log = log;
         this.state = state;
         this.segmentBytes = segmentBytes;
         this.agesAt = agesAt;
         this.expired = expired;
+        this.compaction = compaction;
         this.retried = new RetriedOffsets(log, state);
     }
 
@@ -272,19 +275,20 @@ public final class Expiry {
         }
         Map<String, long[]> consumed = consumedEverywhere(check);
         Map<String, TopicTally> current = new HashMap<>();
+        Map<Integer, Long> resized = compaction.takeResizedCounts();
         state.topics().forEach(topic -> {
             TopicTally known = tallies.get(topic.name());
             TopicTally tally =
                     known != null && isCurrent(known.topic()) ? known : new TopicTally(topic, state.featureLevel());
             tally.setConsumed(
                     tally.kind() == Kind.WAITING ? WaitingTopics.delivered(topic, state) : consumed.get(topic.name()));
+            tally.onResized(resized, server.bytesMax() != Long.MAX_VALUE);
             current.put(topic.name(), tally);
         });
         current.remove(Names.HALF_TOPIC);
         tallies = current;
         if (source == null) {
-            source = new QueueTally.Source(
-                    log, new IndexEntries(ENTRIES_PER_COPY), new ReadScratch(), new WholeBatches());
+            source = new QueueTally.Source(log, new IndexEntries(ENTRIES_PER_COPY), new ReadScratch());
         }
         surveyedStart = log.startPosition();
         surveyedEnd = log.committedPosition();

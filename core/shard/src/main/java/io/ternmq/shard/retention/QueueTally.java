@@ -2,10 +2,10 @@ package io.ternmq.shard.retention;
 
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.ReadScratch;
+import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.shard.compaction.AgeSearch;
 import io.ternmq.shard.compaction.Compaction;
-import io.ternmq.shard.compaction.WholeBatches;
 import java.util.function.LongPredicate;
 
 /**
@@ -13,6 +13,9 @@ import java.util.function.LongPredicate;
  * by the shard thread between surveys.
  */
 final class QueueTally {
+    /** Without a size limit, a queue is counted again once this fraction of its messages has been resized. */
+    private static final int RESIZED_DIVISOR = 16;
+
     private final int queueNo;
     private final AgeSearch ages;
     private long first;
@@ -20,11 +23,11 @@ final class QueueTally {
     private long logBytes;
     private long bytes;
 
-    /** Messages grow when they are moved out of their batch. If some may be, the log's next trim causes a recount. */
-    private long recountAfterStart = Long.MAX_VALUE;
+    private long copyBytes;
+    private long resizedCount;
 
     /** The log, with the buffers that all tallies share. */
-    record Source(CommitLog log, IndexEntries entries, ReadScratch scratch, WholeBatches wholeBatches) {}
+    record Source(CommitLog log, IndexEntries entries, ReadScratch scratch) {}
 
     QueueTally(int queueNo) {
         this.queueNo = queueNo;
@@ -36,7 +39,20 @@ final class QueueTally {
         return first;
     }
 
-    /** Returns the size of the retained messages in the log. */
+    /** Estimates the size of the retained messages once they are moved. */
+    long copyBytes() {
+        return copyBytes;
+    }
+
+    /** Call before counting, with the number of messages that moves have resized. */
+    void onResized(long count, boolean hasSizeLimit) {
+        resizedCount += count;
+        if (resizedCount > (hasSizeLimit ? 0 : (end - first) / RESIZED_DIVISOR)) {
+            restartAt(first);
+        }
+    }
+
+    /** Returns a lower bound of what the retained messages take in the log. */
     long logBytes() {
         return logBytes;
     }
@@ -47,24 +63,14 @@ final class QueueTally {
 
     /** Counts the next batch of messages before the offset, and returns whether all of them are now counted. */
     boolean countTo(long offset, Source source) {
-        long startPosition = source.log().startPosition();
-        if (startPosition > recountAfterStart) {
-            restartAt(first);
-        }
-        source.wholeBatches().forget();
+
         IndexEntries entries = source.entries();
         int copied = end < offset ? source.log().queues().copy(queueNo, end, entries.capacity(), entries) : 0;
         if (restartIfOvertaken(source)) {
             return false;
         }
         for (int i = 0; i < copied; i++) {
-            logBytes += Compaction.logBytes(entries, i);
-            bytes += entries.retainedBytes(i);
-            if (recountAfterStart > startPosition
-                    && entries.isBatched(i)
-                    && !source.wholeBatches().include(source.log().queues(), queueNo, entries, i)) {
-                recountAfterStart = startPosition;
-            }
+            add(entries, i, 1);
         }
         end = copied == 0 ? end : entries.firstOffset() + copied;
         return copied == 0 || end >= offset;
@@ -85,7 +91,19 @@ final class QueueTally {
         end = offset;
         logBytes = 0;
         bytes = 0;
-        recountAfterStart = Long.MAX_VALUE;
+        copyBytes = 0;
+        resizedCount = 0;
+    }
+
+    private void add(IndexEntries entries, int i, int sign) {
+        bytes += (long) sign * entries.retainedBytes(i);
+        logBytes += (long) sign * storedBytes(entries, i);
+        copyBytes += (long) sign * Compaction.logBytes(entries, i);
+    }
+
+    /** Counts the shortest row that the record can have in its entry's table, so that no limit applies too early. */
+    private static int storedBytes(IndexEntries entries, int i) {
+        return entries.retainedBytes(i) + CommandLimits.rowBytesMin(entries.indexedSize(i));
     }
 
     /**
@@ -108,8 +126,7 @@ final class QueueTally {
                     || (entries.offset(i) >= offset && bytes - entries.retainedBytes(i) < bytesMax)) {
                 return true;
             }
-            logBytes -= Compaction.logBytes(entries, i);
-            bytes -= entries.retainedBytes(i);
+            add(entries, i, -1);
             first = entries.offset(i) + 1;
         }
         return copied == 0;
@@ -126,7 +143,7 @@ final class QueueTally {
                 && sum <= bytesMax
                 && source.log().queues().copy(queueNo, next, entries.capacity(), entries) > 0) {
             for (int i = 0; i < entries.count() && entries.offset(i) < offset; i++) {
-                sum += Compaction.logBytes(entries, i);
+                sum += storedBytes(entries, i);
             }
             next = entries.firstOffset() + entries.count();
         }

@@ -33,7 +33,7 @@ final class Survey {
     private long countEnd = NOT_YET;
     private long dropEnd = NOT_YET;
     private long ownBytes;
-    private long otherBytes;
+    private long waitingBytes;
 
     /**
      * The bytes by which the server's size limit is exceeded. This field and the following ones are used to search for
@@ -89,7 +89,7 @@ final class Survey {
 
     /** Returns the size in the log of all other retained and waiting messages. */
     long otherBytes() {
-        return otherBytes;
+        return waitingBytes + ofServer.stream().mapToLong(QueueTally::copyBytes).sum();
     }
 
     void work() {
@@ -115,9 +115,11 @@ final class Survey {
             if (!update(topic, queue)) {
                 return;
             }
-            ownBytes += topic.kind() == Kind.OWN ? queue.logBytes() : 0;
-            otherBytes += topic.kind() == Kind.OWN ? 0 : queue.logBytes();
-            if ((topic.kind() == Kind.DEFAULT || topic.kind() == Kind.COMPACTED) && queue.logBytes() > 0) {
+            if (topic.kind() == Kind.OWN) {
+                ownBytes += queue.copyBytes();
+            } else if (topic.kind() == Kind.WAITING) {
+                waitingBytes += queue.copyBytes();
+            } else if (queue.logBytes() > 0) {
                 ofServer.add(queue);
             }
         }
@@ -190,7 +192,7 @@ final class Survey {
         if (ofServer.get(nextOfServer).drop(cutEnds[nextOfServer], TopicRetention.UNLIMITED, source)
                 && ++nextOfServer == cutEnds.length) {
             excessBytes -= cutBytes;
-            otherBytes -= cutBytes;
+
             cutMs += stepMs;
             stepMs *= hasOvershot ? 1 : 2;
             nextOfServer = 0;

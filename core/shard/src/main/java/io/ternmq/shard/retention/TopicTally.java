@@ -4,6 +4,7 @@ import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,17 @@ final class TopicTally {
     void reset(int queueId) {
         if (queueId < queues.length) {
             queues[queueId] = null;
+        }
+    }
+
+    /** @param counts by queue number, how many messages moves have resized */
+    void onResized(Map<Integer, Long> counts, boolean hasServerSizeLimit) {
+        boolean hasSizeLimit = kind == Kind.OWN ? retention.bytes() != TopicRetention.UNLIMITED : hasServerSizeLimit;
+        for (int queueId = 0; queueId < queues.length && !counts.isEmpty(); queueId++) {
+            QueueTally queue = queues[queueId];
+            if (queue != null) {
+                queue.onResized(counts.getOrDefault(topic.queueNo(queueId), 0L), hasSizeLimit);
+            }
         }
     }
 

@@ -1,0 +1,104 @@
+package io.ternmq.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.LogSettings;
+import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.log.storage.LogDirectory;
+import io.ternmq.log.storage.OpenMode;
+import io.ternmq.log.storage.StorageFile;
+import io.ternmq.shard.ShardSettings.Flush;
+import io.ternmq.shard.catalog.Catalog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Random;
+
+/** A replica of a simulated shard, on a disk of its own. */
+final class SimulatedFollower {
+    private final long seed;
+    private final LogSettings logSettings;
+    private final ShardFixture shard;
+    private final FaultyDisk disk;
+    private FaultyDisk followerDisk;
+    private ShardLog follower;
+    private int copyCount;
+
+    SimulatedFollower(long seed, LogSettings logSettings, ShardFixture shard, FaultyDisk disk) throws IOException {
+        this.seed = seed;
+        this.logSettings = logSettings;
+        this.shard = shard;
+        this.disk = disk;
+        followerDisk = new FaultyDisk(seed + 1);
+        follower = openFollower();
+    }
+
+    CommitLog log() {
+        return follower.log();
+    }
+
+    Catalog catalog() {
+        return follower.catalog();
+    }
+
+    /** Returns how often it has copied the leader's files. */
+    int copyCount() {
+        return copyCount;
+    }
+
+    void close() throws IOException {
+        follower.close();
+    }
+
+    private ShardLog openFollower() throws IOException {
+        ShardSettings settings = ShardSettings.of(logSettings.withoutBackgroundThread(77), Flush.SYNC);
+        return ShardLog.open(settings, followerDisk.root(), shard.clock, ShardListener.NO_OP);
+    }
+
+    /** Catches up as a cluster's follower does: by entries, or from a checkpoint if the leader has deleted them. */
+    void catchUp(Random random) throws IOException {
+        CommitLog leader = shard.log();
+        if (shard.shard().stats().stoppedReason() != null) {
+            return;
+        }
+        if (follower.log().endPosition() < leader.startPosition()) {
+            follower.close();
+            followerDisk = new FaultyDisk(seed + ++copyCount);
+            copyFiles(leader);
+            follower = openFollower();
+        } else if (random.nextInt(20) == 0) {
+            followerDisk.kill();
+            follower = openFollower();
+        }
+        CommitLog log = follower.log();
+        ByteBuffer bytes = ByteBuffer.allocate(1 << 19);
+        while (leader.copyBytes(log.endPosition(), bytes.clear()) >= 0) {
+            assertThat(log.appendReplicated(bytes.flip())).isTrue();
+        }
+        log.fsync();
+        while (log.workOnCheckpoint(shard.clock.time()) > 0 || log.isCheckpointing()) {
+            log.maintain();
+        }
+        while (log.maintain()) {
+            log.fsync();
+        }
+        follower.publishAll();
+    }
+
+    private void copyFiles(CommitLog leader) throws IOException {
+        LogDirectory from = disk.root();
+        LogDirectory to = followerDisk.root();
+        try (StorageFile source = from.open(leader.newestCheckpoint(), OpenMode.READ);
+                StorageFile target = to.open(leader.newestCheckpoint(), OpenMode.CREATE)) {
+            ByteBuffer bytes = ByteBuffer.allocate((int) disk.size(leader.newestCheckpoint()));
+            int unused = source.read(bytes, 0);
+            target.write(bytes.flip(), 0);
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(1 << 19);
+        for (long at = leader.startPosition(); leader.copyBytes(at, bytes.clear()) >= 0; at += bytes.limit()) {
+            try (StorageFile target = to.child("log").open("%020d.log".formatted(at), OpenMode.CREATE)) {
+                target.write(bytes.flip(), 0);
+            }
+        }
+    }
+}
