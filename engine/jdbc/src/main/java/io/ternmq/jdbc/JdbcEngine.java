@@ -382,7 +382,7 @@ public final class JdbcEngine implements Engine {
 
     @Override
     public Optional<String> recallHandle(String topic, String id, Instant deliverAt) {
-        long dueMs = databaseClock.nowMs() + EpochMillis.ms(deliverAt) - clock.millis();
+        long dueMs = databaseClock.fromLocalMs(EpochMillis.ms(deliverAt), clock);
         return Optional.of(
                 JdbcRecallHandle.reserved(dueMs, NewMessage.idColumn(id)).toString());
     }

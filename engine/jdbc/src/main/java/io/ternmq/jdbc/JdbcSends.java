@@ -66,7 +66,7 @@ record JdbcSends(
         long delayMs = delayMs(message.message());
         NewMessage row = MessageRows.of(message, clock.millis(), systemProperties);
         if (delayMs > 0) {
-            long dueMs = databaseClock.nowMs() + delayMs;
+            long dueMs = dueMs(message.message(), delayMs);
             return sendLater(topic, part, message.id(), row, dueMs, route(selected, message))
                     .thenApply(receipt -> {
                         relay.expect(dueMs);
@@ -103,6 +103,12 @@ record JdbcSends(
         JdbcRecallHandle handle = new JdbcRecallHandle(
                 stored.seq(), stored.transaction(), part.partition().id(), dueMs, NewMessage.idColumn(id));
         return new SendReceipt(id, part.partition(), offset, Optional.of(handle.toString()));
+    }
+
+    private long dueMs(Message message, long delayMs) {
+        return message.deliverAt()
+                .map(time -> databaseClock.fromLocalMs(EpochMillis.ms(time), clock))
+                .orElseGet(() -> databaseClock.nowMs() + delayMs);
     }
 
     /** Returns 0 or less for immediate delivery. */
@@ -180,7 +186,7 @@ record JdbcSends(
                     message.message().orderingGroup().isPresent() ? route.negated() : route);
             return new SendReceipt(id, part.partition(), -1, Optional.empty());
         }
-        long dueMs = databaseClock.nowMs() + delayMs;
+        long dueMs = dueMs(message.message(), delayMs);
         return delayedReceipt(part, id, -1, waiting.joinDelayed(connection, part.id(), dueMs, row, route), dueMs);
     }
 }

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,17 +39,24 @@ public final class OutboxRelay {
     private static final int COUNT_MAX = 512;
     private static final long RETRY_MS = 20;
 
+    /** The most rows that one scan reads. A backlog is read in large pages, so that it needs few scans. */
+    private static final int PAGE_ROWS_MAX = 16 * COUNT_MAX;
+
     /**
-     * How far each poll looks back, measured from the due time of the message that was moved last.
+     * How far a probe looks back, measured from the due time of the message that was moved last.
      *
-     * <p>A row whose transaction commits late can have an earlier due time than rows that were already moved. Scanning
-     * from the very beginning would find it, but is slow because the database must visit the deleted rows. So a normal
-     * poll looks back only this far. A full scan runs at an interval proportional to how long the last full scan took.
+     * <p>A row whose transaction commits late can have any earlier due time, so messages are moved only after a scan
+     * from the very beginning. That scan is slow while an old snapshot keeps the deleted rows. An idle relay therefore
+     * only probes for recent rows, and scans at an interval proportional to how long the last scan took.
      */
     private static final long LOOKBACK_MS = 1_000;
 
+    /** A scan that takes longer is followed by a pause as long, because sends share the session. */
+    private static final long SLOW_SCAN_NANOS = Duration.ofMillis(20).toNanos();
+
     private static final long FULL_SCAN_COST_FACTOR = 50;
     private static final long FULL_SCAN_NANOS_MIN = Duration.ofSeconds(1).toNanos();
+    private static final long FULL_SCAN_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
     private final Session session;
     private final Dialect dialect;
@@ -60,6 +68,9 @@ public final class OutboxRelay {
     private final LockedRows locked = new LockedRows();
     private long movedDueMs;
     private long nextFullScanNanos;
+    private long pausedUntilNanos;
+    private int pageRows = COUNT_MAX;
+    private boolean isIdle;
     private Duration pause = FIRST_PAUSE;
     private @Nullable Scheduled next;
     private long nextNanos;
@@ -86,6 +97,7 @@ public final class OutboxRelay {
         this.nanoTime = nanoTime;
         this.pauseMax = pauseMax;
         this.nextFullScanNanos = nanoTime.getAsLong();
+        this.pausedUntilNanos = nextFullScanNanos;
     }
 
     /** Polls soon and frequently for a while, because a message was sent that is due immediately. */
@@ -158,8 +170,11 @@ public final class OutboxRelay {
         }
     }
 
-    /** @param isMisrouted whether its topic's partition count has changed since its key chose the partition */
-    private record Due(DueMessage message, long dueMs, long log, boolean isMisrouted) {
+    /**
+     * @param isDue by the database's clock during the scan. A row that became due later may have unseen predecessors
+     * @param isMisrouted whether its topic's partition count has changed since its key chose the partition
+     */
+    private record Due(DueMessage message, long dueMs, boolean isDue, long log, boolean isMisrouted) {
 
         static Due read(ResultSet row) throws SQLException {
             int partitions = row.getInt(7);
@@ -168,6 +183,7 @@ public final class OutboxRelay {
             return new Due(
                     message,
                     row.getLong(3),
+                    row.getLong(3) <= row.getLong(8),
                     row.getLong(4),
                     size != null && new RouteMark(row.getInt(5)).routeSize() != partitions);
         }
@@ -175,55 +191,64 @@ public final class OutboxRelay {
 
     /** Returns the due time of the next known message, or {@link Long#MAX_VALUE} if there is none. */
     private long move(Connection connection) throws SQLException {
-        long beganNanos = nanoTime.getAsLong();
-        boolean isFullScan = beganNanos - nextFullScanNanos >= 0;
-        List<Due> page = readPage(connection, isFullScan ? 0 : movedDueMs - LOOKBACK_MS, 0);
-        if (isFullScan) {
-            long cost = nanoTime.getAsLong() - beganNanos;
-            nextFullScanNanos = nanoTime.getAsLong() + Math.max(FULL_SCAN_NANOS_MIN, FULL_SCAN_COST_FACTOR * cost);
+        if (nanoTime.getAsLong() - pausedUntilNanos < 0) {
+            return clock.nowMs() + RETRY_MS;
         }
-        while (true) {
-            long nowMs = clock.nowMs();
-            if (reroute(connection, page, nowMs)) {
-                return nowMs + RETRY_MS;
+        if (isIdle && nanoTime.getAsLong() - nextFullScanNanos < 0) {
+            List<Due> recent = readPage(connection, movedDueMs - LOOKBACK_MS, 1);
+            if (recent.isEmpty() || !recent.get(0).isDue()) {
+                return recent.isEmpty() ? Long.MAX_VALUE : recent.get(0).dueMs();
             }
-            Map<Long, List<Due>> byLog = new TreeMap<>();
-            long soonestMs = Long.MAX_VALUE;
-            for (Due each : page) {
-                if (each.dueMs() > nowMs) {
-                    soonestMs = Math.min(soonestMs, each.dueMs());
-                } else if (!each.isMisrouted()) {
-                    byLog.computeIfAbsent(each.log(), any -> new ArrayList<>()).add(each);
-                }
-            }
-            int moved = 0;
+        }
+        long beganNanos = nanoTime.getAsLong();
+        List<Due> page = readPage(connection, Long.MIN_VALUE, pageRows);
+        long endedNanos = nanoTime.getAsLong();
+        long costNanos = endedNanos - beganNanos;
+        nextFullScanNanos = endedNanos
+                + Math.min(FULL_SCAN_NANOS_MAX, Math.max(FULL_SCAN_NANOS_MIN, FULL_SCAN_COST_FACTOR * costNanos));
+        pausedUntilNanos = endedNanos + (costNanos > SLOW_SCAN_NANOS ? Math.min(costNanos, FULL_SCAN_NANOS_MIN) : 0);
+
+        List<Due> due = page.stream().takeWhile(Due::isDue).toList();
+        isIdle = due.isEmpty();
+        int moved = reroute(connection, due) ? -1 : moveInOrder(connection, due);
+        if (moved < 0) {
+            return clock.nowMs() + RETRY_MS;
+        }
+        if (due.size() == pageRows) {
+            // Rows that are being cancelled stay at the head, so the page must reach beyond them.
+            pageRows = Math.min(2 * pageRows, due.size() - moved + PAGE_ROWS_MAX);
+            return clock.nowMs();
+        }
+        pageRows = Math.min(pageRows, due.size() + COUNT_MAX);
+        return due.size() < page.size() ? page.get(due.size()).dueMs() : Long.MAX_VALUE;
+    }
+
+    /** Returns the number of messages moved, or -1 if some must be retried before any later one. */
+    private int moveInOrder(Connection connection, List<Due> due) throws SQLException {
+        int moved = 0;
+        for (int from = 0; from < due.size(); from += COUNT_MAX) {
+            Map<Long, List<Due>> byLog = due.subList(from, Math.min(due.size(), from + COUNT_MAX)).stream()
+                    .filter(each -> !each.isMisrouted())
+                    .collect(Collectors.groupingBy(Due::log, TreeMap::new, Collectors.toList()));
             for (Map.Entry<Long, List<Due>> each : byLog.entrySet()) {
                 int count = move(connection, each.getKey(), each.getValue());
                 if (count < 0) {
-                    return nowMs + RETRY_MS;
+                    return -1;
                 }
                 moved += count;
             }
-            if (page.size() < COUNT_MAX || soonestMs != Long.MAX_VALUE) {
-                return soonestMs;
-            }
-            if (moved > 0) {
-                return nowMs;
-            }
-            // no message of this page could be moved, because all of them are being cancelled
-            Due last = page.get(COUNT_MAX - 1);
-            page = readPage(connection, last.dueMs(), last.message().seq());
         }
+        return moved;
     }
 
     /**
      * Returns whether a due message of the page was in the wrong partition, so that the page is outdated. One that is
      * being cancelled does not count. A message is rerouted only when it is due, because its recall handle names its row.
      */
-    private boolean reroute(Connection connection, List<Due> page, long nowMs) throws SQLException {
+    private boolean reroute(Connection connection, List<Due> page) throws SQLException {
         Map<Integer, List<Long>> byTopic = new TreeMap<>();
         for (Due each : page) {
-            if (each.isMisrouted() && each.dueMs() <= nowMs) {
+            if (each.isMisrouted()) {
                 int topic = Objects.requireNonNull(each.message().size()).topic();
                 byTopic.computeIfAbsent(topic, any -> new ArrayList<>())
                         .add(each.message().seq());
@@ -231,7 +256,7 @@ public final class OutboxRelay {
         }
         boolean isOutdated = false;
         for (Map.Entry<Integer, List<Long>> each : byTopic.entrySet()) {
-            long toMs = Math.min(nowMs, page.get(page.size() - 1).dueMs());
+            long toMs = page.get(page.size() - 1).dueMs();
             Set<Long> cancelling = new WaitingRoutes(dialect)
                     .reroute(connection, each.getKey(), page.get(0).dueMs(), toMs);
             isOutdated |= !cancelling.containsAll(each.getValue());
@@ -263,15 +288,14 @@ public final class OutboxRelay {
         return moved;
     }
 
-    /** Reads the next page in the order of (due, seq), after the given position. */
-    private List<Due> readPage(Connection connection, long fromMs, long afterSeq) throws SQLException {
+    /** Reads rows in the order of (due, seq), from one snapshot. */
+    private List<Due> readPage(Connection connection, long fromMs, int rowsMax) throws SQLException {
         String select = "SELECT w.seq, w.part, w.due, p.log, " + RouteMark.OF_ROW + ", p.topic,"
                 + " CASE WHEN " + RouteMark.IS_SET
-                + " THEN (SELECT t.partitions FROM tern_topic t WHERE t.id = p.topic) END"
+                + " THEN (SELECT t.partitions FROM tern_topic t WHERE t.id = p.topic) END, (SELECT $now)"
                 + " FROM tern_waiting w JOIN tern_part p ON p.id = w.part"
-                + " WHERE w.half IS NULL AND w.due >= ? AND w.due <= ? AND (w.due > ? OR w.seq > ?)"
-                + " ORDER BY w.due, w.seq LIMIT " + COUNT_MAX;
-        return dialect.query(
-                connection, select, Due::read, fromMs, clock.nowMs() + pauseMax.toMillis(), fromMs, afterSeq);
+                + " WHERE w.half IS NULL AND w.due >= ? AND w.due <= ?"
+                + " ORDER BY w.due, w.seq LIMIT " + rowsMax;
+        return dialect.query(connection, select, Due::read, fromMs, clock.nowMs() + pauseMax.toMillis());
     }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.sql;
 
+import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -7,8 +8,12 @@ import java.util.function.LongSupplier;
 /** The database's time, sampled periodically and extrapolated with the local monotonic clock. Thread-safe. */
 public final class DatabaseClock {
 
+    private static final long EARLY_MS_MAX = 10;
+    private static final long LATE_MS_MAX = 1_000;
+
     private final LongSupplier nanoTime;
     private volatile Sample sample;
+    private long offsetMs;
 
     private record Sample(long databaseMs, long nanos) {}
 
@@ -42,5 +47,19 @@ public final class DatabaseClock {
     /** Returns the milliseconds since the last sample, including any time this process was paused. */
     public long sampleAgeMs() {
         return TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - sample.nanos());
+    }
+
+    /**
+     * Converts a time of the local clock to the database's. The offset stays the same until the clocks drift apart, so
+     * that equal times stay equal, and their messages keep their order.
+     */
+    public synchronized long fromLocalMs(long localMs, InstantSource local) {
+        long beforeMs = nowMs();
+        long localNowMs = local.millis();
+        long afterMs = nowMs();
+        if (offsetMs < beforeMs - localNowMs - EARLY_MS_MAX || offsetMs > afterMs - localNowMs + LATE_MS_MAX) {
+            offsetMs = afterMs - localNowMs;
+        }
+        return localMs + offsetMs;
     }
 }
