@@ -66,7 +66,8 @@ class SendBackCopierTest {
     void whereItCameFromFirstIsKept() {
         Map<String, String> properties = Map.of("RETRY_TOPIC", "first", "ORIGIN_MESSAGE_ID", "ID", "DELAY", "9");
 
-        MessageRecord copied = read(sendBackCopier.copy(record(3, properties), group, LEFT_TO_THE_BROKER, NOW_MS));
+        MessageRecord copied =
+                read(sendBackCopier.copy(record("%RETRY%g", 3, properties), group, LEFT_TO_THE_BROKER, NOW_MS));
 
         assertThat(copied.property("RETRY_TOPIC")).isEqualTo("first");
         assertThat(copied.property("ORIGIN_MESSAGE_ID")).isEqualTo("ID");
@@ -175,10 +176,14 @@ class SendBackCopierTest {
     }
 
     private static MessageRecord record(int reconsumeTimes, Map<String, String> properties) {
+        return record("orders", reconsumeTimes, properties);
+    }
+
+    private static MessageRecord record(String topic, int reconsumeTimes, Map<String, String> properties) {
         byte[] body = "body".getBytes(StandardCharsets.UTF_8);
         MessageFields fields = new MessageFields()
                 .clear()
-                .topic("orders".getBytes(StandardCharsets.UTF_8))
+                .topic(topic.getBytes(StandardCharsets.UTF_8))
                 .bornHost(HOST)
                 .storeHost(HOST)
                 .reconsumeTimes(reconsumeTimes)
