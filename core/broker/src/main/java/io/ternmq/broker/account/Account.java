@@ -122,6 +122,11 @@ public record Account(
         return previous != null && timeMs < previous.untilMs ? previous : null;
     }
 
+    /** Returns whether clients may still have a replaced credential that is no longer stored. */
+    boolean hasForgottenSecret() {
+        return secretChanges > (previous == null ? 0 : 1);
+    }
+
     static boolean isValidName(String name) {
         return NAME.matcher(name).matches();
     }

@@ -48,6 +48,8 @@ public final class Authentication implements Authenticator {
     private static final String TOKEN_NAME = "(token)";
 
     private static final String WRONG_PASSWORD = "user or password is wrong";
+    private static final String WRONG_PROOF =
+            "user or secret is wrong (SCRAM needs a user with a secret; use PLAIN for a password)";
     private static final Logger LOG = LoggerFactory.getLogger(Authentication.class);
 
     private final Supplier<StateTable> state;
@@ -234,11 +236,16 @@ public final class Authentication implements Authenticator {
             }
         }
         rejectIfExpired(from, name, user, secret -> secret.verify(proof) != null);
-        throw failed(
-                from,
-                name,
-                LoginThrottle.NO_DIGEST,
-                "user or secret is wrong (SCRAM needs a user with a secret; use PLAIN for a password)");
+        if (user != null && user.account.hasForgottenSecret()) {
+            loginThrottle.failedAfterChange(from, name);
+            throw new RejectedException(ErrorCode.UNAUTHENTICATED, WRONG_PROOF);
+        }
+        throw failed(from, name, LoginThrottle.NO_DIGEST, WRONG_PROOF);
+    }
+
+    @Override
+    public long scramFailureDelayMs(HostAddress from, String name) {
+        return loginThrottle.failureDelayMs(from, name);
     }
 
     private ScramProof.Accepted accepted(HostAddress from, Principal user, byte[] signature) {

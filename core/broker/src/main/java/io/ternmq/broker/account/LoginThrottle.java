@@ -18,6 +18,9 @@ import org.agrona.concurrent.EpochClock;
  * many failures, each name gets the longest backoff at its second failure. Repeating a wrong password, as a retired
  * device does, is no new guess and does not count.
  *
+ * <p>A SCRAM proof of a replaced password cannot be told from a guess, because the salt has changed. Such failures are
+ * limited to a rate instead. Their responses are delayed, which keeps a client that retries far below that rate.
+ *
  * <p>A recent successful login with the same name and address lifts the throttle. This matters during a rolling secret
  * change, when some clients still use the old secret. While no failures are recorded, a login skips the table lookup.
  * Thread-safe.
@@ -25,6 +28,12 @@ import org.agrona.concurrent.EpochClock;
 public final class LoginThrottle {
     static final int FREE_BY_NAME = 10;
     static final int FREE_BY_ADDRESS = 100;
+
+    /** The failed proofs that may be old passwords, for each address and name within {@link #PROOF_WINDOW_MS}. */
+    static final int PROOFS_MAX = 30;
+
+    /** Below the request timeout of Kafka's clients. */
+    static final long PROOF_WINDOW_MS = 20_000;
 
     private static final long BACKOFF_MS_MIN = 1_000;
     private static final long BACKOFF_MS_MAX = 60_000;
@@ -56,6 +65,14 @@ public final class LoginThrottle {
         private long trustedUntilMs;
         private boolean isOfUser;
         private long[] wrongDigests = {};
+
+        private long[] proofTimesMs = {};
+
+        long[] recentProofTimesMs(long nowMs) {
+            return Arrays.stream(proofTimesMs)
+                    .filter(timeMs -> Math.abs(nowMs - timeMs) < PROOF_WINDOW_MS)
+                    .toArray();
+        }
 
         boolean isWrong(long digest) {
             return Arrays.stream(wrongDigests).anyMatch(wrong -> wrong == digest);
@@ -120,6 +137,24 @@ public final class LoginThrottle {
     /** Records a failure that is no guess. It neither extends a backoff nor lifts one. */
     synchronized void usedExpiredSecret(HostAddress from, String name) {
         History unused = addToReport(new Source(from.withoutPort(), name), true, clock.time());
+    }
+
+    /** Records a failed proof that may have been made with a replaced password. */
+    synchronized void failedAfterChange(HostAddress from, String name) {
+        long nowMs = clock.time();
+        History record = addToReport(new Source(from.withoutPort(), name), true, nowMs);
+        long[] recent = record.recentProofTimesMs(nowMs);
+        record.proofTimesMs = Arrays.copyOfRange(recent, recent.length == PROOFS_MAX ? 1 : 0, recent.length + 1);
+        record.proofTimesMs[record.proofTimesMs.length - 1] = nowMs;
+        if (record.proofTimesMs.length == PROOFS_MAX) {
+            record.blockedUntilMs = Math.max(record.blockedUntilMs, record.proofTimesMs[0] + PROOF_WINDOW_MS);
+        }
+    }
+
+    /** Returns how long to hold back the response to a failed proof. */
+    synchronized long failureDelayMs(HostAddress from, String name) {
+        History record = records.get(new Source(from.withoutPort(), name));
+        return record != null && record.recentProofTimesMs(clock.time()).length > FREE_BY_NAME ? PROOF_WINDOW_MS : 0;
     }
 
     private History addToReport(Source source, boolean isOfUser, long nowMs) {

@@ -8,6 +8,7 @@ import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Right;
 import io.ternmq.admin.Role;
+import io.ternmq.admin.ScramCredential;
 import io.ternmq.log.TurnedClock;
 import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.protocol.access.PasswordHashing;
@@ -81,6 +82,42 @@ class ExpiredSecretTest {
         for (Mechanism any : Mechanism.values()) {
             assertThatThrownBy(() -> logIn(any, OLD)).hasMessageContaining("too many logins");
             assertThatThrownBy(() -> logIn(any, NEW)).hasMessageContaining("too many logins");
+        }
+    }
+
+    @Test
+    void clientsThatRetryAReplacedScramPasswordNeverBlockTheNewOne() throws Exception {
+        replaceScramPassword();
+        long[] nextAttemptMs = new long[LoginThrottle.PROOFS_MAX - LoginThrottle.FREE_BY_NAME - 1];
+        for (int step = 0; step < 600; step++, clock.advance(500)) {
+            for (int i = 0; i < nextAttemptMs.length; i++) {
+                if (clock.time() >= nextAttemptMs[i]) {
+                    assertThatThrownBy(() -> logIn(Mechanism.SCRAM, OLD)).hasMessageContaining("is wrong");
+                    nextAttemptMs[i] = clock.time() + authentication.scramFailureDelayMs(HERE, "shop");
+                    authentication.loginThrottle().admit(HERE, "shop");
+                }
+            }
+        }
+        assertThat(logIn(Mechanism.SCRAM, NEW).name()).isEqualTo("shop");
+    }
+
+    @Test
+    void aGuesserThatAwaitsNoResponseIsLimitedAfterAScramPasswordIsReplaced() throws Exception {
+        replaceScramPassword();
+        for (int window = 0; window < 3; window++, clock.advance(LoginThrottle.PROOF_WINDOW_MS)) {
+            for (int i = 0; i < LoginThrottle.PROOFS_MAX; i++) {
+                assertThatThrownBy(() -> logIn(Mechanism.SCRAM, "a-guess")).hasMessageContaining("is wrong");
+            }
+            assertThatThrownBy(() -> logIn(Mechanism.SCRAM, NEW)).hasMessageContaining("too many logins");
+        }
+    }
+
+    private void replaceScramPassword() throws GeneralSecurityException {
+        edit.delete(Account.key("shop"));
+        for (String password : List.of(OLD, NEW)) {
+            byte[] salted = hmac("SHA256", password.getBytes(UTF_8), "salt\0\0\0\1");
+            ScramKeys keys = Scram.keys(new ScramCredential(256, 1, "salt".getBytes(UTF_8), salted));
+            authentication.records().changeScram(edit, "shop", List.of(keys), List.of());
         }
     }
 

@@ -45,6 +45,9 @@ public interface Authenticator {
      */
     ScramProof.Accepted byScram(HostAddress from, String name, ScramProof proof);
 
+    /** Returns how long to delay the response after {@link #byScram} has failed, to slow down a client that retries. */
+    long scramFailureDelayMs(HostAddress from, String name);
+
     /** Returns what a proof for the user must be made with; null if any salt will do, or the user does not exist. */
     ScramProof.@Nullable Salting scramSalting(String name, int hashBits);
 

@@ -14,6 +14,11 @@ interface Mechanism {
      */
     Step evaluate(String token);
 
+    /** Returns how much longer than usual to delay the response, after {@link #evaluate} has failed. */
+    default long failureDelayMs() {
+        return 0;
+    }
+
     /** @param user null until the exchange is complete */
     record Step(String challenge, @Nullable Principal user) {}
 

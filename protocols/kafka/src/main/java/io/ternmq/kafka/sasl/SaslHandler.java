@@ -139,7 +139,8 @@ public final class SaslHandler {
                 .whenComplete((step, failure) -> client.callerLoop()
                         .execute(() -> client.guard(() -> {
                             if (failure instanceof AdminException rejection) {
-                                onRejected(client, rejection, delay, failed);
+                                client.later(
+                                        mechanism.failureDelayMs(), () -> onRejected(client, rejection, delay, failed));
                                 return;
                             }
                             Principal user = step.user();

@@ -48,6 +48,11 @@ final class ScramMechanism implements Mechanism {
         return opening == null ? open(token) : finish(opening, token);
     }
 
+    @Override
+    public long failureDelayMs() {
+        return opening == null ? 0 : authenticator.scramFailureDelayMs(from, opening.user);
+    }
+
     private Step open(String token) {
         Matcher first = FIRST.matcher(token);
         if (!first.matches()) {
