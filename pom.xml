@@ -58,13 +58,9 @@
     <!-- These take longest, so they start first. -->
     <module>tests/server</module>
     <module>tests/compatibility</module>
-    <module>distribution</module>
     <module>support/test-server</module>
     <module>tests/contract</module>
-    <module>tests/console</module>
-    <module>tests/spring/scenarios</module>
     <module>examples</module>
-    <module>bench</module>
     <module>tests/checker</module>
     <module>tests/summary</module>
   </modules>
@@ -73,8 +69,6 @@
     <!-- Without the profile full, tests that are slow or need other programs are left out. -->
     <quick>true</quick>
     <excludedGroups>soak,slow</excludedGroups>
-    <!-- Most modules wait for the one before, which would leave a core idle. -->
-    <forkCount>2</forkCount>
     <!-- The output of each test class is in target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <maven.compiler.release>17</maven.compiler.release>
@@ -92,13 +86,13 @@
     <micrometer.version>1.18.0</micrometer.version>
     <!-- What Micrometer is built with. -->
     <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
-    <zookeeper.version>3.9.4</zookeeper.version>
+    <zookeeper.version>3.9.6</zookeeper.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
     <aircompressor.version>2.0.3</aircompressor.version>
-    <lz4.version>1.10.3</lz4.version>
-    <zstd.version>1.5.7-9</zstd.version>
+    <lz4.version>1.14.1</lz4.version>
+    <zstd.version>1.6.0-1</zstd.version>
     <jspecify.version>1.0.1</jspecify.version>
     <spring.version>6.2.19</spring.version>
     <!-- The starter is built with the older line, and with what moved in the newer one. -->
@@ -563,6 +557,7 @@
         <executions>
           <execution>
             <id>the-tools-are-new-enough</id>
+            <inherited>false</inherited>
             <goals>
               <goal>enforce</goal>
             </goals>
@@ -630,25 +625,16 @@
 
   <profiles>
     <profile>
-      <!--
-        Modules whose parent POM is Spring Boot's, which has to be there before anything is built. Left out where the local repository is set by hand, as
-        builds that are offline do; -Pspring-boot brings them back.
-      -->
-      <id>spring-boot</id>
+      <!-- The quick build leaves these out, because it runs none of their tests. -->
+      <id>packages</id>
       <activation>
         <property>
-          <name>!maven.repo.local</name>
+          <name>skipTests</name>
         </property>
       </activation>
       <modules>
-        <module>examples/spring/orders</module>
-        <module>examples/spring/worker</module>
-        <module>examples/spring/modulith</module>
-        <module>tests/spring/boot-3</module>
-        <module>tests/spring/boot-4</module>
-        <module>tests/spring/stacks</module>
-        <module>tests/test-server/boot-3</module>
-        <module>tests/test-server/boot-4</module>
+        <module>distribution</module>
+        <module>bench</module>
       </modules>
     </profile>
     <profile>
@@ -752,18 +738,30 @@
       </build>
     </profile>
     <profile>
-      <!-- All tests except the long forms, which -DexcludedGroups= adds. -Dtest=… activates it too. -->
+      <!-- All modules, and all tests except those of the soak, which -DexcludedGroups= adds. -Dtest=… activates it too. -->
       <id>full</id>
       <activation>
         <property>
           <name>test</name>
         </property>
       </activation>
+      <modules>
+        <module>distribution</module>
+        <module>bench</module>
+        <module>tests/console</module>
+        <module>tests/spring/scenarios</module>
+        <module>examples/spring/orders</module>
+        <module>examples/spring/worker</module>
+        <module>examples/spring/modulith</module>
+        <module>tests/spring/boot-3</module>
+        <module>tests/spring/boot-4</module>
+        <module>tests/spring/stacks</module>
+        <module>tests/test-server/boot-3</module>
+        <module>tests/test-server/boot-4</module>
+      </modules>
       <properties>
         <quick>false</quick>
         <excludedGroups>soak</excludedGroups>
-        <forkCount>1</forkCount>
-        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>
     <profile>
@@ -798,6 +796,9 @@
           <name>run-only</name>
         </property>
       </activation>
+      <modules>
+        <module>distribution</module>
+      </modules>
       <properties>
         <!-- Separate, so that a full build does not replace the jars of a running server. -->
         <build.folder>target/run-only</build.folder>

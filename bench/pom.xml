@@ -13,7 +13,6 @@
   <description>Load generators and comparisons.</description>
 
   <properties>
-    <maven.test.skip>${quick}</maven.test.skip>
     <!-- The official client is measured with the Netty it was released with, not with ours. -->
     <netty.version>4.1.130.Final</netty.version>
   </properties>

@@ -18,7 +18,6 @@
     <packages.name>ternmq-${project.version}</packages.name>
     <packages.test.phase>integration-test</packages.test.phase>
     <deb.maintainer>TernMQ maintainers &lt;maintainers@ternmq.invalid&gt;</deb.maintainer>
-    <maven.test.skip>${quick}</maven.test.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

@@ -15,24 +15,18 @@
   <description>Scenarios that the official clients play against a real server process.</description>
 
   <modules>
-    <module>rocketmq-5</module>
-    <module>rocketmq-4</module>
-    <module>client</module>
     <module>grpc</module>
-    <module>spring</module>
-    <module>kafka</module>
   </modules>
 
   <properties>
-    <!-- These tests start real processes. One that fails runs once more, and is listed under "Flakes" if it passes. -->
-    <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
-    <maven.test.skip>${quick}</maven.test.skip>
     <!-- Nobody depends on tests. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- A broker to test instead of our own server: the host:port of its name server. -->
     <ternmq.test.address></ternmq.test.address>
     <ternmq.cluster.rounds>1</ternmq.cluster.rounds>
+    <!-- The quick build starts too few servers for the class archives of 'tern prepare' to pay off. -->
+    <tern.cache>/dev/null</tern.cache>
   </properties>
 
   <dependencyManagement>
@@ -102,6 +96,9 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <environmentVariables>
+            <TERN_CACHE>${tern.cache}</TERN_CACHE>
+          </environmentVariables>
           <systemPropertyVariables>
             <!-- The clients write their logs and local offsets there. -->
             <user.home>${project.build.directory}/home</user.home>
@@ -118,7 +115,7 @@
               junit.jupiter.execution.parallel.config.executor-service = WORKER_THREAD_POOL
               junit.jupiter.execution.parallel.mode.default = concurrent
               junit.jupiter.execution.parallel.config.strategy = fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism = 6
+              junit.jupiter.execution.parallel.config.fixed.parallelism = 4
               jqwik.database =
               jqwik.reporting.onlyfailures = true
             </configurationParameters>
@@ -146,21 +143,25 @@
 
   <profiles>
     <profile>
-      <!--
-        Applications whose parent POM is Spring Boot's, which has to be there before anything is built. Left out where the local repository is set by hand, as
-        builds that are offline do; -Pspring-boot brings them back.
-      -->
-      <id>spring-boot</id>
+      <id>full</id>
       <activation>
         <property>
-          <name>!maven.repo.local</name>
+          <name>test</name>
         </property>
       </activation>
       <modules>
+        <module>rocketmq-5</module>
+        <module>rocketmq-4</module>
+        <module>client</module>
+        <module>spring</module>
+        <module>kafka</module>
         <module>spring-boot/boot-3</module>
         <module>spring-boot/boot-4</module>
         <module>spring-boot</module>
       </modules>
+      <properties>
+        <tern.cache></tern.cache>
+      </properties>
     </profile>
   </profiles>
 </project>

@@ -14,7 +14,6 @@
   <description>Browser tests of the console. Tests only.</description>
 
   <properties>
-    <maven.test.skip>${quick}</maven.test.skip>
     <axe.version>4.6.3</axe.version>
     <!-- Nobody depends on tests. -->
     <maven.install.skip>true</maven.install.skip>

@@ -85,8 +85,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <includes>${tests.included}</includes>
-          <!-- Several JVMs would each be given one class at a time. -->
-          <forkCount>1</forkCount>
           <properties>
             <!-- Each class has engines of its own, and much of it waits: some wait side by side. -->
             <configurationParameters combine.self="override">

@@ -14,7 +14,8 @@
   <description>Server, command-line and architecture tests, separate so that other modules need not wait. Tests only.</description>
 
   <properties>
-    <maven.test.skip>${quick}</maven.test.skip>
+    <!-- The quick build compiles and runs only the architecture rules. -->
+    <tests.folder>io/ternmq</tests.folder>
     <!-- Nobody depends on tests. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -105,13 +106,16 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <testIncludes>${tests.folder}/*.java</testIncludes>
+        </configuration>
+      </plugin>
+      <plugin>
         <!-- Only tests that ask for it run side by side. -->
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- This module takes longest; its tests wait half of the time. -->
-          <forkCount>3</forkCount>
-          <!-- GrowthTest, the longest class, starts early, so that the forks end together. -->
-          <runOrder>reversealphabetical</runOrder>
+          <includes>${tests.folder}/*Test.java</includes>
           <environmentVariables>
             <!-- A busy machine exceeds the commands' default timeout. -->
             <TERN_TIMEOUT>30</TERN_TIMEOUT>
@@ -121,7 +125,7 @@
               junit.jupiter.execution.parallel.enabled = true
               junit.jupiter.execution.parallel.config.executor-service = WORKER_THREAD_POOL
               junit.jupiter.execution.parallel.config.strategy = fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism = 5
+              junit.jupiter.execution.parallel.config.fixed.parallelism = 2
               jqwik.database = target/jqwik-database
               jqwik.reporting.onlyfailures = true
             </configurationParameters>
@@ -139,6 +143,7 @@
               <goal>copy</goal>
             </goals>
             <configuration>
+              <skip>${quick}</skip>
               <artifactItems>
                 <artifactItem>
                   <groupId>org.openapitools</groupId>
@@ -159,4 +164,20 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>full</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <tests.folder>**</tests.folder>
+        <!-- These tests wait half of the time. -->
+        <forkCount>2</forkCount>
+      </properties>
+    </profile>
+  </profiles>
 </project>

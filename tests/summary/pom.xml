@@ -10,15 +10,14 @@
   </parent>
 
   <artifactId>ternmq-test-summary</artifactId>
-  <name>TernMQ skipped tests</name>
-  <description>Ends the build with a list of the tests that it skipped and, with -Pcoverage, the coverage.</description>
+  <name>TernMQ test summary</name>
+  <description>Ends the build with the total of its tests and, with -Pcoverage, the coverage.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Evaluated here, so that it is the start of the whole build. -->
     <build.start>${maven.build.timestamp}</build.start>
-    <spring-boot.tests>skipped</spring-boot.tests>
   </properties>
 
   <dependencies>
@@ -28,19 +27,48 @@
       <version>${jacoco.version}</version>
     </dependency>
 
-    <!-- Only for the order of the build: the checker runs after the other tests that can be skipped. -->
+    <!-- Only for the order of the build: these follow all other tests. With -Pfull, the checker is the last. -->
     <dependency>
       <groupId>io.ternmq</groupId>
       <artifactId>ternmq-checker</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-contract</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-server-tests</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-compatibility-grpc</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-spring-boot-test</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-spring-cloud-stream-binder</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 
@@ -53,17 +81,16 @@
         <version>3.6.4</version>
         <executions>
           <execution>
-            <id>list-skipped-tests</id>
+            <id>print-summary</id>
             <phase>verify</phase>
             <goals>
               <goal>java</goal>
             </goals>
             <configuration>
-              <mainClass>io.ternmq.tests.summary.SkippedTests</mainClass>
+              <mainClass>io.ternmq.tests.summary.BuildSummary</mainClass>
               <arguments>
                 <argument>${project.basedir}/../..</argument>
                 <argument>${build.start}</argument>
-                <argument>${spring-boot.tests}</argument>
                 <argument>${quick}</argument>
               </arguments>
             </configuration>
@@ -101,59 +128,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- Active together with the root's profile of this name. -->
-      <id>spring-boot</id>
-      <activation>
-        <property>
-          <name>!maven.repo.local</name>
-        </property>
-      </activation>
-      <properties>
-        <spring-boot.tests>run</spring-boot.tests>
-      </properties>
-      <dependencies>
-        <dependency>
-          <groupId>io.ternmq</groupId>
-          <artifactId>ternmq-spring-boot-3-tests</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.ternmq</groupId>
-          <artifactId>ternmq-spring-boot-4-tests</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.ternmq</groupId>
-          <artifactId>ternmq-stack-tests</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
     </profile>
   </profiles>
 </project>

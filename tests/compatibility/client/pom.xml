@@ -14,9 +14,6 @@
   <description>Our own client against our server, or against RocketMQ. Tests only.</description>
 
   <properties>
-    <!-- These tests start real processes. One that fails runs once more, and is listed under "Flakes" if it passes. -->
-    <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
-    <maven.test.skip>${quick}</maven.test.skip>
     <!-- Nobody depends on tests. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

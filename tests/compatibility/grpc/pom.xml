@@ -14,7 +14,6 @@
 
   <properties>
     <!-- Every build runs a real client of each protocol: Kafka's by itself, the others in the contract. -->
-    <maven.test.skip>false</maven.test.skip>
     <tests.included>**/ProtocolContractTest.java,**/KafkaClientTest.java</tests.included>
   </properties>
 

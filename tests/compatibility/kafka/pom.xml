@@ -107,7 +107,6 @@
               <goal>copy</goal>
             </goals>
             <configuration>
-              <skip>${quick}</skip>
               <outputDirectory>${project.build.directory}/clients</outputDirectory>
               <artifactItems>
                 <artifactItem>
@@ -130,7 +129,6 @@
               <goal>copy</goal>
             </goals>
             <configuration>
-              <skip>${quick}</skip>
               <outputDirectory>${project.build.directory}/connect</outputDirectory>
               <artifactItems>
                 <artifactItem>

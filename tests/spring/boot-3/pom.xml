@@ -17,7 +17,9 @@
   <description>Runs the scenarios on Spring Boot 3. Tests only.</description>
 
   <properties>
-    <maven.test.skip>true</maven.test.skip>
+    <!-- Only the soak runs the tests of this module. -->
+    <excludedGroups>any(),none()</excludedGroups>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <jvm.coverage></jvm.coverage>
@@ -275,10 +277,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <includes>
-                <include>**/AheadOfTimeTest.java</include>
-              </includes>
-              <excludes combine.self="override"/>
+              <test>AheadOfTimeTest</test>
               <argLine>-javaagent:${org.springframework:spring-core-test:jar} -Xmx512m -XX:MetaspaceSize=128m ${jvm.pages} ${jvm.tmpdir} -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
             </configuration>
           </execution>
@@ -295,17 +294,6 @@
 
   <!-- As in the root POM, which is not the parent here. -->
   <profiles>
-    <profile>
-      <id>full</id>
-      <activation>
-        <property>
-          <name>test</name>
-        </property>
-      </activation>
-      <properties>
-        <maven.test.skip>false</maven.test.skip>
-      </properties>
-    </profile>
     <profile>
       <id>coverage</id>
       <build>

@@ -17,7 +17,8 @@
   <description>Runs the scenarios on Spring Boot 4. Tests only.</description>
 
   <properties>
-    <maven.test.skip>true</maven.test.skip>
+    <excludedGroups>soak</excludedGroups>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <jvm.coverage></jvm.coverage>
@@ -300,10 +301,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <includes>
-                <include>**/AheadOfTimeTest.java</include>
-              </includes>
-              <excludes combine.self="override"/>
+              <test>AheadOfTimeTest</test>
               <argLine>-javaagent:${org.springframework:spring-core-test:jar} -Xmx512m -XX:MetaspaceSize=128m ${jvm.pages} ${jvm.tmpdir} -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
             </configuration>
           </execution>
@@ -320,17 +318,6 @@
 
   <!-- As in the root POM, which is not the parent here. -->
   <profiles>
-    <profile>
-      <id>full</id>
-      <activation>
-        <property>
-          <name>test</name>
-        </property>
-      </activation>
-      <properties>
-        <maven.test.skip>false</maven.test.skip>
-      </properties>
-    </profile>
     <profile>
       <id>coverage</id>
       <build>

@@ -17,7 +17,9 @@
   <description>Runs the outbox and the idempotent consumer on common data access stacks. Tests only.</description>
 
   <properties>
-    <maven.test.skip>true</maven.test.skip>
+    <!-- Only the soak runs the tests of this module. -->
+    <excludedGroups>any(),none()</excludedGroups>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
@@ -240,18 +242,4 @@
     </plugins>
   </build>
 
-  <!-- As in the root POM, which is not the parent here. -->
-  <profiles>
-    <profile>
-      <id>full</id>
-      <activation>
-        <property>
-          <name>test</name>
-        </property>
-      </activation>
-      <properties>
-        <maven.test.skip>false</maven.test.skip>
-      </properties>
-    </profile>
-  </profiles>
-</project>
+  <!-- As in the root POM, which is not the parent here. --></project>

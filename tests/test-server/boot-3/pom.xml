@@ -17,7 +17,9 @@
   <description>Runs the test server with the library versions of Spring Boot 3. Tests only.</description>
 
   <properties>
-    <maven.test.skip>true</maven.test.skip>
+    <!-- Only the soak runs the tests of this module. -->
+    <excludedGroups>any(),none()</excludedGroups>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <jvm.coverage></jvm.coverage>
@@ -106,17 +108,6 @@
 
   <!-- As in the root POM, which is not the parent here. -->
   <profiles>
-    <profile>
-      <id>full</id>
-      <activation>
-        <property>
-          <name>test</name>
-        </property>
-      </activation>
-      <properties>
-        <maven.test.skip>false</maven.test.skip>
-      </properties>
-    </profile>
     <profile>
       <id>coverage</id>
       <build>

@@ -17,7 +17,8 @@
   <description>Runs the test server with the library versions of Spring Boot 4. Tests only.</description>
 
   <properties>
-    <maven.test.skip>true</maven.test.skip>
+    <excludedGroups>soak</excludedGroups>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <jvm.coverage></jvm.coverage>
@@ -106,17 +107,6 @@
 
   <!-- As in the root POM, which is not the parent here. -->
   <profiles>
-    <profile>
-      <id>full</id>
-      <activation>
-        <property>
-          <name>test</name>
-        </property>
-      </activation>
-      <properties>
-        <maven.test.skip>false</maven.test.skip>
-      </properties>
-    </profile>
     <profile>
       <id>coverage</id>
       <build>

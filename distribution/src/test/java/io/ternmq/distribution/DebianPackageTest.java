@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs dpkg in a throwaway copy of this machine: an overlay of its root file system, without a network. */
+@Tag("soak")
 class DebianPackageTest {
     private static final Path SCRIPTS = Path.of("src", "test", "resources").toAbsolutePath();
 

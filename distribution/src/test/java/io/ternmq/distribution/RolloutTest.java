@@ -14,10 +14,12 @@ import java.util.List;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Updates the deployments under Kubernetes' own controller. The test plays the kubelet: it sets the pods' status. */
+@Tag("soak")
 class RolloutTest {
     private static final Path DEPLOY = Path.of("..", "deploy").toAbsolutePath();
     private static final String CLUSTER = "replicas=3,keySecret=key";

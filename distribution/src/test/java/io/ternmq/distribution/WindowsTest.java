@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the zip with {@code tern.cmd} and a JDK for Windows, under Wine. */
+@Tag("soak")
 class WindowsTest {
     private static final String JDK = System.getenv("WINDOWS_JAVA_HOME");
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -141,7 +142,6 @@ class WindowsTest {
     }
 
     @Test
-    @Tag("soak")
     void aServerDeletesOldSegments() throws IOException {
         String data = "short-lived";
         Files.writeString(driveC.resolve("large"), "x".repeat(300_000));
@@ -159,7 +159,6 @@ class WindowsTest {
     }
 
     @Test
-    @Tag("soak")
     void aBackupIsTakenAndRestored() throws IOException {
         try (Program server = tern("server --port 0 --data original")) {
             String connect = connectOptions(server);

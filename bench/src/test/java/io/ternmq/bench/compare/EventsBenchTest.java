@@ -11,8 +11,10 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("soak")
 final class EventsBenchTest {
     @Test
     void aCheckpointInOneRoundCountsButAnOutlierInSpeedDoesNot() {

@@ -1,5 +1,6 @@
 package io.ternmq.jdbc;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The database is killed while it stores what is sent, and comes back. */
+@Tag("soak")
 class DatabaseRestartTest {
 
     private static final int ROUNDS = 3;

@@ -1,5 +1,6 @@
 package io.ternmq.jdbc;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -48,6 +49,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * One transaction puts the tables back to an earlier state. To a running process, that is a failover to an asynchronous
  * standby behind a proxy: no connection breaks.
  */
+@Tag("soak")
 class LostCommitsTest {
 
     private static final String[] NEW =

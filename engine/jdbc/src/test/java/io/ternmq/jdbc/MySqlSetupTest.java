@@ -1,5 +1,6 @@
 package io.ternmq.jdbc;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Server settings and backups of MySQL and MariaDB. */
+@Tag("soak")
 class MySqlSetupTest {
 
     private static final int PACKET = 1 << 20;

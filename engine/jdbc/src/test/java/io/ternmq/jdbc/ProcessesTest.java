@@ -1,5 +1,6 @@
 package io.ternmq.jdbc;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Several processes share a queue, are killed and stand still, while somebody holds a transaction open. */
+@Tag("soak")
 class ProcessesTest {
 
     private static final int ORDERS = 300;

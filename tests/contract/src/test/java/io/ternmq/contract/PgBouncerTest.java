@@ -2,8 +2,10 @@ package io.ternmq.contract;
 
 import io.ternmq.TernMQBuilder;
 import io.ternmq.jdbc.server.DatabaseKind;
+import org.junit.jupiter.api.Tag;
 
 /** A queue in PostgreSQL behind PgBouncer. */
+@Tag("soak")
 class PgBouncerTest extends MessagingContract {
 
     @Override

@@ -48,8 +48,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shards are added to servers and clusters whose clients keep running. */
-@Tag("slow")
 @SuppressWarnings("try") // consumers and sockets only have to be open
+@Tag("soak")
 class AddShardTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String FIRST = "broker-a";
@@ -79,7 +79,6 @@ class AddShardTest {
     }
 
     @Test
-    @Tag("soak")
     void noKeyMovesIfEveryNodeHasEveryShard() throws Exception {
         noKeyMovesAndClientsFollow(3, 0);
     }
@@ -116,7 +115,6 @@ class AddShardTest {
 
     /** It takes half a minute, the interval in which the client refreshes its routes. */
     @Test
-    @Tag("soak")
     void aRunningConsumerFindsThePartitionsOnTheNewShard() throws Exception {
         found(1, 0);
         Map<String, List<Integer>> received = new ConcurrentHashMap<>();
@@ -467,7 +465,6 @@ class AddShardTest {
     }
 
     @Test
-    @Tag("soak")
     void emptyNodesOfANewClusterTakeTheShardCountFromTheNodeWithData() throws Exception {
         ports = NodePorts.find(2);
         founderCount = 1;
@@ -483,7 +480,6 @@ class AddShardTest {
 
     /** It takes the 20 s for which the cluster waits for the new shard's leader. */
     @Test
-    @Tag("soak")
     void theCommandWaitsForTheLeaderBeyondItsRequestTimeout() throws Exception {
         found(3, 0);
         for (int node : List.of(1, 2)) {

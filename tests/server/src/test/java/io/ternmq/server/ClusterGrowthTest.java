@@ -10,10 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With {@code cluster.replicas} a node that joins has nothing at first: it hands clients on, and is given its share. */
+@Tag("soak")
 class ClusterGrowthTest {
     private static final Duration LONGEST = Duration.ofMinutes(4);
 

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -119,6 +120,7 @@ class OpenApiTest {
         }
     }
 
+    @Tag("soak")
     @Test
     void aGeneratedClientSendsAndConsumes() throws Exception {
         assertThat(GENERATOR).exists();

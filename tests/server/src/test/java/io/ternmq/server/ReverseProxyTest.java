@@ -17,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Real nginx with TLS in front of the server: under /mq/ with the recipe of docs/http.md, under /bare/ with nothing but
  * proxy_pass. The client is curl, from another loopback address than the proxy's.
  */
+@Tag("soak")
 class ReverseProxyTest {
     private static final Path NGINX = Path.of("/usr/sbin/nginx");
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -32,10 +32,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each client needs several stall timeouts for what the kernel's buffers hold, but never pauses. */
+@Tag("soak")
 class SlowPeersTest {
     private static final int BODY_BYTES = 3_000_000;
     private static final int COUNT = 3;

@@ -50,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Five nodes in three zones change their replica count and lose a zone, while a client keeps sending. */
 @SuppressWarnings("try") // consumers only have to be open
+@Tag("soak")
 class ZonesTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final List<String> ZONES = List.of("a", "a", "b", "b", "c");
@@ -72,7 +73,6 @@ class ZonesTest {
     }
 
     @Test
-    @Tag("slow")
     void theReplicaCountChangesAndEveryShardSurvivesAZone() throws Exception {
         found("cluster.replicas=3");
         assertThat(zonesOfReplicas(4)).containsExactly("a", "b", "c");
@@ -98,7 +98,6 @@ class ZonesTest {
     }
 
     @Test
-    @Tag("slow")
     void aLeadersReplicaMovesInOneChangeAndAnInterruptedMoveChangesNothing() throws Exception {
         ports = NodePorts.find(ZONES.size());
         founders = List.of(1, 3, 4);
@@ -135,7 +134,6 @@ class ZonesTest {
     }
 
     @Test
-    @Tag("soak")
     void aNodeThatMissedItsReplacementFindsTheLeaderThatReplacedIt() throws Exception {
         found("cluster.replicas=3");
         int leaving = shardsWithoutReplica(0).isEmpty() ? 0 : 1;
@@ -158,7 +156,6 @@ class ZonesTest {
 
     /** It takes a minute, the time for which a node keeps a replica that nobody asks for. */
     @Test
-    @Tag("soak")
     void aReplicaThatIsNeverAddedIsDeletedAndCanBeCopiedAgain() throws Exception {
         found("cluster.replicas=3");
         int[] spare = IntStream.range(0, ZONES.size())
@@ -245,7 +242,6 @@ class ZonesTest {
     }
 
     @Test
-    @Tag("soak")
     void theChangeOutlivesAnAbsentNodeARestartAndARescue() throws Exception {
         found("cluster.shards=2");
         try (TernMQ mq = open()) {
@@ -272,7 +268,6 @@ class ZonesTest {
     }
 
     @Test
-    @Tag("soak")
     void aRescueKeepsTheReplicaCountOfTheBootstrap() throws Exception {
         found("cluster.replicas=3");
         stop(0, 1, 2, 3, 4);

@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.schema;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** The printed script, unchanged, as a migration of Flyway and as a changelog of Liquibase. */
+@Tag("soak")
 class MigrationToolsTest {
 
     @TempDir

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Nodes whose disk is full or hangs, under large messages. */
 @Isolated
+@Tag("soak")
 class ClusterDisksTest {
     private static final int NODES = 3;
     private static final int DISK_MIB = 1_000;
@@ -92,7 +93,6 @@ class ClusterDisksTest {
 
     /** A follower that cannot write is no part of a majority. */
     @Test
-    @Tag("soak")
     void nothingIsAcknowledgedThatOnlyOneDiskHas() throws Exception {
         start(1);
         awaitMore(SENDS);
@@ -136,7 +136,6 @@ class ClusterDisksTest {
 
     /** With the heap that a server has by default. */
     @Test
-    @Tag("soak")
     void aNodeWhoseDiskWasFullCatchesUpWithLargeMessages() throws Exception {
         start(SENDERS);
         awaitMore(SENDS);

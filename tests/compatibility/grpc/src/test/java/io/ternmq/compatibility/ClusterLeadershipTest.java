@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that must not act as the leader. The module {@code tests/checker} checks the messages under such faults. */
+@Tag("soak")
 class ClusterLeadershipTest {
     private static final int NODES = 3;
     /** In a build, machines are busy, and a leader that is only slow shall stay. */
@@ -62,7 +63,6 @@ class ClusterLeadershipTest {
     }
 
     @Test
-    @Tag("soak")
     void aNodeWithAWrongClockDeclinesLeadership() throws Exception {
         nodes = ServerProcess.startCluster(NODES, SETTINGS);
         var clients = new ClusterClients(nodes, GrpcClients.REQUEST_TIMEOUT);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * {@code bench/soak} adds a cluster where each shard is on some of the nodes only.
  */
 @Isolated
+@Tag("soak")
 class ClusterShardsTest {
     private static final int NODES = 3;
     private static final int SPREAD_NODES = 5;
@@ -83,7 +84,6 @@ class ClusterShardsTest {
     }
 
     @Test
-    @Tag("soak")
     void nodesWithoutAShardHandItsClientsOn() throws Exception {
         nodes = ServerProcess.startCluster(
                 SPREAD_NODES,

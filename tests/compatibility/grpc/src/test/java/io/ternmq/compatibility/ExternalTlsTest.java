@@ -10,9 +10,11 @@ import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Required TLS ends at the external ports, although the shards behind them reject plain text too. */
+@Tag("soak")
 class ExternalTlsTest {
 
     private static final String TOPIC = "secured";

@@ -31,9 +31,11 @@ import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A group rolls from consumers that read by offset to one that takes by lease, and back, while messages are sent; with and without an order. */
+@Tag("soak")
 class RollingGroupTest {
     private static final int QUEUES = 4;
     private static final int KEYS = 8;

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * {@code -Dternmq.server.before=DISTRIBUTION} the cluster starts on that version, so the restart is an upgrade.
  */
 @Isolated
+@Tag("soak")
 class RollingUpdateTest {
     private static final int NODES = 3;
     private static final int ROUNDS = Math.min(5, Integer.getInteger("ternmq.cluster.rounds", 1));

@@ -61,9 +61,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three shards behave like one for the clients of every protocol. */
-@Tag("slow")
 @Execution(ExecutionMode.SAME_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("soak")
 class SeveralShardsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final List<String> BROKERS = List.of("broker-a", "broker-a-shard-1", "broker-a-shard-2");

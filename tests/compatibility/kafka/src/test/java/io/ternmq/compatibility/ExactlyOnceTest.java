@@ -35,8 +35,8 @@ import org.junit.jupiter.api.parallel.Isolated;
  * Three applications that know only Kafka process one topic on three nodes with three shards. They are static members of
  * their groups, so that a restart does not wait for the session timeout.
  */
-@Tag("slow")
 @Isolated("its six processes would starve the other tests")
+@Tag("soak")
 class ExactlyOnceTest {
     /** Each application's name is also that of its group and of its copy of the input. */
     private static final List<String> APPLICATIONS = List.of("streams", "spring", "librdkafka");

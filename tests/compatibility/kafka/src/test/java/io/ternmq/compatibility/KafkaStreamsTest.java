@@ -15,9 +15,11 @@ import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.KGroupedStream;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.TimeWindows;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("soak")
 class KafkaStreamsTest {
     private final KafkaClients clients = new KafkaClients(KafkaServers.address());
     private final Map<String, Long> counts = new ConcurrentHashMap<>();

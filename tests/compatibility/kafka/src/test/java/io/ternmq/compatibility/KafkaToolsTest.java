@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The programs behind Kafka's {@code bin/kafka-*.sh}. */
+@Tag("soak")
 class KafkaToolsTest {
     @TempDir
     private Path folder;

@@ -26,6 +26,7 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.exception.RemotingException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the moments of the kills as well as moments can be replayed.
  */
 @SuppressWarnings("deprecation") // the plain pull consumer says exactly which offsets there are
+@Tag("soak")
 class CrashTest {
     private static final int ROUNDS = 2;
     private static final int SENDERS = 4;

@@ -25,10 +25,12 @@ import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What {@link OneAddressTest} leaves out: the features of the newer client, its tools, and clients that misbehave. */
+@Tag("soak")
 class ExternalPortTest {
 
     private static ServerProcess server;

@@ -14,10 +14,12 @@ import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.SendCallback;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Groups and clients that are held to a rate: slowed, and given everything. */
+@Tag("soak")
 class FlowControlTest {
     private static final int RATE = 100;
     /** What gathers in a second may go at once. */

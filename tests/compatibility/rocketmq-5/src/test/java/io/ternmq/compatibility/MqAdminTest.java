@@ -21,12 +21,14 @@ import org.apache.rocketmq.common.message.Message;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What operators do with {@code mqadmin}: the commands themselves, and what they print. */
 @SuppressWarnings("deprecation") // the inner clients are where a heartbeat can be hurried
+@Tag("soak")
 class MqAdminTest {
     private static final String CLUSTER = "DefaultCluster";
     private static final String BROKER = "broker-a";

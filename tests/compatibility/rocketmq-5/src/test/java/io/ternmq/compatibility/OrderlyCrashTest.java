@@ -12,10 +12,12 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A server of consumers in order is killed: who has a queue trusts its lock on, and nobody else gets it meanwhile. */
+@Tag("soak")
 class OrderlyCrashTest {
     private static final int QUEUES = 2;
     private static final int MESSAGES = 4_000;

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Consumers in order come, stop and are killed while messages are sent: each queue has one holder at a time, its messages come one
  * after the other, and none is lost. Locks last three seconds here, and the clients are told to trust them less.
  */
+@Tag("soak")
 class OrderlyUnderLoadTest {
     private static final int QUEUES = 4;
     private static final int MESSAGES_BETWEEN = 100;

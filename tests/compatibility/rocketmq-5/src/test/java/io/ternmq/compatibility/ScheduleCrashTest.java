@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server that sends by the clock is killed: each moment has its message, and only one. */
+@Tag("soak")
 class ScheduleCrashTest {
     private static final Pattern SCHEDULED_FOR = Pattern.compile("\"SCHEDULED_FOR\":\"([^\"]+)\"");
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What clients see of a server whose disk is full, or has changed what was written. */
-@Tag("server-side")
+@Tag("soak")
 class DiskTroubleTest {
     private static final int SERVICE_NOT_AVAILABLE = 14;
 

@@ -34,6 +34,7 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A server with three shards behind one address. It advertises an address on which it does not listen, so a client that
  * left the external address would fail. The older client sees merged queues, and the newer one the shards.
  */
+@Tag("soak")
 class OneAddressTest {
 
     private static final int SHARDS = 3;

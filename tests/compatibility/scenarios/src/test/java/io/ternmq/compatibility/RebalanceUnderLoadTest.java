@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * in flight at a consumer that lost its queues: given, and not yet reported as consumed. {@code -Dternmq.rebalance.rounds} says how often.
  */
 @SuppressWarnings("deprecation") // what the clients deprecate is what their users still call
+@Tag("soak")
 class RebalanceUnderLoadTest {
     private static final int ROUNDS = Integer.getInteger("ternmq.rebalance.rounds", 1);
     private static final int QUEUES = 8;

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** One server goes through all of it, one test after the other: each has topics and groups of its own. */
 @Execution(ExecutionMode.SAME_THREAD)
+@Tag("soak")
 class RestartTest {
     enum End {
         STOP,
@@ -71,7 +72,6 @@ class RestartTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("server-side")
     void messagesTopicsAndOffsetsAreThereAgain(End end) throws Exception {
         String topic = mq.topic(2);
         String group = newGroup();
@@ -113,7 +113,6 @@ class RestartTest {
     }
 
     @Test
-    @Tag("server-side")
     void aFailedMessageComesOnceMoreThoughTheServerWasKilled() throws Exception {
         String topic = mq.topic(1);
         String group = newGroup();
@@ -155,7 +154,6 @@ class RestartTest {
     }
 
     @Test
-    @Tag("server-side")
     void aMessageWaitingForItsTimeSurvives() throws Exception {
         String topic = mq.topic(1);
         var delayed = RocketMqClients.message(topic, "delayed");

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Spring Boot applications with TernMQ's own library, packaged as their users package them and started by {@code java -jar} alone. Boot chooses the versions
  * of Netty, Jackson and the rest, and the jar has a class loader of its own.
  */
+@Tag("soak")
 class SpringBootJarTest {
 
     private static final long RUN_SECONDS_MAX = 300;

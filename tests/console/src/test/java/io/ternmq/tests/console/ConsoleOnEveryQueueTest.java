@@ -12,11 +12,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A tour of the console without a broker. The soak tests run the {@link ConsoleScenarios} on every kind of queue. */
+/** A tour of the console's main pages. The soak tests run the {@link ConsoleScenarios} on every kind of queue. */
 class ConsoleOnEveryQueueTest {
 
     @ParameterizedTest
-    @EnumSource(names = {"POSTGRESQL", "EMBEDDED"})
+    @EnumSource(names = {"SERVER", "POSTGRESQL", "EMBEDDED"})
     void everyPageOfTheMenuWorks(Console.Setup setup, @TempDir Path folder) throws Exception {
         assumeTrue(Browser.program().isPresent(), "no Chromium on PATH or in " + Browser.SETTING);
         try (Browser browser = Browser.start(Browser.program().orElseThrow(), folder.resolve("browser"));

@@ -13,10 +13,12 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The scenarios on a server, and those that need Kafka's port or a cluster of their own. */
+@Tag("soak")
 class ConsoleTest extends ConsoleScenarios {
     private static final String CUT_OFF_TABLES = """
             [...document.querySelectorAll('.scroll')].filter((table) => table.scrollWidth > table.clientWidth + 1)

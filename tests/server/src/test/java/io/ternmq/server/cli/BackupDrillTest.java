@@ -29,10 +29,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backs up a cluster under load, deletes a topic, and restores the second before as a new cluster. */
+@Tag("soak")
 class BackupDrillTest {
     private static final int SHARDS = 2;
     private static final int SENDERS = 3;

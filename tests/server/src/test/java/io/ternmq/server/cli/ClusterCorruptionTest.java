@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One replica has a corrupt copy of a message, and consumers must get the message all the same. */
+@Tag("soak")
 class ClusterCorruptionTest {
     private static final String START = "## Start a cluster";
     private static final String FIRST = "order-0-end";

@@ -44,10 +44,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What clients, users and probes see when the leader changes or is missing. */
+@Tag("soak")
 class ClusterFailoverTest {
     private static final String START = "## Start a cluster";
     private static final int KEYS = 24;

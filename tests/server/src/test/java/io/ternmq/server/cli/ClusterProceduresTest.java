@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The procedures of docs/nodes.md, with one shard and three. In every build the nodes run in this JVM; {@code bench/soak --cluster}
  * repeats the procedures with processes and SIGKILL.
  */
+@Tag("soak")
 class ClusterProceduresTest {
     private static final String START = "## Start a cluster";
     private static final String REPLACE = "**Replace a dead node.**";
@@ -283,7 +284,6 @@ class ClusterProceduresTest {
     }
 
     @Test
-    @Tag("soak")
     void aNodeThatWasPausedForMoreThanAMinuteLeadsAgain() throws Exception {
         try (var cluster = DocumentedCluster.forked(directory, 1)) {
             cluster.follow(START);

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that start on files which an interruption or an operator has left incomplete. */
+@Tag("soak")
 class ClusterRecoveryTest {
     private static final String ALONE = "tern server --data n1 --port 10911 --cluster " + address(1);
 
@@ -48,7 +49,6 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    @Tag("slow")
     void aNodeThatRestoresItsLogLearnsOfTheMembersThatJoinedMeanwhile() throws Exception {
         try (var cluster = new DocumentedCluster(directory, 1)) {
             cluster.follow("## Start a cluster");
@@ -68,7 +68,6 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    @Tag("slow")
     void anOlderCopyOfADirectoryFormsNoQuorumWithALaggingNodeAndRejoinsUnderANewId() throws Exception {
         try (var cluster = new DocumentedCluster(directory, 2)) {
             cluster.follow("## Start a cluster");
@@ -101,7 +100,6 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    @Tag("slow")
     void aNodeWithCommittedEntriesThatTheLeaderLacksExitsAndKeepsThem() throws Exception {
         try (var cluster = new DocumentedCluster(directory, 1)) {
             cluster.follow("## Start a cluster");

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Consumers that together request more bytes than a node has direct memory, from a leader, a follower and a gateway. */
-@Tag("slow")
+@Tag("soak")
 class FanOutTest {
     /** The index of a server with an external address. The two before it are a cluster. */
     private static final int EXTERNAL = 2;

@@ -23,9 +23,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Pushes everything that a client can make grow until it is rejected, on a server with 128 MB of heap. The server must
- * live, serve the clients it has, and start again. Of the tables tagged {@code soak}, every build runs one row, and
- * {@code bench/soak --memory} runs all.
+ * live, serve the clients it has, and start again.
  */
+@Tag("soak")
 class GrowthTest {
     static final String PROBE = "probe";
     static final String EMPTY = "empty";
@@ -58,13 +58,6 @@ class GrowthTest {
         return STORED;
     }
 
-    @Test
-    @Tag("short-form")
-    void partitionsAreRejectedAndFitAtTheNextStart(@TempDir Path folder) throws Exception {
-        storedStateIsRejectedAndFitsAtTheNextStart(HttpGrowth.PARTITIONS, folder);
-    }
-
-    @Tag("soak")
     @ParameterizedTest
     @MethodSource("stored")
     void storedStateIsRejectedAndFitsAtTheNextStart(Dimension dimension, @TempDir Path folder) throws Exception {
@@ -100,7 +93,6 @@ class GrowthTest {
     }
 
     /** The long form of the MQTT module's {@code PagedRetainedTest}. */
-    @Tag("soak")
     @Test
     void retainedMessagesMayExceedTheHeap(@TempDir Path folder) throws Exception {
         aLimitIsReachedBeforeTheHeapIsFull(MqttGrowth.RETAINED, folder);
@@ -110,13 +102,6 @@ class GrowthTest {
         return TlsGrowth.TRANSIENT;
     }
 
-    @Test
-    @Tag("short-form")
-    void grpcConnectionsWithTlsAreChargedWhatTheyTake(@TempDir Path folder) throws Exception {
-        tlsConnectionsAreChargedWhatTheyTake(TlsGrowth.connectionsTo("grpc"), folder);
-    }
-
-    @Tag("soak")
     @ParameterizedTest
     @MethodSource("encrypted")
     void tlsConnectionsAreChargedWhatTheyTake(Dimension dimension, @TempDir Path folder) throws Exception {
@@ -129,13 +114,6 @@ class GrowthTest {
         return HttpGrowth.ACCOUNTS;
     }
 
-    @Test
-    @Tag("short-form")
-    void grantsAreRejectedAndFitAtTheNextStart(@TempDir Path folder) throws Exception {
-        accountsAreRejectedAndFitAtTheNextStart(HttpGrowth.GRANTS, folder);
-    }
-
-    @Tag("soak")
     @ParameterizedTest
     @MethodSource("accounts")
     void accountsAreRejectedAndFitAtTheNextStart(Dimension dimension, @TempDir Path folder) throws Exception {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * opens with 128 MB. It is written with a larger heap: by this version, or by the distribution in
  * {@code -Dternmq.server.before}.
  */
+@Tag("soak")
 class OverfilledDirectoryTest {
     private static final int ROUND = 200;
     private static final String BEFORE = System.getProperty("ternmq.server.before", "");
@@ -25,7 +26,6 @@ class OverfilledDirectoryTest {
         assertOpensServesAndRejectsMore(200, 50_000, folder);
     }
 
-    @Tag("soak")
     @Test
     void aDirectoryWithTooManySessionsOpens(@TempDir Path folder) throws Exception {
         assertOpensServesAndRejectsMore(49_000, 200, folder);

@@ -10,10 +10,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What clients without a login can make a gateway hold. */
+@Tag("soak")
 class StrangersTest {
     @Test
     void rejectedHeartbeatsLeaveRoomForOtherConnections(@TempDir Path folder) throws IOException {

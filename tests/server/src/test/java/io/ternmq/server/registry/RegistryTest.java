@@ -41,6 +41,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -54,6 +55,7 @@ import org.slf4j.LoggerFactory;
  * Servers and clients that find each other in each registry, and servers that read their settings there. The rows of a
  * test run side by side, because they mostly wait.
  */
+@Tag("soak")
 class RegistryTest {
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -1,5 +1,6 @@
 package io.ternmq.spring.scenario;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.jdbc.schema.PrintSchema;
@@ -19,6 +20,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The first start on an empty database whose schema Flyway or Liquibase manages. */
+@Tag("soak")
 class MigrationToolsTest {
 
     /** It asks for the queue before anything else that depends on the database. */

@@ -1,5 +1,6 @@
 package io.ternmq.spring.scenario;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -22,6 +23,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** What is left of rows and messages when a process is killed in the middle of its transactions: the table in the documentation says the same. */
+@Tag("soak")
 class ProcessDeathTest {
 
     private static final Duration LONG = Duration.ofMinutes(1);

@@ -7,13 +7,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class SkippedTestsTest {
+class BuildSummaryTest {
     private static final String REPORT = """
             <testsuite>
-              <testcase classname="io.ternmq.PassedTest"/>
+              <testcase classname="io.ternmq.PassedTest" time="30.2"/>
+              <testcase classname="io.ternmq.SendTest" name="one" time="20"><failure message="lost"/></testcase>
+              <testcase classname="io.ternmq.SendTest" name="two" time="21"><error message="timeout"/></testcase>
               <testcase classname="io.ternmq.ProxyTest"><skipped><![CDATA[org.opentest4j.TestAbortedException: Assumption failed: nginx is not installed
                 at io.ternmq.ProxyTest.start]]></skipped></testcase>
               <testcase classname="io.ternmq.EventsTest"><skipped message="nginx is not installed"/></testcase>
@@ -27,13 +30,34 @@ class SkippedTestsTest {
             </testsuite>
             """;
 
-    @Test
-    void groupsTheSkippedTestsOfThisBuildByReason(@TempDir Path checkout) throws IOException {
-        Path reports = Files.createDirectories(checkout.resolve("tests/server/target/surefire-reports"));
+    private BuildSummary summary;
+
+    @BeforeEach
+    void readReports(@TempDir Path checkout) throws IOException {
+        Path reports = Files.createDirectories(checkout.resolve("server/target/surefire-reports"));
         Files.writeString(reports.resolve("TEST-current.xml"), REPORT);
         Files.setLastModifiedTime(Files.writeString(reports.resolve("TEST-stale.xml"), REPORT), FileTime.fromMillis(0));
+        summary = new BuildSummary(TestResult.readAll(checkout, Instant.ofEpochSecond(1)));
+    }
 
-        assertThat(SkippedTests.describe(checkout, Instant.ofEpochSecond(1)))
+    @Test
+    void countsOnlyTheTestsOfThisBuild() {
+        assertThat(summary.total()).isEqualTo("Tests run: 10, Failures: 1, Errors: 1, Skipped: 7");
+    }
+
+    @Test
+    void listsTheSlowestClassesFirst() {
+        assertThat(summary.slowest()).startsWith("  41 s server SendTest", "  30 s server PassedTest");
+    }
+
+    @Test
+    void namesEachFailedTest() {
+        assertThat(summary.failed()).containsExactly("server SendTest.one: lost", "server SendTest.two: timeout");
+    }
+
+    @Test
+    void groupsSkippedTestsByReason() {
+        assertThat(summary.skipped())
                 .containsExactly(
                         "needs Node.js: 1 in NodeTest",
                         "nginx is not installed: 2 in EventsTest, ProxyTest",
