@@ -33,8 +33,8 @@ public final class BodyOptions {
     @Option(names = "--count", paramLabel = "N", description = "send it N times (default: ${DEFAULT-VALUE})")
     private long count = 1;
 
-    /** @param lineBytesMax the limit for a line of standard input */
-    MessageBodies open(InputStream standardInput, int lineBytesMax) throws IOException {
+    /** @param acceptsExport whether standard input may hold exported messages */
+    MessageBodies open(InputStream standardInput, boolean acceptsExport) throws IOException {
         Ranges.check("--count", count, 1, Long.MAX_VALUE);
         int sizeBytes = size.isEmpty() || size.equals("0") ? 0 : (int) Amounts.bytes("--size", size, 1, SIZE_MAX);
         int sources = (text == null ? 0 : 1) + (file == null ? 0 : 1) + (sizeBytes == 0 ? 0 : 1);
@@ -51,7 +51,9 @@ public final class BodyOptions {
             if (count > 1) {
                 throw new UsageException("--count: '" + count + "' (expected: together with --body, --file or --size)");
             }
-            return MessageBodies.lines(standardInput, lineBytesMax);
+            return acceptsExport
+                    ? new JsonInput(MessageBodies.lines(standardInput, ExportedMessage.LINE_BYTES_MAX))
+                    : MessageBodies.lines(standardInput, SIZE_MAX);
         }
         return MessageBodies.repeated(body(sizeBytes), count);
     }

@@ -23,6 +23,9 @@ final class ExportedMessage {
     /** The maximum line length: twice the largest body, in case every byte is escaped, plus room for the properties. */
     static final int LINE_BYTES_MAX = 2 * BodyOptions.SIZE_MAX + (256 << 10);
 
+    static final String NO_MESSAGE =
+            "no message (expected: JSON with topic, offsetId and body; without --json, each line is a body)";
+
     /** The system properties that a sender sets. Other system properties describe an earlier delivery. */
     private static final Set<String> OF_SENDER = Set.of(
             PropertyNames.KEYS,
@@ -52,9 +55,7 @@ final class ExportedMessage {
      * @throws IllegalArgumentException if the line is not a whole exported message
      */
     static CliMessage read(byte[] line, String topic, Map<String, String> overrides, BinaryFields added) {
-        JsonObject fields = fields(line)
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "no message (expected: JSON with topic, offsetId and body, like the first line)"));
+        JsonObject fields = fields(line).orElseThrow(() -> new IllegalArgumentException(NO_MESSAGE));
         if (fields.text("truncated", "").equals("true")) {
             throw new IllegalArgumentException("truncated: true (expected: a whole body)");
         }

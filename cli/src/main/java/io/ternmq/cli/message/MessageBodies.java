@@ -25,6 +25,11 @@ interface MessageBodies extends AutoCloseable {
         return 0;
     }
 
+    /** Returns whether {@link #next} has returned an {@link ExportedMessage} instead of a body. */
+    default boolean isExport() {
+        return false;
+    }
+
     @Override
     void close() throws IOException;
 

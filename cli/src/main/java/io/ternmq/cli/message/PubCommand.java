@@ -39,8 +39,8 @@ import picocli.CommandLine.Parameters;
                     + " is dropped and UTF-16 is rejected.",
             "While the server is unavailable, lines of standard input are retried until it is back (--retry-for).",
             "With --json it prints a line for each message: topic, broker, queue, offset, id, "
-                    + "offsetId, partition; and recallHandle for a delayed message. If standard input starts with a line of 'tern sub "
-                    + "--json' or of an export, --json sends those messages with their ids, keys, tags and properties.",
+                    + "offsetId, partition; and recallHandle for a delayed message. If standard input has the messages of 'tern sub "
+                    + "--json' or of an export, also indented or in an array, --json sends them with their ids, keys, tags and properties.",
             "With MQTT nothing is retried, --connect may be mqtt://HOST:PORT, and --json prints one object: topic, sent."
         },
         footer = {
@@ -140,9 +140,7 @@ final class PubCommand extends QueueCommand {
         BinaryFields fields = binaryFields();
         var options = new PipelinedSender.Options(server.timeout(), retryDuration(), busyDuration(), common.json());
         try (QueueAccess queue = server.queue(context, true);
-                MessageBodies source = bodies.open(
-                        context.console().in(),
-                        common.json() ? ExportedMessage.LINE_BYTES_MAX : BodyOptions.SIZE_MAX)) {
+                MessageBodies source = bodies.open(context.console().in(), common.json())) {
             var sender = new PipelinedSender(context, queue.sender(NameEscaping.escape(topic)), options);
             try {
                 publish(source, allProperties, fields, sender);
@@ -169,7 +167,7 @@ final class PubCommand extends QueueCommand {
                 "--header",
                 "--null-body");
         long count = 0;
-        try (MessageBodies source = bodies.open(context.console().in(), BodyOptions.SIZE_MAX);
+        try (MessageBodies source = bodies.open(context.console().in(), false);
                 CliMqttClient client = mqtt.connect(context, server, TopicName.validate(topic), unsupported)) {
             for (byte[] body = source.next(); body != null; body = source.next()) {
                 client.publish(topic, mqtt.qos(), mqtt.retains(), properties, body);
@@ -193,8 +191,7 @@ final class PubCommand extends QueueCommand {
             context.err().flush();
         }
         Map<String, String> withFields = FieldEdits.with(allProperties, fields);
-        boolean isExport = false;
-        for (boolean isFirst = true; ; isFirst = false) {
+        while (true) {
             if (source.isIdle()) {
                 sender.flush();
             }
@@ -202,12 +199,8 @@ final class PubCommand extends QueueCommand {
             if (body == null) {
                 return;
             }
-            isExport |= isFirst
-                    && common.json()
-                    && bodies.areLines()
-                    && ExportedMessage.fields(body).isPresent();
             try {
-                CliMessage message = isExport
+                CliMessage message = source.isExport()
                         ? ExportedMessage.read(body, NameEscaping.escape(topic), allProperties, fields)
                         : new CliMessage(NameEscaping.escape(topic), withFields, body);
                 if (message.body().length > BodyOptions.SIZE_MAX) {
