@@ -145,7 +145,8 @@ public interface ConsumerBuilder {
 
     /**
      * Joins a canary lane, so that this consumer receives only the messages sent to that lane. If the topic already
-     * exists, the lane takes effect for messages sent after {@link #start} returns.
+     * exists, the lane takes effect for messages sent after {@link #start} returns. A {@link #broadcast} consumer
+     * ignores its lane, and receives all messages.
      *
      * @param lane a non-empty lane name
      * @return this builder

@@ -178,10 +178,9 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
         if ((broadcast ? 1 : 0) + (ordered ? 1 : 0) + (allocation != null ? 1 : 0) > 1) {
             throw new IllegalStateException("broadcast(), ordered() and allocate() are mutually exclusive");
         }
-        if (lane != null && (broadcast || allocation != null)) {
+        if (lane != null && allocation != null) {
             throw new IllegalStateException(
-                    "lane() cannot be combined with broadcast() or allocate(), because lanes apply only to "
-                            + "leased messages");
+                    "lane() cannot be combined with allocate(), because lanes apply only to leased messages");
         }
         return consumers.start(plan());
     }
@@ -197,7 +196,7 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
                 invisible,
                 new ConsumerPlan.Options(
                         Optional.ofNullable(executor),
-                        Optional.ofNullable(lane),
+                        Optional.ofNullable(broadcast ? null : lane),
                         Optional.ofNullable(start),
                         Optional.ofNullable(offsets),
                         Optional.ofNullable(allocation),

@@ -81,6 +81,27 @@ final class AnnotatedListener {
         return definition;
     }
 
+    /** Listeners that name no group usually expect all messages, but share the application's default group. */
+    void warnIfCompeting(AnnotatedListener other) {
+        if (competesInDefaultGroup()
+                && other.competesInDefaultGroup()
+                && definition.connection().equals(other.definition.connection())
+                && definition.topics().equals(other.definition.topics())
+                && expressions.text(annotation.lane()).equals(other.expressions.text(other.annotation.lane()))) {
+            LOG.warn(
+                    "The listeners '{}' and '{}' share the default group '{}', so only one of them gets each message"
+                            + " of {}. Give each its own group, or name the same group in both to divide the messages.",
+                    other.definition.id(),
+                    definition.id(),
+                    definition.group(),
+                    topics);
+        }
+    }
+
+    private boolean competesInDefaultGroup() {
+        return !annotation.broadcast() && expressions.text(annotation.group()).isEmpty();
+    }
+
     void applyTo(ConsumerBuilder consumer) {
         settings.forEach(setting -> setting.accept(consumer));
     }

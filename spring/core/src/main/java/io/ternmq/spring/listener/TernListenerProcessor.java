@@ -39,6 +39,7 @@ public final class TernListenerProcessor implements BeanPostProcessor, BeanFacto
     /** Listener beans that were created before all singletons were instantiated. */
     private final List<ListenerBean> found = new ArrayList<>();
 
+    private final List<AnnotatedListener> annotated = new ArrayList<>();
     private final Map<List<String>, DeadLetterRouter> deadLettersByConnectionAndGroup = new HashMap<>();
 
     private record ListenerBean(
@@ -135,6 +136,8 @@ public final class TernListenerProcessor implements BeanPostProcessor, BeanFacto
                             new Expressions(factory(), method),
                             registry.defaults()));
             registry.register(listener.definition(), () -> start(registry, listener));
+            annotated.forEach(listener::warnIfCompeting);
+            annotated.add(listener);
             registered.add(listener.definition());
         });
         listenerBean

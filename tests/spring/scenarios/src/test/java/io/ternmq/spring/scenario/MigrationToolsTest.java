@@ -1,6 +1,5 @@
 package io.ternmq.spring.scenario;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.jdbc.schema.PrintSchema;
@@ -10,6 +9,7 @@ import io.ternmq.spring.TernTemplate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -16,8 +16,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import reactor.core.publisher.Flux;
@@ -67,10 +70,24 @@ class StreamTest {
     }
 
     @Test
-    void aReactiveFunctionMustChooseItsAckMode() {
-        assertThatThrownBy(() -> startReactive("").close())
-                .hasStackTraceContaining("collectAll-in-0.consumer.ack-mode: ''");
+    @ExtendWith(OutputCaptureExtension.class)
+    void aReactiveFunctionWithoutAnAckModeStartsWithAWarning(CapturedOutput log) {
+        String warning = "collectAll-in-0.consumer.ack-mode is not set";
         startReactive("auto").close();
+        assertThat(log.getAll()).doesNotContain(warning);
+
+        try (ConfigurableApplicationContext application = startReactive("")) {
+            application.getBean(TernMQ.class).send(Message.to("orders").body("good"));
+            await().atMost(Duration.ofSeconds(25))
+                    .until(() -> application.getBean(Reactive.class).received.size() == 1);
+        }
+        assertThat(log.getAll()).containsOnlyOnce(warning);
+    }
+
+    @Test
+    void anUnknownAckModeIsRejected() {
+        assertThatThrownBy(() -> startReactive("batch").close())
+                .hasStackTraceContaining("collectAll-in-0.consumer.ack-mode: 'batch'");
     }
 
     @Test
