@@ -26,7 +26,7 @@ final class ClockJumps {
     /** The maximum number of clock jumps (gaps) that are kept. Beyond it, the oldest ones are merged. */
     static final int GAPS_MAX = 32;
 
-    /** Gaps shorter than the shortest retention time divided by this value are ignored. */
+    /** A downtime shorter than the shortest retention time divided by this value is no gap. */
     private static final int MIN_GAP_DIVISOR = 16;
 
     private static final long MIN_GAP_MS = TimeUnit.MINUTES.toMillis(1);
@@ -58,14 +58,17 @@ final class ClockJumps {
     }
 
     /**
-     * Registers a forward clock jump.
+     * Registers a gap.
      *
-     * @param nowMs the shard time after the jump
-     * @return whether the jump is long enough to count
+     * @param nowMs the shard time after it
+     * @param downtimeMs counts only if it is long, because every restart has one
+     * @param jumpMs as measured against the monotonic clock; always counts
+     * @return the length of the gap; 0 if there is none
      */
-    boolean add(long nowMs, long ms) {
-        if (!isSignificant(ms)) {
-            return false;
+    long add(long nowMs, long downtimeMs, long jumpMs) {
+        long ms = jumpMs + (isSignificant(downtimeMs) ? downtimeMs : 0);
+        if (ms == 0) {
+            return 0;
         }
         gaps.removeIf(gap -> !keepsOldGaps && ageMs(gap.endMs(), nowMs) > retentionMs.getAsLong());
         if (gaps.size() == GAPS_MAX) {
@@ -74,7 +77,7 @@ final class ClockJumps {
         }
         gaps.add(new Gap(nowMs, ms));
         changed = true;
-        return true;
+        return ms;
     }
 
     /** Returns the age, for retention, of data written at the given time. */

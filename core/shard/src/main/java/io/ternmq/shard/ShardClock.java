@@ -23,8 +23,10 @@ final class ShardClock {
     private final EpochClock clock;
     private final NanoClock nanoClock;
     private volatile Sample sample;
-    /** Total forward jump of the wall clock, including downtime, not yet reported. */
+    /** Total forward jump of the wall clock, not yet reported. */
     private long jumpMs;
+
+    private long downtimeMs;
 
     private long readClockMs;
     private long readNanos;
@@ -37,7 +39,7 @@ final class ShardClock {
         this.clock = clock;
         this.nanoClock = nanoClock;
         this.sample = new Sample(Math.max(clock.time(), lastMs), nanoClock.nanoTime());
-        this.jumpMs = lastMs > 0 ? sample.timeMs - lastMs : 0;
+        this.downtimeMs = lastMs > 0 ? sample.timeMs - lastMs : 0;
     }
 
     /** Advances and returns the shard time, in epoch milliseconds. Never decreases. */
@@ -74,7 +76,14 @@ final class ShardClock {
         return Math.abs(clock.time() - readClockMs) > pauseMs;
     }
 
-    /** Returns and resets the total forward clock jump since the last call, including downtime before startup. */
+    /** Returns and resets the time from the last log entry to the startup, which may include a jump. */
+    long drainDowntimeMs() {
+        long result = downtimeMs;
+        downtimeMs = 0;
+        return result;
+    }
+
+    /** Returns and resets the total forward clock jump since the last call. */
     long drainJumpMs() {
         long result = jumpMs;
         jumpMs = 0;

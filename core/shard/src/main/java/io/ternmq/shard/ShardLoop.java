@@ -469,10 +469,11 @@ final class ShardLoop {
 
     /** Returns 1 if a clock jump is being recorded, otherwise 0. */
     private int recordClockJump() {
-        long jumpMs = clock.drainJumpMs();
+
         clockJumps.keepOldGaps(state.topics().hasOwnRetention());
-        if (jumpMs > 0 && clockJumps.add(nowMs, jumpMs)) {
-            listener.clockJumped(jumpMs);
+        long gapMs = clockJumps.add(nowMs, clock.drainDowntimeMs(), clock.drainJumpMs());
+        if (gapMs > 0) {
+            listener.clockJumped(gapMs);
         }
         if (!clockJumps.isChanged() || !log.hasSpace(Decision.RECORDS_BYTES, true)) {
             return 0; // on a full disk, the jump is recorded once space is available

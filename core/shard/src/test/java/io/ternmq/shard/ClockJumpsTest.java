@@ -81,6 +81,18 @@ class ClockJumpsTest {
     }
 
     @Test
+    void aStepThatIsShortForTheRetentionTimeDeletesNothingEarly() {
+        send();
+        live(69);
+        shard.clock.step(4 * HOUR_MS);
+        live(2);
+        assertThat(count()).isEqualTo(COUNT);
+        live(2);
+        assertThat(count()).isLessThan(COUNT);
+        shard.close();
+    }
+
+    @Test
     void timeThatPassesWithoutAMessageCountsAlsoAcrossAStop() {
         send();
         live(71);
@@ -98,9 +110,9 @@ class ClockJumpsTest {
         long nowMs = 1_000 * HOUR_MS;
         for (int i = 0; i < 3 * ClockJumps.GAPS_MAX; i++) {
             nowMs += 5 * HOUR_MS + 1;
-            assertThat(time.add(nowMs, 5 * HOUR_MS)).isTrue();
+            assertThat(time.add(nowMs, 5 * HOUR_MS, 0)).isEqualTo(5 * HOUR_MS);
         }
-        assertThat(time.add(nowMs, HOUR_MS)).as("a short one").isFalse();
+        assertThat(time.add(nowMs, HOUR_MS, 0)).as("a short downtime").isZero();
         assertThat(time.ageMs(nowMs - 1, nowMs)).isLessThanOrEqualTo(1);
         assertThat(time.ageMs(1_000 * HOUR_MS, nowMs)).isLessThan(RETENTION_MS);
         assertThat(time.ageMs(nowMs, nowMs + HOUR_MS)).isEqualTo(HOUR_MS);

@@ -254,7 +254,11 @@ class ShardTest {
         assertThat(shard.events).hasSize(2);
         shard.clock.step(ClockSkewMonitor.REPORT_INTERVAL_MS * 2);
         shard.advance(1_000);
-        assertThat(shard.events).hasSize(3).last().isEqualTo("time is ahead by 0");
+        assertThat(shard.events)
+                .filteredOn(event -> event.startsWith("time is ahead"))
+                .hasSize(3)
+                .last()
+                .isEqualTo("time is ahead by 0");
     }
 
     @Test

@@ -25,7 +25,7 @@ final class StandingTime implements EmbeddedTime {
 
     @Override
     public long nanoTime() {
-        return 0;
+        return Duration.ofMillis(nowMs.get()).toNanos();
     }
 
     @Override
