@@ -162,12 +162,9 @@
             <ternmq.dist>${project.basedir}/../../server/target/dist</ternmq.dist>
           </systemPropertyVariables>
           <properties>
-            <!-- Only tests that ask for it run side by side. -->
+            <!-- A run needs the processors for itself. -->
             <configurationParameters combine.self="override">
-              junit.jupiter.execution.parallel.enabled = true
-              junit.jupiter.execution.parallel.config.executor-service = WORKER_THREAD_POOL
-              junit.jupiter.execution.parallel.config.strategy = fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism = 2
+              junit.jupiter.execution.parallel.enabled = false
               jqwik.database = target/jqwik-database
               jqwik.reporting.onlyfailures = true
             </configurationParameters>

@@ -46,6 +46,8 @@ enum Deployment {
                     // They wait for a minute, and can truncate the binary log that a standby needs.
                     case FULL_DISK -> this != MYSQL && this != MARIADB;
                     case SPLIT_LEADERS -> this != CLUSTER;
+                    // The topics of transactions stay in the shards that exist at the start.
+                    case COORDINATOR_CRASH, PARTICIPANT_CRASH -> this != CLUSTER && this != GROWTH;
                     // Its own steps add nodes and shards, and take the first round.
                     case RESIZE, ADD_SHARD, UPGRADE -> this != GROWTH;
                     // They need every node to store every shard.
@@ -82,7 +84,7 @@ enum Deployment {
             Version current,
             Random random) {
         if (setup == Setup.FILE) {
-            return new FileTarget(applications, first);
+            return new FileTarget(testbed, applications, first);
         }
         if (setup == Setup.DATABASE) {
             return new DatabaseTarget(testbed, applications, database().orElseThrow(), first);
@@ -93,7 +95,7 @@ enum Deployment {
             case SPREAD -> new Layout(4, 3, 3);
             case GROWTH -> new Layout(1, 1, 0, true);
             case BACKUPS -> random.nextInt(4) == 0 ? new Layout(3, 1, 0) : new Layout(1, 1 + random.nextInt(2), 0);
-            default -> new Layout(1, 1 + random.nextInt(2), 0);
+            default -> new Layout(1, needs.shards() ? 2 : 1 + random.nextInt(2), 0);
         };
 
         return new ServerTarget(testbed, applications, layout, needs, first, current, random);

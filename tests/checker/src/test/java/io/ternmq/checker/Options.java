@@ -1,6 +1,8 @@
 package io.ternmq.checker;
 
 import io.ternmq.checker.fault.Fault;
+import io.ternmq.checker.rule.Goal;
+import io.ternmq.checker.testbed.Jvm;
 import io.ternmq.checker.workload.Workload;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,6 +27,9 @@ final class Options {
             "--workloads",
             "--with",
             "--load",
+            "--release",
+            "--jvm",
+            "--goals",
             "--minutes",
             "--parallel");
 
@@ -107,21 +112,24 @@ final class Options {
                 target,
                 seed,
                 (int) rounds,
-                faults(target, seed),
+                faults(target, seed, workloads),
                 workloads,
-                number("--load").map(Long::intValue).orElse(Scenario.FULL_LOAD));
+                number("--load").map(Long::intValue).orElse(Scenario.FULL_LOAD),
+                constant("--release", Release.values()).orElse(Release.LAST),
+                constant("--jvm", Jvm.values()).orElse(Jvm.LIGHT),
+                constants("--goals", Goal.values()));
     }
 
-    private List<Fault> faults(Deployment target, long seed) {
+    private List<Fault> faults(Deployment target, long seed, List<Workload> workloads) {
         List<Fault> named = constants("--faults", Fault.values());
         List<Fault> skipped = constants("--skip-faults", Fault.values());
         if (skipped.isEmpty()) {
             return named;
         }
-        List<Fault> left = (named.isEmpty() ? Scenario.defaultFaults(seed) : named)
-                .stream()
-                        .filter(fault -> target.survives(fault) && !skipped.contains(fault))
-                        .toList();
+        List<Fault> left = new Scenario(target, seed, 1, named, workloads)
+                .survivable()
+                .filter(fault -> !skipped.contains(fault))
+                .toList();
         if (left.isEmpty()) {
             throw new IllegalArgumentException("--skip-faults: " + Scenario.text(skipped)
                     + " (expected: to leave a fault for the target " + Scenario.text(target) + ")");
@@ -140,5 +148,13 @@ final class Options {
                     return all[known.indexOf(text)];
                 })
                 .toList();
+    }
+
+    private <T extends Enum<T>> Optional<T> constant(String name, T[] all) {
+        List<T> chosen = constants(name, all);
+        if (chosen.size() > 1) {
+            throw new IllegalArgumentException(name + ": " + values.get(name) + " (expected: one value)");
+        }
+        return chosen.stream().findFirst();
     }
 }

@@ -5,6 +5,7 @@ import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Time;
 import io.ternmq.checker.history.Type;
 import io.ternmq.checker.rule.BatchCoverage;
+import io.ternmq.checker.rule.Goal;
 import io.ternmq.checker.rule.Rule;
 import io.ternmq.checker.rule.TransactionCoverage;
 import io.ternmq.checker.rule.Violation;
@@ -36,7 +37,7 @@ final class Report {
                         .collect(Collectors.groupingBy(Operation::outcome, TreeMap::new, Collectors.counting()))
                 + ", " + history.all(Type.DELIVER).size() + " deliveries, "
                 + (fromBatches.isEmpty() ? "" : "read from compressed batches " + fromBatches + ", ")
-                + TransactionCoverage.summary(history)
+                + TransactionCoverage.summary(history) + "reached " + Goal.counts(history) + ", "
                 + (Time.nowMicros() - originMicros) / Time.SECOND_MICROS + " s, broken rules " + violations.keySet());
         System.out.println("To repeat it: bench/check " + scenario);
         System.out.println("Workloads: " + Scenario.text(scenario.workloads()));

@@ -9,6 +9,7 @@ import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Recorder;
 import io.ternmq.checker.history.Time;
 import io.ternmq.checker.history.Type;
+import io.ternmq.checker.rule.Goal;
 import io.ternmq.checker.rule.Recovery;
 import io.ternmq.checker.rule.Rule;
 import io.ternmq.checker.rule.TransactionCoverage;
@@ -34,8 +35,8 @@ import java.util.concurrent.CompletableFuture;
 final class Run {
     /** Longer than the rule allows, so that the report tells a slow recovery from none. */
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
-    /** After a crash, a message can arrive a minute late. */
-    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(100);
+    /** After a crash, a message can arrive a minute late. Disk space can take two minutes to return. */
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(150);
 
     private static final Duration QUIET_START = Duration.ofSeconds(8);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
@@ -53,8 +54,8 @@ final class Run {
         this.output = output;
         recorder = new Recorder(output, "run");
         reader = new HistoryReader(output);
-        testbed = new Testbed(scratch, output, recorder);
-        Version first = scenario.upgrades() ? Sandbox.released().orElseThrow() : current;
+        testbed = new Testbed(scratch, output, recorder, scenario.jvm());
+        Version first = scenario.upgrades() ? Sandbox.released() : current;
         var random = new Random(Long.hashCode(scenario.seed() * 0x9E3779B97F4A7C15L));
         target = scenario.target()
                 .create(
@@ -103,7 +104,9 @@ final class Run {
     }
 
     private Map<Rule, List<Violation>> play() {
-        if (!scenario.upgrades()) {
+        scenario.goals()
+                .forEach(goal -> recorder.record(Operation.of("run", Type.GOAL).key(goal.name())));
+        if (!scenario.upgrades() || scenario.release() != Release.V0_1) {
             Phase.UPGRADED.begin(output);
         }
         target.start();
@@ -125,11 +128,15 @@ final class Run {
                 rounds.add(spare.remove(0));
             }
         }
-        boolean unused = Time.await(
-                RECOVERY_TIMEOUT,
-                POLL_INTERVAL,
-                () -> TransactionCoverage.missingSteps(reader.read()).isEmpty());
+        boolean unused = Time.await(RECOVERY_TIMEOUT, POLL_INTERVAL, this::hasReachedGoals);
         return drain();
+    }
+
+    private boolean hasReachedGoals() {
+        target.recordLogSizes();
+        History history = reader.read();
+        return TransactionCoverage.missingSteps(history).isEmpty()
+                && Goal.missing(history).isEmpty();
     }
 
     private void play(Schedule.Round round) {
@@ -229,6 +236,7 @@ final class Run {
             if (!hasRead) {
                 throw new IllegalStateException("the topics cannot be read; see app1.log");
             }
+            target.recordLogSizes();
             History history = reader.read();
             Map<Rule, List<Violation>> violations = Rule.checkAll(history);
             if (violations.isEmpty()) {

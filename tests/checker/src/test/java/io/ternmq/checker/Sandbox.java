@@ -9,8 +9,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -23,7 +24,7 @@ final class Sandbox {
             List.of("unshare", "setpriv", "ip", "nft", "gcc", "mkfs.ext4", "xfs_io", "openssl", "faketime", "kcat");
     private static final Duration ROUND_TIMEOUT = Duration.ofMinutes(4);
 
-    private static boolean isPrepared;
+    private static final Set<Version> PREPARED = new HashSet<>();
 
     /** @param directory holds the logs and the history of a failed run */
     record Result(boolean passed, String report, Path directory) {
@@ -41,9 +42,9 @@ final class Sandbox {
         return new Version(Path.of(System.getProperty("ternmq.dist")), !Boolean.getBoolean("ternmq.dist.foreign"));
     }
 
-    /** Returns the version that upgrades start from, which {@code tests/checker/build-released} builds. */
-    static Optional<Version> released() {
-        return Optional.ofNullable(System.getenv("TERN_RELEASED")).map(path -> new Version(Path.of(path), false));
+    /** Returns the version from which this process's run upgrades. */
+    static Version released() {
+        return new Version(Path.of(System.getProperty("ternmq.released")), false);
     }
 
     /** Returns what the scenario needs and this machine lacks. */
@@ -57,19 +58,13 @@ final class Sandbox {
                         SearchPath.directories().noneMatch(path -> Files.isExecutable(path.resolve(program))))
                 .forEach(missing::add);
         scenario.target().database().filter(kind -> !kind.isInstalled()).ifPresent(kind -> missing.add(kind.name()));
-        if (scenario.upgrades() && released().isEmpty()) {
-            missing.add("the released version in TERN_RELEASED (see tests/checker/build-released)");
-        }
+
         return missing;
     }
 
     /** Creates the servers' class archives, which several runs would otherwise do at once. */
-    static synchronized void prepare() throws IOException, InterruptedException {
-        if (isPrepared) {
-            return;
-        }
-        for (Version version :
-                Stream.concat(Stream.of(current()), released().stream()).toList()) {
+    private static synchronized Path prepare(Version version) throws IOException, InterruptedException {
+        if (PREPARED.add(version)) {
             var prepare = new ProcessBuilder(
                     "unshare",
                     "--net",
@@ -84,7 +79,7 @@ final class Sandbox {
                     .start()
                     .waitFor();
         }
-        isPrepared = true;
+        return version.distribution().toAbsolutePath();
     }
 
     static Result run(Scenario scenario, Path parent) throws IOException, InterruptedException {
@@ -99,7 +94,10 @@ final class Sandbox {
         command.addAll(Testbed.JVM_OPTIONS);
         command.addAll(List.of("-XX:+UseSerialGC", "-Xmx1g", "-Djvm.pages=" + System.getProperty("jvm.pages", "")));
         command.add("-Dternmq.log-level=WARN"); // the output is the report
-        command.add("-Dternmq.dist=" + current().distribution().toAbsolutePath());
+        command.add("-Dternmq.dist=" + prepare(current()));
+        if (scenario.upgrades()) {
+            command.add("-Dternmq.released=" + prepare(scenario.release().build()));
+        }
         command.add("-Dternmq.dist.foreign=" + !current().isOnClassPath());
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Run.class.getName()));
         command.addAll(List.of(scratch.toString(), output.toString()));
@@ -114,7 +112,7 @@ final class Sandbox {
         boolean passed = process.destroyForcibly().waitFor() == 0;
         Files.delete(scratch);
         var result = new Result(passed, Files.readString(report) + (hasEnded ? "" : "The run timed out.\n"), output);
-        if (passed) {
+        if (passed && !Boolean.getBoolean("ternmq.keep")) {
             deleteAllBut(output, report);
         }
         return result;

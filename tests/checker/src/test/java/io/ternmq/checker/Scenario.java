@@ -3,6 +3,8 @@ package io.ternmq.checker;
 import io.ternmq.checker.fault.Fault;
 import io.ternmq.checker.fault.Schedule;
 import io.ternmq.checker.fault.Setup;
+import io.ternmq.checker.rule.Goal;
+import io.ternmq.checker.testbed.Jvm;
 import io.ternmq.checker.testbed.ServerTarget;
 import io.ternmq.checker.workload.Workload;
 import java.util.Collection;
@@ -12,6 +14,7 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -21,35 +24,82 @@ import java.util.stream.Stream;
  * @param faults those to draw from; empty for all that apply, with an upgrade in every fourth seed
  * @param named the workloads; empty for the half that the seed draws
  * @param loadPercent scales the rate of every workload
+ * @param release from which an upgrade starts
+ * @param goals the states that the run must reach
  */
-record Scenario(Deployment target, long seed, int rounds, List<Fault> faults, List<Workload> named, int loadPercent) {
+record Scenario(
+        Deployment target,
+        long seed,
+        int rounds,
+        List<Fault> faults,
+        List<Workload> named,
+        int loadPercent,
+        Release release,
+        Jvm jvm,
+        List<Goal> goals) {
 
     static final int FULL_LOAD = 100;
     private static final int SPARE_ROUNDS = 3;
 
     Scenario(Deployment target, long seed, int rounds, List<Fault> faults, List<Workload> named) {
-        this(target, seed, rounds, faults, named, FULL_LOAD);
+        this(target, seed, rounds, faults, named, FULL_LOAD, Release.LAST, Jvm.LIGHT, List.of());
     }
 
-    Set<Workload> workloads() {
+    /** Returns the shortest run in which all the faults occur, with the seed 1 or that of {@code -Dternmq.seed}. */
+    static Scenario once(Deployment target, List<Workload> workloads, Fault... faults) {
+        return IntStream.rangeClosed(1, faults.length)
+                .mapToObj(rounds ->
+                        new Scenario(target, Long.getLong("ternmq.seed", 1), rounds, List.of(faults), workloads))
+                .filter(scenario -> scenario.schedule().faults().toList().containsAll(List.of(faults)))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    Scenario from(Release first) {
+        return new Scenario(target, seed, rounds, faults, named, loadPercent, first, jvm, goals);
+    }
+
+    Scenario on(Jvm options) {
+        return new Scenario(target, seed, rounds, faults, named, loadPercent, release, options, goals);
+    }
+
+    Scenario withLoad(int percent) {
+        return new Scenario(target, seed, rounds, faults, named, percent, release, jvm, goals);
+    }
+
+    Scenario reaching(Goal... states) {
+        return new Scenario(target, seed, rounds, faults, named, loadPercent, release, jvm, List.of(states));
+    }
+
+    private Set<Workload> chosenWorkloads() {
         Set<Workload> served = named.isEmpty() ? EnumSet.allOf(Workload.class) : EnumSet.copyOf(named);
         served.removeIf(workload -> !target.serves(workload));
         Set<Workload> drawn = EnumSet.noneOf(Workload.class);
         drawn.addAll(named.isEmpty() ? Workload.draw(seed, served) : served);
+        if (faults.stream().anyMatch(fault -> fault.needsTransactions() && target.survives(fault))) {
+            drawn.add(Workload.KAFKA_TRANSACTIONS);
+        }
+        return drawn;
+    }
+
+    Set<Workload> workloads() {
+        Set<Workload> drawn = chosenWorkloads();
         if (upgrades() && (target.setup == Setup.CLUSTER || target.setup == Setup.SERVER)) {
             drawn.add(Workload.PARTITION_COUNTS); // finalizing converts its topic's map and fences
         }
         return drawn;
     }
 
-    static List<Fault> defaultFaults(long seed) {
+    private List<Fault> defaultFaults() {
+        boolean hasTransactions = chosenWorkloads().contains(Workload.KAFKA_TRANSACTIONS);
         return Stream.of(Fault.values())
+                .filter(fault -> hasTransactions || !fault.needsTransactions())
                 .filter(fault -> fault != Fault.UPGRADE || seed % 4 == 0)
                 .toList();
     }
 
-    private Stream<Fault> survivable() {
-        return (faults.isEmpty() ? defaultFaults(seed) : faults).stream().filter(target::survives);
+    Stream<Fault> survivable() {
+        return (faults.isEmpty() ? defaultFaults() : faults).stream().filter(target::survives);
     }
 
     /** Returns the rounds that follow the schedule while too few transfers have committed. Each awaits its recovery. */
@@ -57,9 +107,11 @@ record Scenario(Deployment target, long seed, int rounds, List<Fault> faults, Li
         if (target == Deployment.GROWTH) {
             return List.of(); // it has lost a zone
         }
-        // These two need servers that were started for them.
+        // These need servers that were started for them.
         List<Fault> possible = survivable()
-                .filter(fault -> fault != Fault.UPGRADE && fault != Fault.BURST)
+                .filter(fault -> fault != Fault.UPGRADE
+                        && fault != Fault.BURST
+                        && (!fault.needsTransactions() || needs().shards()))
                 .toList();
         return new Random(seed)
                 .longs(SPARE_ROUNDS)
@@ -79,7 +131,8 @@ record Scenario(Deployment target, long seed, int rounds, List<Fault> faults, Li
         return new ServerTarget.Needs(
                 workloads().contains(Workload.USERS),
                 workloads().contains(Workload.COMPACTION),
-                schedule().faults().anyMatch(Fault.BURST::equals));
+                schedule().faults().anyMatch(Fault.BURST::equals),
+                schedule().faults().anyMatch(Fault::needsTransactions));
     }
 
     boolean upgrades() {
@@ -95,6 +148,8 @@ record Scenario(Deployment target, long seed, int rounds, List<Fault> faults, Li
     public String toString() {
         return "--target " + text(target) + " --seed " + seed + " --rounds " + rounds
                 + (loadPercent == FULL_LOAD ? "" : " --load " + loadPercent)
+                + (release == Release.LAST ? "" : " --release " + release)
+                + (jvm == Jvm.LIGHT ? "" : " --jvm " + text(jvm)) + (goals.isEmpty() ? "" : " --goals " + text(goals))
                 + (faults.isEmpty() ? "" : " --faults " + text(faults))
                 + (named.isEmpty() ? "" : " --workloads " + text(named));
     }
@@ -104,6 +159,6 @@ record Scenario(Deployment target, long seed, int rounds, List<Fault> faults, Li
     }
 
     static String text(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return constant.toString().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

@@ -44,7 +44,7 @@ final class Soak {
             System.exit(2);
             return;
         }
-        Sandbox.prepare();
+
         List<Thread> lanes = new ArrayList<>();
         for (int i = 0; i < parallel; i++) {
             lanes.add(new Thread(soak::runLane));
@@ -58,9 +58,7 @@ final class Soak {
 
     private void requirePrograms() {
         for (Deployment target : targets) {
-            // Every fourth seed needs the released version.
-            long seed = length.isPresent() || seeds.first() < seeds.last() ? 0 : seeds.first();
-            List<String> missing = Sandbox.missing(options.scenario(target, seed));
+            List<String> missing = Sandbox.missing(options.scenario(target, seeds.first()));
             if (!missing.isEmpty()) {
                 throw new IllegalArgumentException("the target " + Scenario.text(target) + " needs " + missing);
             }

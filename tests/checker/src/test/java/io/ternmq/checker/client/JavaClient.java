@@ -131,7 +131,7 @@ public final class JavaClient implements AdminClient {
                 .orElseGet(() -> new Receipt(name(receipt.partition()), receipt.offset(), ""));
     }
 
-    private static String name(Partition partition) {
+    public static String name(Partition partition) {
         return partition.broker() + "/" + partition.id();
     }
 

@@ -185,6 +185,12 @@ public final class KafkaClient implements Client {
         return "broker-a" + (place.shard == 0 ? "" : "-shard-" + place.shard) + "/" + place.number;
     }
 
+    Map<String, TopicPartition> partitions(String topic) {
+        return producer.partitionsFor(topic).stream()
+                .collect(Collectors.toMap(
+                        info -> name(topic, info.partition()), info -> new TopicPartition(topic, info.partition())));
+    }
+
     /** Returns the end of a random partition, as a receipt. Call it on one thread only. */
     public Receipt endOffset(String topic, Random random) {
         var partition = new TopicPartition(

@@ -8,16 +8,19 @@ final class DatabaseFaults {
     private DatabaseFaults() {}
 
     static void readOnly(Injection fault) {
+        fault.target.servers().forEach(fault::impair);
         fault.database().setReadOnly(true);
         fault.healLater(() -> fault.database().setReadOnly(false));
     }
 
     static void lockOut(Injection fault) {
+        fault.target.servers().forEach(fault::impair);
         fault.database().setLockedOut(true);
         fault.healLater(() -> fault.database().setLockedOut(false));
     }
 
     static void deadlocks(Injection fault) {
+        fault.target.servers().forEach(fault::impair);
         boolean unused = Time.await(fault.duration, Duration.ZERO, () -> {
             fault.database().lockInReverseOrder();
             return false;

@@ -23,14 +23,14 @@ final class DiskFaults {
     }
 
     private static void add(Injection fault, Setting setting, long value) {
-        FaultLibrary library = fault.server().faults();
+        FaultLibrary library = fault.impair(fault.server()).faults();
         library.add(setting, value);
         fault.healLater(() -> library.add(setting, -value));
     }
 
     /** Also takes the space that the server frees meanwhile. */
     static void fill(Injection fault) {
-        Disk disk = fault.server().disk();
+        Disk disk = fault.impair(fault.server()).disk();
         boolean unused = Time.await(fault.duration, Duration.ofMillis(500), () -> {
             disk.fill();
             return false;

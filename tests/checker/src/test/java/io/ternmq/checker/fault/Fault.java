@@ -43,6 +43,9 @@ public enum Fault {
     SPLIT_LEADERS(Scope.SHARED, RaftFaults::splitLeaders, CLUSTER),
     STALLED_VOTER(Scope.ALONE, RaftFaults::stallVoter, CLUSTER),
     NEW_SHARD_HANDOVER(Scope.ALONE, StaleReplicas::handOverNewShard, CLUSTER),
+    COORDINATOR_CRASH(Scope.ALONE, TransactionFaults::crashCoordinator, CLUSTER, SERVER),
+    PARTICIPANT_CRASH(Scope.ALONE, TransactionFaults::crashParticipant, CLUSTER),
+
     REPLACEMENT(Scope.PROCEDURE, fault -> procedures(fault).replace(fault.server()), CLUSTER),
     RESIZE(Scope.PROCEDURE, fault -> procedures(fault).resize(), CLUSTER),
     ADD_SHARD(Scope.PROCEDURE, fault -> procedures(fault).addShard(), CLUSTER, SERVER),
@@ -96,6 +99,11 @@ public enum Fault {
         return new Restores(fault.servers(), fault.random);
     }
 
+    /** Returns whether it needs Kafka's transactions, across several shards. */
+    public boolean needsTransactions() {
+        return this == COORDINATOR_CRASH || this == PARTICIPANT_CRASH;
+    }
+
     public boolean appliesTo(Setup setup) {
         return setups.contains(setup);
     }
@@ -103,5 +111,6 @@ public enum Fault {
     /** Returns once the fault is healed. */
     public void inject(Injection injection) {
         action.accept(injection);
+        injection.onHealed();
     }
 }

@@ -1,5 +1,7 @@
 package io.ternmq.checker.fault;
 
+import io.ternmq.checker.history.Outcome;
+import io.ternmq.checker.history.Recorder;
 import io.ternmq.checker.history.Time;
 import io.ternmq.checker.testbed.DatabaseTarget;
 import io.ternmq.checker.testbed.Machine;
@@ -21,6 +23,7 @@ public final class Injection {
     final Duration duration;
     final Version upgrade;
     private final List<String> victims = new ArrayList<>();
+    private final List<Recorder.Call> outages = new ArrayList<>();
 
     /** @param upgrade the version that an upgrade installs */
     public Injection(Testbed testbed, Target target, Version upgrade, Schedule.Entry entry) {
@@ -34,6 +37,16 @@ public final class Injection {
     /** Returns what the fault hit, for people. */
     public String description() {
         return String.join(" ", victims);
+    }
+
+    /** Records that the machine does not work properly until this fault is healed. */
+    Machine impair(Machine machine) {
+        outages.add(machine.beginOutage());
+        return machine;
+    }
+
+    void onHealed() {
+        outages.forEach(outage -> outage.complete(Outcome.OK));
     }
 
     <T> T note(T victim) {

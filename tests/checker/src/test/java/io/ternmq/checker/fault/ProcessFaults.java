@@ -1,6 +1,8 @@
 package io.ternmq.checker.fault;
 
 import io.ternmq.checker.history.Operation;
+import io.ternmq.checker.history.Outcome;
+import io.ternmq.checker.history.Recorder;
 import io.ternmq.checker.history.Type;
 import io.ternmq.checker.testbed.DatabaseTarget;
 import io.ternmq.checker.testbed.FaultLibrary.Setting;
@@ -63,10 +65,11 @@ final class ProcessFaults {
         Duration jump = fault.target instanceof DatabaseTarget ? JUMPS.get(0) : fault.oneOf(JUMPS);
         long seconds =
                 fault.note(fault.random.nextBoolean() ? jump : jump.negated()).toSeconds();
-        fault.testbed
+        Recorder.Call wrongClock = fault.testbed
                 .recorder()
-                .record(Operation.of(machine.name(), Type.CLOCK_JUMP).value(seconds));
+                .invoke(Operation.of(machine.name(), Type.CLOCK_JUMP).value(seconds));
         machine.faults().add(Setting.CLOCK_OFFSET_SECONDS, seconds);
         fault.healLater(() -> machine.faults().add(Setting.CLOCK_OFFSET_SECONDS, -seconds));
+        wrongClock.complete(Outcome.OK);
     }
 }

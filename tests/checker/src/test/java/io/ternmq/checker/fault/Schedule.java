@@ -121,11 +121,11 @@ public record Schedule(List<Round> rounds) {
                 .toList();
     }
 
-    private static Round round(Random random, List<Fault> faults, boolean mustRecover) {
+    private static Round round(Random random, List<Fault> faults, boolean isLast) {
         List<Entry> entries = entries(random, faults);
-        boolean awaitsRecovery = mustRecover || !areShared(faults) || random.nextBoolean();
+        boolean awaitsRecovery = isLast || !areShared(faults) || random.nextBoolean();
         // Some rules apply only to a period without faults.
-        boolean isQuiet = awaitsRecovery && random.nextInt(4) == 0;
+        boolean isQuiet = awaitsRecovery && random.nextInt(4) == 0 && !isLast;
         return new Round(entries, awaitsRecovery, Duration.ofMillis(isQuiet ? 9_000 : random.nextInt(2_500)));
     }
 

@@ -13,21 +13,24 @@ import java.util.List;
 final class Upgrades {
     private Upgrades() {}
 
-    /** Servers are also downgraded, upgraded again and finalized. An embedded queue finalizes when it opens. */
+    /** One server, or all, also go back and forth before they finalize. An embedded queue finalizes when it opens. */
     static void upgrade(Injection fault) {
         if (fault.target instanceof ServerTarget servers) {
             Version released = servers.version(servers.servers().get(0));
-            List.of(fault.upgrade, released, fault.upgrade).forEach(version -> roll(fault, version));
+            List<Machine> returning = fault.random.nextBoolean() ? servers.upgradeOrder() : List.of(fault.server());
+            roll(fault, fault.upgrade, servers.upgradeOrder());
+            roll(fault, released, returning);
+            roll(fault, fault.upgrade, returning);
             new Procedures(servers, fault.random).finalizeUpgrade();
         } else {
-            roll(fault, fault.upgrade);
+            roll(fault, fault.upgrade, fault.target.upgradeOrder());
         }
     }
 
     /** Restarts one machine after the other, and lets the versions work side by side. One crashes as it starts. */
-    private static void roll(Injection fault, Version version) {
+    private static void roll(Injection fault, Version version, List<Machine> machines) {
         Machine victim = fault.oneOf(fault.target.servers());
-        for (Machine machine : fault.target.upgradeOrder()) {
+        for (Machine machine : machines) {
             if (fault.random.nextInt(3) == 0) {
                 machine.kill();
             } else {

@@ -26,6 +26,7 @@ public final class History {
             Type.JOINED_SEND,
             Type.CANCEL,
             Type.ACK,
+            Type.OFFSET_COMMIT,
             Type.READ,
             Type.DESCRIBE);
 
@@ -114,25 +115,11 @@ public final class History {
         return ofTopic(Type.CREATE_TOPIC, topic).stream().anyMatch(trait::isIn);
     }
 
-    /** Returns whether a fault, the recovery from one, or an election overlaps the period. */
-    public boolean isDisturbed(long fromMicros, long toMicros) {
-        return disturbances(fromMicros, toMicros).findAny().isPresent();
-    }
-
-    public Stream<Operation> disturbances(long fromMicros, long toMicros) {
-        return stream(Type.FAULT, Type.RECOVERY, Type.ELECTION, Type.EXIT)
-                .filter(event -> event.overlaps(fromMicros, toMicros));
-    }
-
     /** Returns when the upgrade was finalized, or the least value in a run without one. */
     public long upgradedMicros() {
         return ofKey(Type.FAULT, "upgrade").stream()
                 .mapToLong(Operation::endMicros)
                 .max()
                 .orElse(Long.MIN_VALUE);
-    }
-
-    public boolean hasClockJumpBefore(long micros) {
-        return stream(Type.CLOCK_JUMP).anyMatch(jump -> jump.startMicros() <= micros);
     }
 }

@@ -2,6 +2,8 @@ package io.ternmq.checker.history;
 
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * One line of a history. {@link Type} says which fields an operation uses; the others are empty, 0, or -1 for the
@@ -30,6 +32,11 @@ public record Operation(
 
     public static final long NEVER = Long.MAX_VALUE / 2;
 
+    /** Stands for all shards, or an unknown one. */
+    public static final int ANY_SHARD = -1;
+
+    private static final Pattern SHARD = Pattern.compile("shard-(\\d+)/");
+
     public static Builder of(String actor, Type type) {
         return new Builder(actor, type);
     }
@@ -49,6 +56,20 @@ public record Operation(
 
     public boolean overlaps(long fromMicros, long toMicros) {
         return startMicros <= toMicros && endMicros >= fromMicros;
+    }
+
+    /** Returns the number of its partition's shard, or {@link #ANY_SHARD} if the client does not tell. */
+    public int shard() {
+        if (partition.isEmpty()) {
+            return ANY_SHARD;
+        }
+        Matcher number = SHARD.matcher(partition);
+        return number.find() ? Integer.parseInt(number.group(1)) : 0;
+    }
+
+    /** Returns the machine on which its actor runs. */
+    public String machine() {
+        return actor.split("-", 2)[0];
     }
 
     public String field(Field field) {

@@ -23,11 +23,15 @@ public record Payload(String id, Plan plan) {
         return new Payload(id + LARGE_SUFFIX, Plan.SUCCEED);
     }
 
+    public int fillerChars() {
+        int length = new Random(id.hashCode()).nextInt(200);
+        return length < 4 || id.endsWith(LARGE_SUFFIX) ? LARGE_CHARS : length;
+    }
+
     public String body() {
         var random = new Random(id.hashCode());
         var body = new StringBuilder(id + " " + plan + " ");
-        int length = random.nextInt(200);
-        for (int i = length < 4 || id.endsWith(LARGE_SUFFIX) ? LARGE_CHARS : length; i > 0; i--) {
+        for (int i = fillerChars(); i > 0; i--) {
             body.append((char) ('a' + random.nextInt(26)));
         }
         return body.toString();

@@ -29,6 +29,8 @@ public enum Trait {
     WITHOUT_RETRIES,
     /** The group starts at the oldest message. */
     FROM_EARLIEST,
+    /** The consumer keeps its own offsets, and commits none. */
+    OWN_OFFSETS,
     /** The group is one of Kafka's share groups. */
     SHARE_GROUP,
     /** The group inserts each message into a table with the group's name, guarded by {@code once}. */

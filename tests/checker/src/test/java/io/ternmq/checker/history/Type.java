@@ -24,7 +24,10 @@ public enum Type {
     BURST_READ,
     /** Declares that the limit for recovery does not apply to the group, or without a group, to the actor. */
     UNTIMED,
-    /** Creates a schedule that sends to the topic. The value is its interval in microseconds. */
+    /**
+     * Creates a schedule that sends to the topic. The value is its interval in microseconds, and
+     * {@link Field#SCHEDULED_FOR} the true time of the operation's end.
+     */
     SCHEDULE,
     /** A schedule's message that the read with the same key returned. */
     TICK,
@@ -32,6 +35,10 @@ public enum Type {
     REVOKE,
     /** Asks for the offset that a partition's next message will get. */
     END_OFFSET,
+    /** Commits the group's offset in the partition, which is durable before the response. */
+    OFFSET_COMMIT,
+    /** Reads the group's committed offset in the partition, or -1. */
+    OFFSET_FETCH,
     /** Sends a transactional message. */
     PREPARE,
     /** The application or its transaction checker decides: the value is 1 for a commit, and 0 for a rollback. */
@@ -90,13 +97,31 @@ public enum Type {
     ALL_READ,
     /** A fault, from its injection to its healing. The key is its name. */
     FAULT,
-    /** A machine's clock jumped. */
+    /** In this period, the machine's clock was ahead by the value, in seconds. It was behind if that is negative. */
     CLOCK_JUMP,
+    /** From the end of the machine's process to its next start. */
+    DOWNTIME,
+    /** The machine was paused, or its disk or database did not work. With a key, only its link to that machine. */
+    OUTAGE,
+    /** The machine led the shard whose number is the value, or tried to. The value -1 stands for all shards. */
+    LEADER,
+    /** Declares that the queue is in a database. Its processes share locks, so all of them count as leaders. */
+    DATABASE,
+    /** The machine's process died at a crash point. */
+    CRASH_POINT,
+    /** A commit was decided, and a node died before its markers. The key is "coordinator" or "participant". */
+    DECISION_CRASH,
+    /** The value is the size of the machine's segment files of the shard in the key. The offset is the log's end. */
+    LOG_SIZE,
+    /** Declares that freed segments are deleted within seconds. The value is their size in bytes. */
+    SHORT_GRACE,
+    /** Declares that the run must reach the state that the key names. */
+    GOAL,
     /** A restore, or a database failover with asynchronous replication, discarded the commits of this period. */
     LOST_COMMITS,
     /** In this period, no node could reach a majority of the members. */
     NO_QUORUM,
-    /** A node entered a new Raft term. */
+    /** The node stood for election in the shard whose number is the value. */
     ELECTION,
     /** A process exited by itself. It is OK if a fault explains that. */
     EXIT,

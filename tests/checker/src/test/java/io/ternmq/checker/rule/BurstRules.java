@@ -10,12 +10,6 @@ import java.util.stream.Stream;
 final class BurstRules {
     private BurstRules() {}
 
-    /** As on Kafka, a producer that is not idempotent may repeat and reorder what it retries after a fault. */
-    static boolean mayRetry(History history, long fromMicros, long toMicros) {
-        return history.disturbances(fromMicros, toMicros)
-                .anyMatch(event -> !event.key().equals("burst"));
-    }
-
     static Stream<Violation> violations(History history) {
         return history.stream(Type.BURST_READ)
                 .filter(Operation::isOk)
@@ -26,7 +20,7 @@ final class BurstRules {
                                         Violation.of("acknowledged messages of a burst are missing", burst, read));
                             }
                             return read.key().matches("(0-[0-9]+)?")
-                                            || mayRetry(history, burst.startMicros(), burst.endMicros())
+                                            || Retries.mayFollowFault(history, burst, Operation.ANY_SHARD)
                                     ? Stream.empty()
                                     : Stream.of(Violation.of("a burst is not stored once and in order", burst, read));
                         }));

@@ -15,10 +15,12 @@ import java.util.stream.Stream;
 /** What a group receives. */
 final class DeliveryRules {
     /** A database queue may lose the acknowledgements of the five seconds before a crash, and a server of one. */
-    private static final long UNSAVED_MICROS = 6 * SECOND_MICROS;
+    private static final long DATABASE_UNSAVED_MICROS = 5 * SECOND_MICROS;
 
     /** A database queue computes deadlines from an estimate of the database's time. */
-    static final long CLOCK_ERROR_MICROS = SECOND_MICROS / 10;
+    private static final long CLOCK_ERROR_MICROS = SECOND_MICROS / 10;
+
+    private static final long CLOCK_SAMPLE_MICROS = 3 * SECOND_MICROS;
 
     private DeliveryRules() {}
 
@@ -65,26 +67,69 @@ final class DeliveryRules {
                                 .flatMap(lease -> duringLease(history, lease, group.value()))));
     }
 
+    private static long unsavedMicros(History history) {
+        return Impact.isInDatabase(history) ? DATABASE_UNSAVED_MICROS : SECOND_MICROS;
+    }
+
     private static Stream<Violation> afterAck(History history, Operation ack) {
         return redeliveries(history, ack)
                 .filter(ack::precedes)
-                .filter(again ->
-                        !history.isDisturbed(ack.startMicros() - SECOND_MICROS, ack.endMicros() + UNSAVED_MICROS))
-                .filter(again -> history.stream(Type.LOST_COMMITS)
-                        .noneMatch(failover -> failover.overlaps(ack.startMicros(), again.endMicros())))
+                .filter(again -> !mayBeUnsaved(history, ack, again)
+                        && !areCommitsLost(history, ack, again)
+                        && !mayBePrefetched(history, ack, again))
                 .map(again -> Violation.of("an acknowledged message was delivered again", ack, again));
     }
 
+    /** In a database, a process can lose its partitions without a crash. */
+    private static boolean mayBeUnsaved(History history, Operation change, Operation again) {
+        return new Impact(history, change.shard(), change.startMicros(), change.endMicros() + unsavedMicros(history))
+                        .isImpaired()
+                && (Impact.isInDatabase(history)
+                        || new Impact(history, change.shard(), change.startMicros(), again.endMicros()).hasNewLeader());
+    }
+
+    /** A share consumer fetches ahead, so a fault can hold up a record until its lease has expired. */
+    private static boolean mayBePrefetched(History history, Operation ack, Operation again) {
+        return history.subscriptions().stream()
+                        .anyMatch(group -> group.group().equals(ack.group()) && Trait.SHARE_GROUP.isIn(group))
+                && new Impact(history, ack.shard(), ack.startMicros(), ack.endMicros()).isImpaired(again.machine());
+    }
+
+    static boolean areCommitsLost(History history, Operation first, Operation again) {
+        return history.stream(Type.LOST_COMMITS)
+                .anyMatch(failover -> failover.overlaps(first.startMicros(), again.endMicros()));
+    }
+
+    /** A server's leases survive its crash. Responses can overtake each other, so either lease may be the first. */
     private static Stream<Violation> duringLease(History history, Operation lease, long leaseMicros) {
-        long expiryMicros = lease.startMicros() + leaseMicros - CLOCK_ERROR_MICROS;
         return redeliveries(history, lease)
-                .filter(again -> again.endMicros() > lease.endMicros() && again.endMicros() < expiryMicros)
-                .filter(again -> !history.isDisturbed(lease.startMicros() - SECOND_MICROS, expiryMicros))
+                .filter(again -> again.endMicros() > lease.endMicros())
+                .filter(again ->
+                        isEarly(history, lease, again, leaseMicros) && isEarly(history, again, lease, leaseMicros))
+                .filter(again -> !areCommitsLost(history, lease, again))
+                .filter(again -> !Impact.isInDatabase(history)
+                        || !new Impact(history, lease.shard(), lease.startMicros(), again.endMicros()).isImpaired())
                 .map(again -> Violation.of("a leased message was delivered again", lease, again));
     }
 
+    private static boolean isEarly(History history, Operation lease, Operation next, long leaseMicros) {
+        return lease.startMicros() + leaseMicros - next.endMicros()
+                > clockErrorMicros(history, lease.shard(), lease.startMicros(), next.endMicros());
+    }
+
+    /** Returns how much too soon a deadline may pass. A database's processes read its clock only now and then. */
+    static long clockErrorMicros(History history, int shard, long fromMicros, long toMicros) {
+        long sampledMicros = fromMicros;
+        if (Impact.isInDatabase(history)) {
+            sampledMicros -= new Impact(history, shard, fromMicros - CLOCK_SAMPLE_MICROS, fromMicros).isImpaired()
+                    ? Recovery.LIMIT_MICROS
+                    : CLOCK_SAMPLE_MICROS;
+        }
+        return CLOCK_ERROR_MICROS + new Impact(history, shard, sampledMicros, toMicros).skippedMicros();
+    }
+
     /** Leaves out other copies of the message, and dead letters that were resent. */
-    private static Stream<Operation> redeliveries(History history, Operation first) {
+    static Stream<Operation> redeliveries(History history, Operation first) {
         if (first.offset() < 0
                 || !history.ofMessage(Type.DEAD_LETTER, first.id()).isEmpty()) {
             return Stream.empty();
@@ -108,21 +153,35 @@ final class DeliveryRules {
     static Stream<Violation> attemptLimit(History history) {
         return history.stream(Type.DEAD_LETTER).flatMap(letter -> {
             List<Operation> sends = history.sendsOf(letter.id());
-            List<Operation> attempts = history.deliveries(letter.group(), letter.id()).stream()
-                    .filter(Operation::isFailed)
+            if (sends.size() != 1 || !sends.get(0).isOk()) {
+                return Stream.empty();
+            }
+            List<Operation> before = history.deliveries(letter.group(), letter.id()).stream()
+                    .filter(attempt -> attempt.isFailed() && attempt.endMicros() < letter.endMicros())
                     .toList();
-            boolean isUndisturbed = sends.size() == 1
-                    && sends.get(0).isOk()
-                    && !history.isDisturbed(sends.get(0).startMicros(), letter.endMicros() + UNSAVED_MICROS);
-            List<Operation> before = attempts.stream()
-                    .filter(attempt -> attempt.endMicros() < letter.endMicros())
-                    .toList();
-            // Each copy of a retried send has its own attempts.
-            boolean isExact = sends.stream().noneMatch(StorageRules::isSlow);
-            return isUndisturbed && (isExact ? before.size() != letter.value() : before.size() < letter.value())
+            return before.size() != letter.value()
+                            && !mayMiscount(history, sends.get(0), letter, before.size() < letter.value())
                     ? Stream.of(Violation.of(
                             "a message became a dead letter after " + before.size() + " attempts", before, letter))
                     : Stream.empty();
         });
+    }
+
+    /** A delivery that is lost on its way still counts. A new leader may repeat one, and each copy has its own. */
+    private static boolean mayMiscount(History history, Operation send, Operation letter, boolean areTooFew) {
+        var impact = new Impact(history, send.shard(), send.startMicros(), letter.endMicros());
+        if (areTooFew) {
+            return impact.skippedMicros() > 0
+                    || history.stream(Type.SUBSCRIBE)
+                            .filter(member -> member.group().equals(letter.group()))
+                            .anyMatch(member -> impact.isAnyRouteImpaired(member.machine()));
+        }
+        // A consumer that reads by offset repeats an attempt itself if it cannot report the failure.
+        return Retries.isSlow(send)
+                || impact.hasClosedConnections()
+                || impact.skippedMicros() > 0
+                || impact.isImpaired(history.deliveries(letter.group(), letter.id()).stream()
+                        .map(Operation::machine)
+                        .toArray(String[]::new));
     }
 }

@@ -54,7 +54,7 @@ final class OrderRules {
                         return a == null
                                         || b == null
                                         || (a.partition().equals(b.partition()) && a.offset() < b.offset())
-                                        || BurstRules.mayRetry(history, earlier.startMicros(), later.endMicros())
+                                        || Retries.mayFollowFault(history, earlier, a.shard())
                                 ? Stream.empty()
                                 : Stream.of(
                                         Violation.of("pipelined sends are stored out of order", earlier, later, a, b));
@@ -109,9 +109,7 @@ final class OrderRules {
 
     /** An idempotent producer also keeps the order of sends that are in flight together. */
     private static boolean areSequenced(History history, Operation earlier, Operation later) {
-        return earlier.actor().equals(later.actor())
-                && history.stream(Type.IDEMPOTENT_PRODUCER)
-                        .anyMatch(producer -> producer.actor().equals(later.actor()));
+        return earlier.actor().equals(later.actor()) && Retries.isIdempotent(history, later);
     }
 
     /** Like {@link #consecutiveSends}, with all pairs that overlap. */

@@ -1,8 +1,9 @@
 package io.ternmq.checker.rule;
 
+import static io.ternmq.checker.history.Time.SECOND_MICROS;
+
 import io.ternmq.checker.history.History;
 import io.ternmq.checker.history.Operation;
-import io.ternmq.checker.history.Time;
 import io.ternmq.checker.history.Type;
 import java.util.List;
 import java.util.Set;
@@ -16,9 +17,7 @@ final class PendingRules {
         Stream<Violation> early = history.stream(Type.SEND)
                 .filter(send -> send.value() > 0)
                 .flatMap(send -> appearances(history, send)
-                        .filter(seen ->
-                                seen.endMicros() < send.startMicros() + send.value() - DeliveryRules.CLOCK_ERROR_MICROS)
-                        .filter(seen -> !history.hasClockJumpBefore(seen.endMicros()))
+                        .filter(seen -> isEarly(history, send, seen))
                         .map(seen -> Violation.of("a delayed message arrived early", send, seen)));
         Stream<Violation> cancelled = history.stream(Type.CANCEL)
                 .filter(cancel -> cancel.isOk() && !mayHaveCopies(history, cancel))
@@ -29,12 +28,25 @@ final class PendingRules {
         return Stream.concat(early, cancelled);
     }
 
+    /** Once a topic has been extended, a message may wait in one shard and arrive in another. */
+    private static boolean isEarly(History history, Operation send, Operation seen) {
+        long earlyMicros = send.startMicros() + send.value() - seen.endMicros();
+        return earlyMicros > 0
+                && earlyMicros
+                        > DeliveryRules.clockErrorMicros(
+                                history,
+                                history.ofTopic(Type.SET_PARTITIONS, send.topic())
+                                                .isEmpty()
+                                        ? seen.shard()
+                                        : Operation.ANY_SHARD,
+                                send.startMicros(),
+                                seen.endMicros());
+    }
+
     /** A retried send can leave a second copy, which the receipt's handle does not name. */
     private static boolean mayHaveCopies(History history, Operation cancel) {
         return history.sendsOf(cancel.id()).stream()
-                .anyMatch(send -> !send.isOk()
-                        || (history.isDisturbed(send.startMicros(), send.endMicros())
-                                && send.endMicros() - send.startMicros() > Time.SECOND_MICROS / 2));
+                .anyMatch(send -> !send.isOk() || Retries.mayLeaveAttempt(history, send));
     }
 
     static Stream<Operation> appearances(History history, Operation of) {
@@ -73,9 +85,9 @@ final class PendingRules {
     /** gRPC names a time of delivery, not a delay. A server whose clock is behind takes it for a longer delay. */
     private static boolean mayBePostponed(History history, Operation send) {
         return send.actor().endsWith("grpc")
-                && history.stream(Type.FAULT)
-                        .filter(fault -> fault.key().equals("clock-jump"))
-                        .anyMatch(jump -> jump.overlaps(send.startMicros(), send.endMicros()));
+                && new Impact(history, send.shard(), send.startMicros(), send.endMicros())
+                        .clockJumps()
+                        .anyMatch(jump -> -jump.value() * SECOND_MICROS > Recovery.LIMIT_MICROS);
     }
 
     private static Stream<Violation> unresolved(History history, Operation prepare) {

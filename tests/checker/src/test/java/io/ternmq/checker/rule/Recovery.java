@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * message, and the replicas once they are in sync.
  */
 public final class Recovery {
-    private static final long LIMIT_MICROS = 30 * SECOND_MICROS;
+    static final long LIMIT_MICROS = 30 * SECOND_MICROS;
     private static final String REPLICAS = "the replicas";
 
     private Recovery() {}

@@ -53,9 +53,13 @@ final class RestoreRules {
     /** The checker chooses only restore points between two backups, so the one good reason is a wrong clock. */
     private static Stream<Violation> unexplainedFailure(History history, Operation restore) {
         boolean blamesClock = restore.detail().toLowerCase(Locale.ROOT).contains("clock");
-        boolean isNearJump = history.stream(Type.CLOCK_JUMP)
-                .anyMatch(jump -> jump.overlaps(
-                        restore.startMicros() - 30 * SECOND_MICROS, restore.endMicros() + 30 * SECOND_MICROS));
+        boolean isNearJump = new Impact(
+                                history,
+                                Operation.ANY_SHARD,
+                                restore.startMicros() - 30 * SECOND_MICROS,
+                                restore.endMicros() + 30 * SECOND_MICROS)
+                        .skippedMicros()
+                > 0;
         return blamesClock && isNearJump
                 ? Stream.empty()
                 : Stream.of(Violation.of("a restore failed without a good reason", restore));

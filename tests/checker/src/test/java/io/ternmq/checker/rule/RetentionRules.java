@@ -19,13 +19,15 @@ final class RetentionRules {
     /** A database queue enforces retention once a minute. */
     private static final long OVERDUE_MICROS = 90 * SECOND_MICROS;
 
+    /** The topic's greatest compaction lag, and two intervals of the cleaner. */
+    private static final long OVERWRITTEN_MICROS = 13 * SECOND_MICROS;
+
+    /** Twice the topic's {@code delete.retention.ms} after that. */
+    private static final long TOMBSTONE_MICROS = OVERWRITTEN_MICROS + 40 * SECOND_MICROS;
+
     private RetentionRules() {}
 
-    /** A clock jump does not age messages, and a restore holds them for a day. */
     static Stream<Violation> expiry(History history) {
-        if (history.stream(Type.CLOCK_JUMP, Type.RESTORE).findAny().isPresent()) {
-            return Stream.empty();
-        }
         return StorageRules.finalReads(history).flatMap(read -> {
             long retention = StorageRules.retention(history, read.topic());
             return history.results(read).stream()
@@ -54,9 +56,8 @@ final class RetentionRules {
         if (last.isEmpty()) {
             return Stream.empty();
         }
-        // An attempt that the client gave up may be stored after later sends.
         Stream<Operation> current =
-                sends.stream().filter(send -> !send.precedes(last.get()) || StorageRules.isSlow(send));
+                sends.stream().filter(send -> !send.precedes(last.get()) || mayHaveLateCopy(history, send));
         Set<String> ids = StorageRules.ids(sends);
         Optional<Operation> newest = history.results(read).stream()
                 .filter(stored -> ids.contains(stored.id()))
@@ -66,8 +67,41 @@ final class RetentionRules {
                     ? Stream.empty()
                     : Stream.of(Violation.of("a key lost its current value", last.get(), read));
         }
-        return current.anyMatch(send -> send.id().equals(newest.get().id()))
+        boolean isBelowReceipt = newest.get().partition().equals(last.get().partition())
+                && newest.get().offset() < last.get().offset();
+        return !isBelowReceipt
+                        && current.anyMatch(
+                                send -> send.id().equals(newest.get().id()))
                 ? Stream.empty()
                 : Stream.of(Violation.of("a key has an overwritten or deleted value", last.get(), newest.get()));
+    }
+
+    private static boolean mayHaveLateCopy(History history, Operation send) {
+        return Retries.mayLeaveAttempt(history, send) && !Retries.isIdempotent(history, send);
+    }
+
+    static Stream<Violation> obsoleteValues(History history) {
+        return StorageRules.finalReads(history)
+                .filter(read -> history.hasTrait(read.topic(), Trait.COMPACTED))
+                .flatMap(read -> history.results(read).stream()
+                        .filter(stored -> !history.sendsOf(stored.id()).isEmpty())
+                        .sorted(Comparator.comparingLong(Operation::offset))
+                        .collect(groupingBy(stored -> List.of(
+                                stored.partition(),
+                                history.sendsOf(stored.id()).get(0).field(Field.KEY))))
+                        .values()
+                        .stream()
+                        .flatMap(values -> obsoleteValues(history, read, values)));
+    }
+
+    private static Stream<Violation> obsoleteValues(History history, Operation read, List<Operation> values) {
+        Operation send = history.sendsOf(values.get(values.size() - 1).id()).get(0);
+        long ageMicros = read.startMicros() - send.endMicros();
+        if (values.size() > 1 && ageMicros > OVERWRITTEN_MICROS) {
+            return Stream.of(Violation.of("an overwritten value was not removed", values, send));
+        }
+        return send.fields().containsKey(Field.TOMBSTONE) && ageMicros > TOMBSTONE_MICROS
+                ? Stream.of(Violation.of("a tombstone was not removed", values, send))
+                : Stream.empty();
     }
 }

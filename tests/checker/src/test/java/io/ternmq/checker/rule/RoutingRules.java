@@ -6,6 +6,7 @@ import io.ternmq.checker.history.Field;
 import io.ternmq.checker.history.History;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Type;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Which consumers may get a message. */
@@ -41,10 +42,27 @@ final class RoutingRules {
     }
 
     private static boolean isOpen(History history, Operation send, Operation delivery) {
-        return !history.isDisturbed(send.startMicros() - RECONNECT_MICROS, delivery.endMicros())
-                && history.ofTopic(Type.DELIVER, send.topic()).stream()
-                        .anyMatch(earlier -> earlier.key().equals(send.field(Field.LANE))
-                                && earlier.partition().equals(delivery.partition())
-                                && earlier.precedes(send));
+        List<Operation> inLane = history.ofTopic(Type.DELIVER, send.topic()).stream()
+                .filter(earlier -> earlier.key().equals(send.field(Field.LANE))
+                        && earlier.partition().equals(delivery.partition())
+                        && earlier.precedes(send))
+                .toList();
+        if (inLane.isEmpty()) {
+            return false;
+        }
+        var impact = new Impact(history, delivery.shard(), send.startMicros() - RECONNECT_MICROS, delivery.endMicros());
+        // A server keeps a lane open for that long after a poll, whatever else happens.
+        boolean wasPolled = !Impact.isInDatabase(history)
+                && inLane.stream()
+                        .flatMap(earlier -> history.sendsOf(earlier.id()).stream()
+                                .filter(sent -> !DeliveryRules.areCommitsLost(history, sent, delivery)))
+                        .anyMatch(sent ->
+                                delivery.endMicros() - sent.startMicros() + impact.skippedMicros() < RECONNECT_MICROS);
+        return wasPolled
+                || (impact.skippedMicros() == 0
+                        && inLane.stream()
+                                .map(Operation::machine)
+                                .distinct()
+                                .anyMatch(consumer -> !impact.isImpaired(consumer)));
     }
 }

@@ -38,8 +38,10 @@ public enum Rule {
     BURSTS(true, BurstRules::violations),
     /** An ordered group gets a message only after it has handled the earlier ones with the same key. */
     DELIVERY_ORDER(true, OrderRules::deliveryOrder),
-    /** Without a fault, a leased or acknowledged message is not delivered again. */
+    /** A leased message is not delivered again, nor an acknowledged one unless its leader fails at once. */
     LEASES(true, DeliveryRules::leases),
+    /** Committed offsets survive every fault. */
+    COMMITTED_OFFSETS(true, OffsetRules::violations),
     /** A share group gets a record at the offset of its receipt, also when it is redelivered. */
     SHARE_OFFSETS(true, DeliveryRules::shareOffsets),
     /** A group gets only the messages that match its filter. */
@@ -50,7 +52,7 @@ public enum Rule {
     ACCESS(true, AccessRules::violations),
     /** Without a fault, a message becomes a dead letter after exactly its attempt limit. */
     ATTEMPT_LIMIT(true, DeliveryRules::attemptLimit),
-    /** A delayed message never arrives early unless a clock was changed, and never after it was cancelled. */
+    /** A delayed message arrives early only by a jump of its leader's clock, and never after it was cancelled. */
     DELAYS(true, PendingRules::delays),
     /** A transactional message is invisible until it is committed. */
     ISOLATION(true, PendingRules::isolation),
@@ -80,6 +82,12 @@ public enum Rule {
     SCHEDULES(false, ScheduleRules::violations),
     /** Expired messages are deleted. */
     RETENTION(false, RetentionRules::expiry),
+    /** Compaction removes overwritten values, and later the tombstones. */
+    OBSOLETE_VALUES(false, RetentionRules::obsoleteValues),
+    /** The disk space of removed messages returns, on every replica. */
+    DISK_SPACE(false, SpaceRules::violations),
+    /** The run reaches the states that it is for. */
+    GOALS(false, Goal::violations),
     /** Every group handles every message at least once, if need be after an operator has resent the dead letter. */
     AT_LEAST_ONCE(false, DeliveryRules::atLeastOnce),
     /** Each group of a topic with record batches handles a message of a compressed one, or the run proves nothing. */

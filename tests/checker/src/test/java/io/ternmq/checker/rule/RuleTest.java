@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.ternmq.checker.history.Field;
+import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Trait;
 import io.ternmq.checker.history.Type;
@@ -23,7 +24,12 @@ class RuleTest {
         return arguments(rule, name, legal, doctored);
     }
 
-    static Stream<Arguments> histories() {
+    static Stream<Arguments> all() {
+        return Stream.of(histories(), TransactionHistories.all(), ExceptionHistories.all())
+                .flatMap(rows -> rows);
+    }
+
+    private static Stream<Arguments> histories() {
         return Stream.of(
                 row(
                         Rule.DURABILITY,
@@ -83,7 +89,7 @@ class RuleTest {
                 row(
                         Rule.DUPLICATES,
                         "a send is stored twice without a retry",
-                        s -> s.during(Type.FAULT, t -> t.send("a", OK)).read("a", "a"),
+                        s -> s.during(Type.ELECTION, t -> t.send("a", OK)).read("a", "a"),
                         s -> s.send("a", OK).read("a", "a")),
                 row(
                         Rule.DUPLICATES,
@@ -93,7 +99,7 @@ class RuleTest {
                                 .send("a", OK)
                                 .read("a"),
                         s -> s.topic(Trait.DEDUPLICATED)
-                                .during(Type.FAULT, t -> t.send("a", OK))
+                                .during(Type.ELECTION, t -> t.send("a", OK))
                                 .read("a", "a")),
                 row(
                         Rule.DUPLICATES,
@@ -129,7 +135,7 @@ class RuleTest {
                 row(
                         Rule.RESTORES,
                         "a restore blames a clock that was right",
-                        s -> s.add(Type.CLOCK_JUMP, OK).failToRestore("the clock was wrong"),
+                        s -> s.jump(Script.LEADER, 600).failToRestore("the clock was wrong"),
                         s -> s.failToRestore("the clock was wrong")),
                 row(
                         Rule.SETTINGS,
@@ -220,7 +226,7 @@ class RuleTest {
                 row(
                         Rule.DELAYS,
                         "a delayed message is early",
-                        s -> s.sendDelayed("a", 5).add(Type.CLOCK_JUMP, OK).deliver("a", OK),
+                        s -> s.sendDelayed("a", 5).jump(Script.LEADER, 600).deliver("a", OK),
                         s -> s.sendDelayed("a", 5).deliver("a", OK)),
                 row(
                         Rule.DELAYS,
@@ -269,6 +275,79 @@ class RuleTest {
                         s -> s.topic(Trait.COMPACTED).put("a").tombstone("b").read("a", Script.GAP, "b"),
                         s -> s.topic(Trait.COMPACTED).put("a").tombstone("b").read("a")),
                 row(
+                        Rule.COMMITTED_OFFSETS,
+                        "a crash loses the last commit",
+                        s -> s.at(Type.OFFSET_COMMIT, 1, OK)
+                                .at(Type.OFFSET_COMMIT, 2, UNKNOWN)
+                                .crash(Script.LEADER)
+                                .at(Type.OFFSET_FETCH, 1, OK),
+                        s -> s.at(Type.OFFSET_COMMIT, 1, OK)
+                                .at(Type.OFFSET_COMMIT, 2, OK)
+                                .crash(Script.LEADER)
+                                .at(Type.OFFSET_FETCH, 1, OK)),
+                row(
+                        Rule.COMMITTED_OFFSETS,
+                        "a crash loses all commits",
+                        s -> s.at(Type.OFFSET_COMMIT, 1, OK)
+                                .crash(Script.LEADER)
+                                .at(Type.OFFSET_FETCH, 1, OK),
+                        s -> s.at(Type.OFFSET_COMMIT, 1, OK)
+                                .crash(Script.LEADER)
+                                .at(Type.OFFSET_FETCH, -1, OK)),
+                row(
+                        Rule.COMMITTED_OFFSETS,
+                        "a crash sets a handler's group back",
+                        s -> s.subscribeHandler()
+                                .send("a", OK)
+                                .deliver("a", OK)
+                                .crash(Script.LEADER)
+                                .pass(25)
+                                .deliver("a", OK),
+                        s -> s.subscribeHandler()
+                                .send("a", OK)
+                                .deliver("a", OK)
+                                .pass(25)
+                                .crash(Script.LEADER)
+                                .deliver("a", OK)),
+                row(
+                        Rule.OBSOLETE_VALUES,
+                        "an overwritten value stays",
+                        s -> s.topic(Trait.COMPACTED).put("a").put("b").pass(20).read("b"),
+                        s -> s.topic(Trait.COMPACTED).put("a").put("b").pass(20).read("a", "b")),
+                row(
+                        Rule.OBSOLETE_VALUES,
+                        "a tombstone stays",
+                        s -> s.topic(Trait.COMPACTED).tombstone("a").pass(40).read("a"),
+                        s -> s.topic(Trait.COMPACTED).tombstone("a").pass(60).read("a")),
+                row(
+                        Rule.DISK_SPACE,
+                        "overwritten values keep their space",
+                        s -> s.put("a-large")
+                                .put("b-large")
+                                .value(Type.SHORT_GRACE, 1_000, OK)
+                                .value(Type.LOG_SIZE, 40_000, OK),
+                        s -> s.topic(Trait.COMPACTED)
+                                .put("a-large")
+                                .put("b-large")
+                                .value(Type.SHORT_GRACE, 1_000, OK)
+                                .value(Type.LOG_SIZE, 40_000, OK)),
+                row(
+                        Rule.DISK_SPACE,
+                        "one replica frees nothing",
+                        s -> s.value(Type.SHORT_GRACE, 1_000, OK)
+                                .value(Type.LOG_SIZE, 3_000, OK)
+                                .value(Type.LOG_SIZE, 2_000, OK),
+                        s -> s.value(Type.SHORT_GRACE, 1_000, OK)
+                                .value(Type.LOG_SIZE, 9_000, OK)
+                                .value(Type.LOG_SIZE, 2_000, OK)),
+                row(
+                        Rule.GOALS,
+                        "no crash point is reached",
+                        s -> s.add(Operation.of("run", Type.GOAL).key(Goal.CRASH_POINT.name()), OK)
+                                .add(Type.CRASH_POINT, OK),
+                        s -> s.add(Operation.of("run", Type.GOAL).key(Goal.CRASH_POINT.name()), OK)
+                                .add(Type.FAULT, OK)),
+                row(
                         Rule.RETENTION,
                         "an expired message stays",
                         s -> s.retention(20).send("a", OK).pass(80).read("a"),
@@ -299,7 +378,7 @@ class RuleTest {
                         Rule.PIPELINED_ORDER,
                         "sends in flight are swapped",
                         s -> s.topic(Trait.PIPELINED)
-                                .during(Type.FAULT, t -> t.sendPipelined("a", "b"))
+                                .during(Type.ELECTION, t -> t.sendPipelined("a", "b"))
                                 .read("b", "a"),
                         s -> s.topic(Trait.PIPELINED).sendPipelined("a", "b").read("b", "a")),
                 row(
@@ -330,7 +409,7 @@ class RuleTest {
                 row(
                         Rule.LANES,
                         "a message bypasses its open lane",
-                        s -> inOpenLane(s).add(Type.FAULT, OK).deliver("b", OK),
+                        s -> inOpenLane(s).crash("client").pass(31).deliver("b", OK),
                         s -> inOpenLane(s).deliver("b", OK)),
                 row(
                         Rule.ACCESS,
@@ -340,18 +419,18 @@ class RuleTest {
                 row(
                         Rule.ACCESS,
                         "a fault undoes a revocation",
-                        s -> s.revoke().add(Type.FAULT, OK).pass(5).send("a", OK),
-                        s -> s.revoke()
-                                .add(Type.FAULT, OK)
-                                .add(Type.IN_SYNC, OK)
-                                .pass(5)
-                                .send("a", OK)),
-                row(Rule.SCHEDULES, "a run is repeated", s -> s.scheduleRuns(1, 2, 3), s -> s.scheduleRuns(1, 2, 2, 3)),
+                        s -> s.revoke().crash(Script.LEADER).send("a", OK),
+                        s -> s.revoke().crash(Script.LEADER).pass(5).sendAt("a", 0)),
+                row(
+                        Rule.SCHEDULES,
+                        "a run is repeated",
+                        s -> s.schedule().runs(1, 2, 3),
+                        s -> s.schedule().runs(1, 2, 2, 3)),
                 row(
                         Rule.SCHEDULES,
                         "a run is skipped",
-                        s -> s.add(Type.CLOCK_JUMP, OK).scheduleRuns(1, 3),
-                        s -> s.scheduleRuns(1, 3)),
+                        s -> s.schedule().runs(1, 2, 3),
+                        s -> s.schedule().runs(1, 3)),
                 row(
                         Rule.BURSTS,
                         "a busy server reorders a producer",
@@ -461,17 +540,17 @@ class RuleTest {
         return script.subscribeToTag("paid").with(Type.SEND, "a", Field.TAG, tag);
     }
 
-    private static Script inOpenLane(Script script) {
+    static Script inOpenLane(Script script) {
         return script.with(Type.SEND, "a", Field.LANE, "canary")
                 .deliverInLane("a", "canary")
                 .with(Type.SEND, "b", Field.LANE, "canary");
     }
 
-    private static Script failedTwice(Script script) {
+    static Script failedTwice(Script script) {
         return script.deliver("a", FAILED).deliver("a", FAILED).deadLetter("a", 1);
     }
 
-    private static Script leased(Script script, Outcome outcome) {
+    static Script leased(Script script, Outcome outcome) {
         return script.subscribe().send("a", UNKNOWN).deliver("a", outcome);
     }
 
@@ -488,7 +567,7 @@ class RuleTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @MethodSource({"histories", "io.ternmq.checker.rule.TransactionHistories#all"})
+    @MethodSource("all")
     void onlyTheDoctoredHistoryBreaksTheRule(
             Rule rule, String name, Consumer<Script> legal, Consumer<Script> doctored) {
         assertThat(Rule.checkAll(Script.play(legal))).as(name).isEmpty();
@@ -497,7 +576,6 @@ class RuleTest {
 
     @Test
     void everyRuleHasADoctoredHistory() {
-        assertThat(Stream.concat(histories(), TransactionHistories.all()).map(row -> (Rule) row.get()[0]))
-                .contains(Rule.values());
+        assertThat(all().map(row -> (Rule) row.get()[0])).contains(Rule.values());
     }
 }

@@ -10,9 +10,10 @@ import io.ternmq.checker.history.Type;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -20,6 +21,8 @@ import java.util.stream.Stream;
 final class ScheduleRules {
     /** A read may lack the runs just before it. */
     private static final long LATENESS_MICROS = 5 * SECOND_MICROS;
+
+    private static final int CATCH_UP_RUNS = 1_000;
 
     private ScheduleRules() {}
 
@@ -36,18 +39,29 @@ final class ScheduleRules {
                             Stream<Violation> repeated = runs.values().stream()
                                     .filter(ticks -> ticks.size() > 1)
                                     .map(ticks -> Violation.of("a schedule ran twice for one time", ticks));
-                            // A jump skips more runs than a schedule catches up on, or slows the server's time.
-                            return history.hasClockJumpBefore(read.endMicros())
-                                    ? repeated
-                                    : Stream.concat(repeated, skipped(schedule, read, runs));
+                            return Stream.concat(repeated, skipped(history, schedule, read, runs.navigableKeySet()));
                         }));
     }
 
-    private static Stream<Violation> skipped(Operation schedule, Operation read, NavigableMap<Instant, ?> runs) {
-        long due = (read.startMicros() - schedule.endMicros() - LATENESS_MICROS) / schedule.value();
-        return LongStream.range(0, due)
-                .filter(run -> runs.isEmpty()
-                        || !runs.containsKey(runs.firstKey().plus(run * schedule.value(), ChronoUnit.MICROS)))
-                .mapToObj(run -> Violation.of("a schedule skipped run " + run, schedule, read));
+    /** Reports each gap between the creation and the read. Wrong clocks add runs before and after that period. */
+    private static Stream<Violation> skipped(History history, Operation schedule, Operation read, Set<Instant> runs) {
+        Instant created = Instant.parse(schedule.field(Field.SCHEDULED_FOR));
+        long endMicros = read.startMicros() - LATENESS_MICROS;
+        long[] times = LongStream.concat(
+                        LongStream.of(schedule.endMicros(), endMicros),
+                        runs.stream().mapToLong(run -> schedule.endMicros() + ChronoUnit.MICROS.between(created, run)))
+                .filter(micros -> micros >= schedule.endMicros() && micros <= endMicros)
+                .sorted()
+                .toArray();
+        return IntStream.range(1, times.length)
+                .filter(i -> times[i] - times[i - 1] > schedule.value())
+                .filter(i -> new Impact(history, 0, times[i - 1], times[i])
+                        .clockJumps()
+                        .noneMatch(jump -> jump.value() * SECOND_MICROS > CATCH_UP_RUNS * schedule.value()))
+                .mapToObj(i -> Violation.of(
+                        "a schedule skipped the run after "
+                                + created.plus(times[i - 1] - schedule.endMicros(), ChronoUnit.MICROS),
+                        schedule,
+                        read));
     }
 }

@@ -21,6 +21,15 @@ final class Script {
     static final String TABLE = "placed";
     static final String GAP = "";
     static final int LEASE_SECONDS = 10;
+
+    /** Leads the first shard, which holds the messages. */
+    static final String LEADER = "node1";
+
+    /** Leads the second shard. */
+    static final String OTHER_LEADER = "node2";
+
+    static final String FOLLOWER = "node3";
+
     private static final String TOPIC = "orders";
     private static final String PARTITION = "shard/0";
     private static final long STEP_MICROS = 1_000;
@@ -30,6 +39,9 @@ final class Script {
 
     static History play(Consumer<Script> steps) {
         var script = new Script();
+        script.operations.add(Operation.of(LEADER, Type.LEADER).build(Outcome.UNKNOWN, 0, Operation.NEVER));
+        script.operations.add(
+                Operation.of(OTHER_LEADER, Type.LEADER).value(1).build(Outcome.UNKNOWN, 0, Operation.NEVER));
         steps.accept(script.topic());
         return new History(script.operations);
     }
@@ -61,6 +73,46 @@ final class Script {
         steps.accept(this);
         operations.add(operation(type).build(Outcome.OK, startMicros, nowMicros));
         return this;
+    }
+
+    Script crash(String machine) {
+        return add(Operation.of(machine, Type.DOWNTIME), Outcome.OK);
+    }
+
+    Script pause(String machine) {
+        return add(Operation.of(machine, Type.OUTAGE), Outcome.OK);
+    }
+
+    Script cut(String machine, String peer) {
+        return add(Operation.of(machine, Type.OUTAGE).key(peer), Outcome.OK);
+    }
+
+    Script jump(String machine, int seconds) {
+        return add(Operation.of(machine, Type.CLOCK_JUMP).value(seconds), Outcome.OK);
+    }
+
+    Script at(Type type, long offset, Outcome outcome) {
+        return add(operation(type).at(PARTITION, offset), outcome);
+    }
+
+    Script sendToShard(String id, int shard) {
+        return add(operation(Type.SEND).id(id).at("shard-" + shard + "/0", -1), Outcome.OK);
+    }
+
+    Script putAt(String id, long offset, int seconds) {
+        long startMicros = nowMicros + 1;
+        nowMicros += seconds * SECOND_MICROS + STEP_MICROS;
+        operations.add(operation(Type.SEND)
+                .id(id)
+                .at(PARTITION, offset)
+                .fields(Map.of(Field.KEY, "key"))
+                .build(Outcome.OK, startMicros, nowMicros));
+        return this;
+    }
+
+    /** A group whose client acknowledges by itself. */
+    Script subscribeHandler() {
+        return add(operation(Type.SUBSCRIBE), Outcome.OK);
     }
 
     Script pass(int seconds) {
@@ -127,11 +179,18 @@ final class Script {
         return this;
     }
 
-    /** A schedule for every minute, and a final read after three minutes that finds the runs of these minutes. */
-    Script scheduleRuns(int... minutes) {
-        value(Type.SCHEDULE, 60 * SECOND_MICROS, Outcome.OK)
-                .pass(190)
-                .add(operation(Type.READ).value(1), Outcome.OK);
+    /** A schedule for every minute. */
+    Script schedule() {
+        return add(
+                operation(Type.SCHEDULE)
+                        .value(60 * SECOND_MICROS)
+                        .fields(Map.of(Field.SCHEDULED_FOR, Instant.EPOCH.toString())),
+                Outcome.OK);
+    }
+
+    /** A final read after three more minutes, which finds the runs of these minutes. */
+    Script runs(int... minutes) {
+        pass(190).add(operation(Type.READ).value(1), Outcome.OK);
         for (int minute : minutes) {
             with(
                     Type.TICK,

@@ -20,6 +20,12 @@ final class StorageRules {
     /** During a failover, the deposed leader may serve reads for a part of the election timeout. */
     private static final long LEADER_OVERLAP_MICROS = 2 * SECOND_MICROS;
 
+    /** A server takes a smaller step of its clock for an adjustment by NTP. */
+    private static final long SLEW_MICROS = SECOND_MICROS;
+
+    private static final long DOWNTIME_MICROS_MAX = 60 * SECOND_MICROS;
+    private static final long STARTUP_MICROS = 5 * SECOND_MICROS;
+
     private StorageRules() {}
 
     static Stream<Violation> durability(History history) {
@@ -51,12 +57,35 @@ final class StorageRules {
     static boolean mayBeRemoved(History history, Operation send, Operation read) {
         long retention = retention(history, send.topic());
         boolean mayBeExpired = retention > 0
-                && (read.endMicros() - send.startMicros() > retention || history.hasClockJumpBefore(read.endMicros()));
+                && read.endMicros() - send.startMicros() + unnoticedJumpMicros(history, send, read) > retention;
         return mayBeExpired
                 || AdminRules.removals(history, send.topic())
                         .anyMatch(removal -> !removal.isFailed()
                                 && !removal.precedes(send)
                                 && removal.startMicros() < read.endMicros());
+    }
+
+    /**
+     * A running leader notices a step of its clock. A new one takes a short step for downtime, which ages messages, and a
+     * database queue has only the database's clock.
+     */
+    private static long unnoticedJumpMicros(History history, Operation send, Operation read) {
+        return new Impact(history, send.shard(), send.startMicros(), read.endMicros())
+                .clockJumps()
+                .mapToLong(jump -> {
+                    long micros = Math.abs(jump.value()) * SECOND_MICROS;
+                    if (Impact.isInDatabase(history)) {
+                        return micros;
+                    }
+                    // The log's time falls behind by no more than the time that passes.
+                    micros = jump.value() < 0 ? Math.min(micros, jump.endMicros() - jump.startMicros()) : micros;
+                    // A process that is starting reads the clock only later.
+                    boolean isTakeover = new Impact(
+                                    history, send.shard(), jump.startMicros() - STARTUP_MICROS, jump.endMicros())
+                            .hasNewLeader();
+                    return isTakeover && micros < DOWNTIME_MICROS_MAX ? micros : SLEW_MICROS;
+                })
+                .sum();
     }
 
     static long retention(History history, String topic) {
@@ -97,7 +126,12 @@ final class StorageRules {
                                 && send.offset() >= end.offset())
                         .filter(send -> send.precedes(end))
                         .filter(send -> end.startMicros() - send.endMicros() > LEADER_OVERLAP_MICROS
-                                || !history.isDisturbed(send.startMicros(), end.endMicros()))
+                                || !new Impact(
+                                                history,
+                                                end.shard(),
+                                                send.startMicros() - LEADER_OVERLAP_MICROS,
+                                                end.endMicros())
+                                        .hasNewLeader())
                         .limit(1)
                         .map(send -> Violation.of("an end offset is stale", send, end)));
     }
@@ -177,13 +211,8 @@ final class StorageRules {
             return false;
         }
         return history.sendsOf(first.id()).stream()
-                .filter(send -> history.stream(Type.IDEMPOTENT_PRODUCER)
-                        .noneMatch(producer -> producer.actor().equals(send.actor())))
-                .anyMatch(send -> isSlow(send) || history.isDisturbed(send.startMicros(), send.endMicros()));
-    }
-
-    /** Returns whether the client may have retried the send. */
-    static boolean isSlow(Operation send) {
-        return send.endMicros() - send.startMicros() > SECOND_MICROS / 2;
+                .filter(send -> !Retries.isIdempotent(history, send))
+                .anyMatch(send -> Retries.isSlow(send)
+                        || copies.stream().anyMatch(copy -> Retries.mayFollowFault(history, send, copy.shard())));
     }
 }

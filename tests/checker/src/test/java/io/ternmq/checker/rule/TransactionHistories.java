@@ -74,6 +74,17 @@ final class TransactionHistories {
                                 .step(COMMIT, FAILED),
                         s -> s.begin("in", "a").step(REPLAY, OK).step(COMMIT, FAILED)),
                 row(
+                        Rule.DELAYED_END,
+                        "a delayed abort takes effect after a crash",
+                        s -> s.begin("in", "a")
+                                .then(t -> t.jump(Script.LEADER, 600))
+                                .step(REPLAY, OK)
+                                .step(COMMIT, FAILED),
+                        s -> s.begin("in", "a")
+                                .then(t -> t.crash(Script.LEADER))
+                                .step(REPLAY, OK)
+                                .step(COMMIT, FAILED)),
+                row(
                         Rule.TRANSACTION_OFFSETS,
                         "a receipt has a false offset",
                         s -> s.begin("in", "a").step(COMMIT, OK).deliver("a"),

@@ -51,8 +51,8 @@ final class TransactionRules {
 
     private static boolean mayBeAbortedByServer(History history, Operation end) {
         Operation begin = history.ofKey(Type.BEGIN, end.key()).get(0);
-        return end.endMicros() - begin.startMicros() >= begin.value()
-                || history.isDisturbed(begin.startMicros(), end.endMicros());
+        var coordinator = new Impact(history, 0, begin.startMicros(), end.endMicros());
+        return end.endMicros() - begin.startMicros() + coordinator.skippedMicros() >= begin.value();
     }
 
     static Stream<Violation> offsets(History history) {

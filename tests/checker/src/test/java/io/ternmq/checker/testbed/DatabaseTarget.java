@@ -30,6 +30,7 @@ public final class DatabaseTarget implements Target {
     private final String url;
     private volatile Machine primary;
     private volatile Machine standby;
+    private volatile Recorder.Call primaryRole;
 
     public DatabaseTarget(Testbed testbed, Applications applications, DatabaseKind kind, Version version) {
         this.testbed = testbed;
@@ -44,6 +45,9 @@ public final class DatabaseTarget implements Target {
 
     @Override
     public void start() {
+        testbed.recorder().record(Operation.of("run", Type.DATABASE));
+        clients().forEach(testbed::lead);
+        primaryRole = testbed.lead(primary);
         primary.expectExits();
         standby.expectExits();
         dialect.create(primary);
@@ -119,6 +123,10 @@ public final class DatabaseTarget implements Target {
         Sql.insist(standby, "promote", () -> dialect.promote(standby));
         primary = standby;
         standby = old;
+        primaryRole.complete(Outcome.OK);
+        primaryRole = testbed.lead(primary);
+        // Clients still have to find the new primary.
+        primary.beginOutage().complete(Outcome.OK);
     }
 
     public void setReadOnly(boolean isReadOnly) {

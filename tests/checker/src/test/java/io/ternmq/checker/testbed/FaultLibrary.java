@@ -22,7 +22,9 @@ public final class FaultLibrary {
         CLOCK_OFFSET_SECONDS,
         STEPS_TO_CRASH,
         CRASHES,
-        AWAITS_MOVE
+        AWAITS_MOVE,
+        STOPS_AT_DECISION,
+        DECISIONS
     }
 
     private final Map<String, String> environment;

@@ -5,10 +5,12 @@ import java.util.Random;
 
 /** A {@code file:} queue inside the first application. */
 public final class FileTarget implements Target {
+    private final Testbed testbed;
     private final Applications applications;
     private final Machine machine;
 
-    public FileTarget(Applications applications, Version version) {
+    public FileTarget(Testbed testbed, Applications applications, Version version) {
+        this.testbed = testbed;
         this.applications = applications;
         machine = applications.first();
         install(machine, version);
@@ -16,6 +18,7 @@ public final class FileTarget implements Target {
 
     @Override
     public void start() {
+        testbed.lead(machine);
         machine.release();
     }
 
@@ -47,5 +50,10 @@ public final class FileTarget implements Target {
     @Override
     public void install(Machine upgraded, Version version) {
         applications.install(upgraded, version, "file:" + machine.data(), List.of());
+    }
+
+    @Override
+    public void recordLogSizes() {
+        new NodeFiles(machine, 0).recordLogSize(testbed.recorder());
     }
 }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
@@ -48,6 +49,8 @@ public final class Machine {
     private long crashesSeen;
     private boolean crashCutsPower;
     private long restartMicros;
+    private Recorder.Call pause;
+    private final AtomicReference<Recorder.Call> downtime = new AtomicReference<>();
 
     Machine(String name, String address, Testbed testbed) {
         this.name = name;
@@ -116,6 +119,7 @@ public final class Machine {
             isStopping = true;
         }
         if (stopping != null) {
+            beginDowntime();
             note("SIGTERM");
             stopping.destroy();
             boolean unused = Time.await(STOP_TIMEOUT, () -> !stopping.isAlive());
@@ -129,6 +133,7 @@ public final class Machine {
     public synchronized void cutPower() {
         noticeExit();
         holds++;
+        beginDowntime();
         signal("STOP");
         note("power loss");
         disk().cutPower(this::killProcesses);
@@ -145,14 +150,38 @@ public final class Machine {
     }
 
     public synchronized void pause() {
-        pauses++;
+        if (pauses++ == 0) {
+            pause = beginOutage();
+        }
         signal("STOP");
     }
 
     public synchronized void resume() {
         if (--pauses == 0) {
             signal("CONT");
+            pause.complete(Outcome.OK);
         }
+    }
+
+    /** Records that the machine does not work properly, until the call is completed. */
+    public Recorder.Call beginOutage() {
+        return recorder.invoke(Operation.of(name, Type.OUTAGE));
+    }
+
+    private synchronized void beginDowntime() {
+        if (process != null && !isDown()) {
+            downtime.set(recorder.invoke(Operation.of(name, Type.DOWNTIME)));
+        }
+    }
+
+    /** Also for a machine that has left the cluster, and is no longer missed. */
+    void endDowntime() {
+        Optional.ofNullable(downtime.getAndSet(null)).ifPresent(call -> call.complete(Outcome.OK));
+    }
+
+    /** Does not wait for a fault that is being injected. */
+    boolean isDown() {
+        return downtime.get() != null;
     }
 
     synchronized boolean isRunning() {
@@ -184,6 +213,7 @@ public final class Machine {
         noticeExit();
         if (process == null && holds == 0 && pauses == 0 && Time.nowMicros() >= restartMicros) {
             note("start");
+            endDowntime();
             isStopping = false;
             process = launch(command, log, log);
         }
@@ -194,6 +224,7 @@ public final class Machine {
             return;
         }
         int status = process.exitValue();
+        beginDowntime();
         process = null;
         if (!noticeCrash() && !isStopping) {
             restartMicros = Time.nowMicros() + Time.SECOND_MICROS;
@@ -211,6 +242,7 @@ public final class Machine {
             return false;
         }
         crashesSeen = crashes;
+        recorder.record(Operation.of(name, Type.CRASH_POINT));
         if (crashCutsPower) {
             note("power loss");
             disk().cutPower(this::killProcesses);
@@ -264,6 +296,7 @@ public final class Machine {
         if (process == null) {
             return;
         }
+        beginDowntime();
         if (process.isAlive()) {
             signal("STOP"); // so that it starts no more children
             note("SIGKILL");

@@ -1,19 +1,31 @@
 package io.ternmq.checker.testbed;
 
+import io.ternmq.checker.history.Operation;
+import io.ternmq.checker.history.Outcome;
+import io.ternmq.checker.history.Recorder;
+import io.ternmq.checker.history.Type;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
 /** The firewall between the loopback addresses of the machines. Thread-safe. */
 public final class Network {
-    private final List<String> rules = new ArrayList<>();
+    private final List<Link> rules = new ArrayList<>();
+    private final Recorder recorder;
+
+    private record Link(Machine source, Machine destination, String action) {
+        String rule() {
+            return "ip saddr " + source.address() + " ip daddr " + destination.address() + " " + action;
+        }
+    }
 
     /** A change to the network that can be undone. */
     public interface Cut {
         void heal();
     }
 
-    Network() {
+    Network(Recorder recorder) {
+        this.recorder = recorder;
         Shell.run("ip", "link", "set", "lo", "up");
         Shell.run(
                 "nft",
@@ -28,7 +40,7 @@ public final class Network {
 
     /** Drops the packets between the two sides. */
     public Cut separate(Collection<Machine> side, Collection<Machine> otherSide) {
-        List<String> both = links(side, otherSide, "drop");
+        List<Link> both = links(side, otherSide, "drop");
         both.addAll(links(otherSide, side, "drop"));
         return add(both);
     }
@@ -36,7 +48,7 @@ public final class Network {
     /** Resets each connection between the two sides at its next packet. */
     public Cut reset(Collection<Machine> side, Collection<Machine> otherSide) {
         String action = "tcp flags & rst == 0 reject with tcp reset";
-        List<String> both = links(side, otherSide, action);
+        List<Link> both = links(side, otherSide, action);
         both.addAll(links(otherSide, side, action));
         return add(both);
     }
@@ -45,31 +57,37 @@ public final class Network {
         return add(links(sources, destinations, "numgen random mod 100 < " + percent + " drop"));
     }
 
-    private static List<String> links(Collection<Machine> sources, Collection<Machine> destinations, String action) {
-        List<String> links = new ArrayList<>();
+    private static List<Link> links(Collection<Machine> sources, Collection<Machine> destinations, String action) {
+        List<Link> links = new ArrayList<>();
         for (Machine source : sources) {
             destinations.stream()
                     .filter(destination -> !destination.equals(source))
-                    .forEach(destination -> links.add(
-                            "ip saddr " + source.address() + " ip daddr " + destination.address() + " " + action));
+                    .forEach(destination -> links.add(new Link(source, destination, action)));
         }
         return links;
     }
 
-    private synchronized Cut add(List<String> added) {
+    private synchronized Cut add(List<Link> added) {
+        List<Recorder.Call> outages = added.stream()
+                .map(link -> recorder.invoke(Operation.of(link.source().name(), Type.OUTAGE)
+                        .key(link.destination().name())))
+                .toList();
         rules.addAll(added);
         apply();
-        return () -> remove(added);
+        return () -> {
+            remove(added);
+            outages.forEach(outage -> outage.complete(Outcome.OK));
+        };
     }
 
-    private synchronized void remove(List<String> added) {
+    private synchronized void remove(List<Link> added) {
         added.forEach(rules::remove);
         apply();
     }
 
     private void apply() {
         var script = new StringBuilder("flush chain ip run input");
-        rules.forEach(rule -> script.append("; add rule ip run input ").append(rule));
+        rules.forEach(rule -> script.append("; add rule ip run input ").append(rule.rule()));
         Shell.run("nft", script);
     }
 

@@ -1,10 +1,14 @@
 package io.ternmq.checker.testbed;
 
+import io.ternmq.checker.history.Operation;
+import io.ternmq.checker.history.Recorder;
+import io.ternmq.checker.history.Type;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -48,15 +52,39 @@ public record NodeFiles(Machine machine, int shard) {
 
     /** Returns the stored Raft term, or -1. */
     public long term() {
+        return vote().map(Vote::term).orElse(-1L);
+    }
+
+    /** A leader has voted for itself in its term. */
+    record Vote(long term, boolean isForItself) {}
+
+    Optional<Vote> vote() {
         try {
             for (Path file : raftFiles("raft-meta")) {
-                Matcher term = TERM.matcher(Files.readString(file));
-                return term.find() ? Long.parseLong(term.group(1)) : -1;
+                String text = Files.readString(file);
+                Matcher term = TERM.matcher(text);
+                if (term.find()) {
+                    return Optional.of(new Vote(
+                            Long.parseLong(term.group(1)), text.contains("votedFor=" + machine.address() + "_")));
+                }
             }
         } catch (IOException e) {
             // it is being replaced
         }
-        return -1;
+        return Optional.empty();
+    }
+
+    void recordLogSize(Recorder recorder) {
+        List<Path> segments = segments();
+        if (!segments.isEmpty()) {
+            String newest = segments.get(segments.size() - 1).getFileName().toString();
+            recorder.record(Operation.of(machine.name(), Type.LOG_SIZE)
+                    .key("shard " + shard)
+                    .value(segments.stream()
+                            .mapToLong(segment -> segment.toFile().length())
+                            .sum())
+                    .at("", Long.parseLong(newest.replace(".log", ""))));
+        }
     }
 
     private static List<Path> list(Path directory, String pattern) {

@@ -114,7 +114,7 @@ public final class Restores {
         }
         Shell.run("rm", "-rf", directory);
         first.wipe();
-        if (!run(point, "--data", first.data()).isOk()) {
+        if (!run(point, "--data", first.data(), "--hold", "1s").isOk()) {
             throw new IllegalStateException("a restore cannot be repeated; see operator.log");
         }
         testbed.recorder().record(Operation.of("operator", Type.LOST_COMMITS), Outcome.OK, point.fromMicros());

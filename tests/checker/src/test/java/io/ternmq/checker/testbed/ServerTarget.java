@@ -59,8 +59,9 @@ public final class ServerTarget implements Target {
      *
      * @param compaction within seconds, which also deletes the messages of topics without their own retention
      * @param overload by a burst of a few megabytes
+     * @param shards at least two, so that transactions span them
      */
-    public record Needs(boolean users, boolean compaction, boolean overload) {}
+    public record Needs(boolean users, boolean compaction, boolean overload, boolean shards) {}
 
     /**
      * @param replicas 0 for every node
@@ -97,15 +98,17 @@ public final class ServerTarget implements Target {
         members.addAll(hosts.subList(0, layout.nodes()));
         // A segment must hold one of librdkafka's batches.
         boolean hasSmallSegments = (random.nextBoolean() || needs.compaction()) && !needs.overload();
+        int segmentKib = hasSmallSegments ? 256 : 4_096;
         settings.addAll(List.of(
                 "mqtt.port=1883",
-                "log.segment-size=" + (hasSmallSegments ? "256KiB" : "4MiB"),
+                "log.segment-size=" + segmentKib + "KiB",
                 "log.checkpoint-size=512KiB",
                 "transaction.timeout=3s",
                 "transaction.check-interval=5s",
                 "transaction.check-max=1000"));
         if (needs.compaction()) {
             settings.addAll(List.of("log.retention-time=2s", "log.retention-size=1MiB"));
+            testbed.recorder().record(Operation.of("run", Type.SHORT_GRACE).value(segmentKib * 1_024L));
         }
         if (needs.overload()) {
             settings.add("memory.budget-size=24MiB");
@@ -131,9 +134,7 @@ public final class ServerTarget implements Target {
         login = administrator.map(user -> user.create(members.get(0)));
         login.ifPresent(user -> testbed.machines().forEach(machine -> machine.logIn(user)));
         rest = new Rest(STATUS_TIMEOUT, login);
-        if (hosts.size() > 1) {
-            watchElections();
-        }
+        Testbed.repeat("leaders", new LeaderMonitor(this)::poll);
         applications.start(applicationVersion, "tern://" + address(), hosts);
     }
 
@@ -155,24 +156,6 @@ public final class ServerTarget implements Target {
 
     Optional<Path> keyFile() {
         return administrator.map(Administrator::keyFile);
-    }
-
-    private void watchElections() {
-        Map<String, Long> terms = new HashMap<>();
-        Testbed.repeat("elections", () -> {
-            for (int shard = 0; shard < layout.shards(); shard++) {
-                for (Machine member : members) {
-                    long term = new NodeFiles(member, shard).term();
-                    Long before = term < 0 ? null : terms.put(member + "/" + shard, term);
-                    if (before != null && before != term) {
-                        testbed.recorder()
-                                .record(Operation.of(member.name(), Type.ELECTION)
-                                        .key("shard " + shard)
-                                        .value(term));
-                    }
-                }
-            }
-        });
     }
 
     static String brokerAddress(Machine machine) {
@@ -480,6 +463,15 @@ public final class ServerTarget implements Target {
         for (int shard = 0; layout.isCluster() && shard < layout.shards(); shard++) {
             int number = shard;
             ReplicaComparison.record(testbed.recorder(), shard, () -> replicasOf(number));
+        }
+    }
+
+    @Override
+    public void recordLogSizes() {
+        for (int shard = 0; shard < layout.shards(); shard++) {
+            for (Machine member : members) {
+                new NodeFiles(member, shard).recordLogSize(testbed.recorder());
+            }
         }
     }
 }

@@ -27,6 +27,9 @@ public interface Target {
     /** Records the checksums of the replicas, once they agree or have had time to. */
     default void compareReplicas() {}
 
+    /** Records the disk space of each commit log. */
+    default void recordLogSizes() {}
+
     /** Returns the machines that an upgrade restarts, in order. */
     List<Machine> upgradeOrder();
 

@@ -1,7 +1,9 @@
 package io.ternmq.checker.testbed;
 
+import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Recorder;
 import io.ternmq.checker.history.Time;
+import io.ternmq.checker.history.Type;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,7 +19,7 @@ import java.util.stream.Stream;
  */
 public final class Testbed {
     private static final Duration PROCEDURE_TIMEOUT = Duration.ofMinutes(2);
-    /** For every JVM of a run. {@code .ci/run} sets {@code jvm.pages} where the kernel has huge pages. */
+    /** They save CPU time. {@code .ci/run} sets {@code jvm.pages} where the kernel has huge pages. */
     public static final List<String> JVM_OPTIONS = Stream.of(
                     "-XX:TieredStopAtLevel=1",
                     "-XX:+UnlockDiagnosticVMOptions",
@@ -32,14 +34,17 @@ public final class Testbed {
     private final Path output;
     private final Recorder recorder;
     private final Path library;
-    private final Network network = new Network();
+    private final Network network;
+    private final Jvm jvm;
     private final List<Machine> machines = new CopyOnWriteArrayList<>();
 
     /**
      * @param scratch an empty directory, which becomes a file system in memory
      * @param output for the logs
      */
-    public Testbed(Path scratch, Path output, Recorder recorder) throws IOException {
+    public Testbed(Path scratch, Path output, Recorder recorder, Jvm jvm) throws IOException {
+        this.jvm = jvm;
+        network = new Network(recorder);
         this.scratch = scratch;
         this.output = output;
         this.recorder = recorder;
@@ -74,6 +79,11 @@ public final class Testbed {
         return machine;
     }
 
+    /** Records that the machine leads all shards, until the call is completed. */
+    Recorder.Call lead(Machine machine) {
+        return recorder.invoke(Operation.of(machine.name(), Type.LEADER).value(Operation.ANY_SHARD));
+    }
+
     public List<Machine> machines() {
         return List.copyOf(machines);
     }
@@ -100,9 +110,13 @@ public final class Testbed {
 
     Map<String, String> environment() {
         return Map.of(
-                "JAVA_HOME", System.getProperty("java.home"),
-                "TERN_HEAP", "256m",
-                "TERN_JAVA_OPTS", String.join(" ", JVM_OPTIONS),
-                "TERN_DRIVERS", scratch.resolve("drivers").toString());
+                "JAVA_HOME",
+                System.getProperty("java.home"),
+                "TERN_HEAP",
+                jvm == Jvm.SHIPPED ? "" : "256m",
+                "TERN_JAVA_OPTS",
+                jvm == Jvm.SHIPPED ? "" : String.join(" ", JVM_OPTIONS),
+                "TERN_DRIVERS",
+                scratch.resolve("drivers").toString());
     }
 }

@@ -115,9 +115,11 @@ public final class Application {
 
     private Map<String, String> engineSettings() {
         if (settings.address().startsWith("file:")) {
-            return has(Workload.COMPACTION)
-                    ? Map.of("segment.size", "1MiB", "retention.time", "2s", "retention.size", "1MiB")
-                    : Map.of("segment.size", "1MiB");
+            if (!has(Workload.COMPACTION)) {
+                return Map.of("segment.size", "1MiB");
+            }
+            recorder.record(Operation.of(settings.name(), Type.SHORT_GRACE).value(1 << 20));
+            return Map.of("segment.size", "1MiB", "retention.time", "2s", "retention.size", "1MiB");
         }
         return settings.address().startsWith("jdbc:") ? Map.of("beat", "2s") : Map.of();
     }
@@ -237,6 +239,9 @@ public final class Application {
         var rest = protocol == Protocol.HTTP ? rest() : null;
         Client client = client(protocol);
         startCommon(protocol, client);
+        if (client instanceof KafkaClient kafka) {
+            repeat("offsets", client, 500, new OffsetWorkload(kafka)::step);
+        }
         if (client instanceof KafkaClient kafka && has(Workload.BULK)) {
             repeat(
                     "end-offsets",
@@ -395,7 +400,7 @@ public final class Application {
             consume(output);
             return;
         }
-        Member reader = member(Topics.group(output + "-kafka", output, Trait.FROM_EARLIEST));
+        Member reader = member(Topics.group(output + "-kafka", output, Trait.FROM_EARLIEST, Trait.OWN_OFFSETS));
         Loop.untilDone(reader.group(), () -> kafka.followCommitted(reader));
         repeat(
                 input,
@@ -421,7 +426,8 @@ public final class Application {
     }
 
     private void startBroadcast() {
-        Member broadcast = member(Topics.group("broadcast-" + settings.name(), Topics.PLAIN, Trait.FROM_EARLIEST));
+        Member broadcast = member(
+                Topics.group("broadcast-" + settings.name(), Topics.PLAIN, Trait.FROM_EARLIEST, Trait.OWN_OFFSETS));
         Path offsets = settings.directory().resolve(settings.name() + ".offsets");
         Loop.untilDone(broadcast.group(), () -> java.broadcast(broadcast, offsets));
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** A consumer that follows the plan in each message, and abandons a few leases if the client shows them. */
 final class Member implements Subscriber {
-    private static final int ABANDON_ONE_IN = 100;
+    private static final int ABANDON_ONE_IN = 10;
 
     private final String process;
     private final Recorder recorder;

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 public enum Phase {
     /** The first application has created the topics and groups. */
     CREATED,
-    /** No process runs the released version, which lacks Kafka's transactions and can lose the rest of a batch. */
+    /** No process runs release 0.1, which lacks Kafka's transactions and can lose the rest of a batch. */
     UPGRADED,
     /** Senders stop. Consumers go on. */
     DRAINING,

@@ -14,6 +14,7 @@ import io.ternmq.checker.history.Trait;
 import io.ternmq.checker.history.Type;
 import io.ternmq.checker.workload.Member.Group;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -45,6 +46,7 @@ final class Topics {
     static final String LANES = "lanes";
     static final String SHARED = "shared";
     static final String LIBRDKAFKA = "librdkafka";
+    static final String OFFSETS = "offsets";
     static final String EVENTS = "events";
     static final String ORDERS = "orders";
     static final String FULFILLMENTS = "fulfillments";
@@ -74,6 +76,7 @@ final class Topics {
         return switch (workload) {
             case ORDERED -> protocols.stream().map(protocol -> ordered(protocol).topic());
             case RETRIES -> failingGroups().stream().map(Group::topic);
+            case KAFKA -> Stream.of(OFFSETS);
             case DELAYS -> Stream.of(DELAYED);
             case TRANSACTIONS -> Stream.of(TRANSACTIONS);
             case DEDUPLICATION -> Stream.of(DEDUPLICATED);
@@ -192,7 +195,10 @@ final class Topics {
                     .missed(Schedule.MissedTicks.ALL);
             Loop.untilDone(SCHEDULED, () -> admin.schedules().put(schedule));
             actor.recorder()
-                    .record(actor.operation(Type.SCHEDULE).topic(SCHEDULED).value(Time.SECOND_MICROS));
+                    .record(actor.operation(Type.SCHEDULE)
+                            .topic(SCHEDULED)
+                            .fields(Map.of(Field.SCHEDULED_FOR, Instant.now().toString()))
+                            .value(Time.SECOND_MICROS));
         }
     }
 
@@ -230,7 +236,7 @@ final class Topics {
             case ORDERS -> Set.of(Trait.TRANSFORMED);
             case TRANSFERS -> Set.of(Trait.TRANSFORMED, Trait.TRANSFERS);
             case FULFILLMENTS, LEDGER -> Set.of(Trait.TRANSACTIONAL);
-            case REPARTITIONED -> Set.of();
+            case REPARTITIONED, OFFSETS -> Set.of();
             default ->
                 Stream.of(Protocol.REMOTING, Protocol.MQTT, Protocol.KAFKA)
                                 .anyMatch(protocol -> ordered(protocol).topic().equals(topic))

@@ -80,6 +80,7 @@ final class UserWorkload {
                 .record(guest.operation(Type.DELIVER)
                         .topic(Topics.PLAIN)
                         .group(guest.name())
+                        .at(JavaClient.name(message.partition()), -1)
                         .id(Payload.of(message.text()).id()));
     }
 

@@ -26,6 +26,8 @@ struct faults {
     long long steps_to_crash; /* counts down with each change to the disk; the process dies before the last one */
     long long crashes;
     long long awaits_move; /* while positive, the countdown waits for the rename of a directory */
+    long long stops_at_decision; /* while positive, the write of a decision to commit does not return */
+    long long decisions;         /* counts those writes */
 };
 
 static struct faults none;
@@ -69,6 +71,18 @@ int fsync(int fd) { before_fsync(fd); return syscall(SYS_fsync, fd); }
 int fdatasync(int fd) { before_fsync(fd); return syscall(SYS_fdatasync, fd); }
 int unlink(const char *path) { step("unlink", path); return REAL(unlink)(path); }
 int rmdir(const char *path) { step("rmdir", path); return REAL(rmdir)(path); }
+
+/* A leader writes to its commit log what Raft has committed, and asks the other shards for markers only afterwards. */
+ssize_t pwrite64(int fd, const void *bytes, size_t count, off64_t position) {
+    static const char magic[] = "TERN", phase[] = "PREPARE_COMMIT";
+    ssize_t written = REAL(pwrite64)(fd, bytes, count, position);
+    if (faults->stops_at_decision > 0 && written >= (ssize_t) strlen(magic) && !memcmp(bytes, magic, strlen(magic))
+            && memmem(bytes, written, phase, strlen(phase))) {
+        __sync_add_and_fetch(&faults->decisions, 1);
+        while (faults->stops_at_decision > 0) usleep(1000);
+    }
+    return written;
+}
 
 int rename(const char *from, const char *to) {
     struct stat file;

@@ -1,0 +1,39 @@
+package io.ternmq.checker.rule;
+
+import static io.ternmq.checker.history.Time.SECOND_MICROS;
+
+import io.ternmq.checker.history.History;
+import io.ternmq.checker.history.Operation;
+import io.ternmq.checker.history.Type;
+
+/** When a client may have repeated a request, without telling the application. */
+final class Retries {
+    private static final long SLOW_MICROS = SECOND_MICROS / 2;
+
+    private Retries() {}
+
+    /** Returns whether an attempt may have timed out. */
+    static boolean isSlow(Operation request) {
+        return request.endMicros() - request.startMicros() > SLOW_MICROS;
+    }
+
+    /** Returns whether a fault may have failed an attempt in the shard. */
+    static boolean mayFollowFault(History history, Operation request, int shard) {
+        var impact = new Impact(history, shard, request.startMicros(), request.endMicros());
+        return impact.isImpaired(request.machine())
+                || impact.hasClosedConnections()
+                || mayLeaveAttempt(history, request);
+    }
+
+    /** Returns whether a fault may have held up an attempt that the client then gave up. It can still take effect. */
+    static boolean mayLeaveAttempt(History history, Operation request) {
+        return isSlow(request)
+                && new Impact(history, Operation.ANY_SHARD, request.startMicros(), request.endMicros())
+                        .isAnyRouteImpaired(request.machine());
+    }
+
+    static boolean isIdempotent(History history, Operation send) {
+        return history.stream(Type.IDEMPOTENT_PRODUCER)
+                .anyMatch(producer -> producer.actor().equals(send.actor()));
+    }
+}

@@ -1,0 +1,80 @@
+package io.ternmq.checker.testbed;
+
+import io.ternmq.checker.history.Operation;
+import io.ternmq.checker.history.Outcome;
+import io.ternmq.checker.history.Recorder;
+import io.ternmq.checker.history.Type;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Records elections and leaders. It reads the nodes' votes from their disks, which no fault delays. Not thread-safe. */
+final class LeaderMonitor {
+    private final ServerTarget target;
+    private final Recorder recorder;
+    private final Map<NodeFiles, NodeFiles.Vote> votes = new HashMap<>();
+    private final Map<NodeFiles, Recorder.Call> leaders = new HashMap<>();
+
+    LeaderMonitor(ServerTarget target) {
+        this.target = target;
+        recorder = target.testbed().recorder();
+    }
+
+    void poll() {
+        var standalone = new NodeFiles(target.hosts().get(0), Operation.ANY_SHARD);
+        if (!target.layout().isCluster()) {
+            begin(standalone);
+            return;
+        }
+        end(standalone);
+        for (int shard = 0; shard < target.layout().shards(); shard++) {
+            for (Machine host : target.hosts()) {
+                poll(new NodeFiles(host, shard));
+            }
+        }
+    }
+
+    private void poll(NodeFiles replica) {
+        if (!target.members().contains(replica.machine())) {
+            replica.machine().endDowntime();
+            end(replica);
+            return;
+        }
+        replica.vote().ifPresent(vote -> onVote(replica, vote));
+        if (replica.machine().isDown() && leaders.containsKey(replica) && hasSuccessor(replica)) {
+            end(replica);
+        }
+    }
+
+    private void onVote(NodeFiles replica, NodeFiles.Vote vote) {
+        NodeFiles.Vote before = votes.put(replica, vote);
+        if (vote.equals(before)) {
+            return;
+        }
+        if (!vote.isForItself()) {
+            end(replica);
+            return;
+        }
+        begin(replica);
+        recorder.record(Operation.of(replica.machine().name(), Type.ELECTION)
+                .value(replica.shard())
+                .detail("term " + vote.term()));
+    }
+
+    private boolean hasSuccessor(NodeFiles replica) {
+        return leaders.keySet().stream()
+                .anyMatch(other -> other.shard() == replica.shard()
+                        && votes.get(other).term() > votes.get(replica).term());
+    }
+
+    private void begin(NodeFiles replica) {
+        leaders.computeIfAbsent(
+                replica,
+                leader -> recorder.invoke(
+                        Operation.of(leader.machine().name(), Type.LEADER).value(leader.shard())));
+    }
+
+    private void end(NodeFiles replica) {
+        Optional.ofNullable(leaders.remove(replica)).ifPresent(call -> call.complete(Outcome.OK));
+    }
+}
