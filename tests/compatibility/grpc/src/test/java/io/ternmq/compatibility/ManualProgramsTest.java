@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
@@ -57,6 +58,7 @@ class ManualProgramsTest {
         "docs/concepts.md, Example",
         "docs/messages.md, Example",
         "docs/lanes.md, Example",
+        "docs/migrating.md, 'Global order, hooks and selectors'",
         "docs/schedules.md, Example",
         "docs/api.md, Example",
         "docs/client.md, Example",
@@ -96,6 +98,15 @@ class ManualProgramsTest {
                 .isEqualTo(ManualSection.read("README.md", "A first program"));
         assertThat(ManualSection.read("docs/concepts.zh-CN.md", "示例"))
                 .isEqualTo(ManualSection.read("docs/concepts.md", "Example"));
+        assertThat(codeBlocks("docs/migrating.zh-CN.md")).isNotEmpty().isEqualTo(codeBlocks("docs/migrating.md"));
+    }
+
+    private static List<String> codeBlocks(String page) throws IOException {
+        return Pattern.compile("(?s)```.*?```")
+                .matcher(Files.readString(ROOT.resolve(page)))
+                .results()
+                .map(MatchResult::group)
+                .toList();
     }
 
     /** {@code DevicesTest} runs that file. */
