@@ -62,7 +62,7 @@ class ClusterProceduresTest {
                 cluster.check();
 
                 if (shards > 1 && SOAK_ROUNDS == 0) {
-                    return; // the rest repeats these steps, which takes too long for every build
+                    return; // the rest repeats these steps
                 }
 
                 // The others follow in turn, so that the order of the members does not matter.
