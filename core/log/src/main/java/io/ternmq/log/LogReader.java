@@ -19,6 +19,7 @@ import io.ternmq.protocol.message.RecordSink;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.agrona.DirectBuffer;
@@ -79,13 +80,42 @@ public final class LogReader {
      */
     public ReadResult read(
             int queueNo, long fromOffset, ReadLimits limits, TagFilter filter, RecordSink sink, ReadScratch scratch) {
-        return read(queueNo, fromOffset, limits, filter, sink, scratch, false);
+        return read(queueNo, fromOffset, limits, filter, sink, null, scratch, false);
     }
 
     /** Like {@link #read}, for all messages, including those of open and aborted transactions. */
     public ReadResult readUncommitted(
             int queueNo, long fromOffset, ReadLimits limits, RecordSink sink, ReadScratch scratch) {
-        return read(queueNo, fromOffset, limits, TagFilter.ALL, sink, scratch, true);
+        return read(queueNo, fromOffset, limits, TagFilter.ALL, sink, null, scratch, true);
+    }
+
+    /** Like {@link #read} or {@link #readUncommitted}, with the transaction markers among the messages. */
+    public ReadResult readWithMarkers(
+            int queueNo,
+            long fromOffset,
+            ReadLimits limits,
+            boolean isUncommitted,
+            RecordSink sink,
+            MarkerSink markers,
+            ReadScratch scratch) {
+        return read(queueNo, fromOffset, limits, TagFilter.ALL, sink, markers, scratch, isUncommitted);
+    }
+
+    /**
+     * Passes the log entry that contains a position to the visitor, which must verify the records that it uses. Does
+     * nothing if the entry is deleted or corrupt. For a {@link MarkerSink}, which passes the scratch of its read.
+     */
+    public void visitEntry(long position, ReadScratch scratch, Consumer<EntryView> visitor) {
+        ReadScratch nested = scratch.nested();
+        ReadStatus unused = readWithRetry(position, nested, segment -> {
+            long limit = Math.min(segment.end(), bounds.committedPosition());
+            if (entryLocator.find(segment, position, limit, nested) == EntryLocator.Found.NO_ENTRY) {
+                reportNoEntry(position);
+            } else {
+                visitor.accept(nested.entry());
+            }
+            return ReadStatus.READ;
+        });
     }
 
     private ReadResult read(
@@ -94,6 +124,7 @@ public final class LogReader {
             ReadLimits limits,
             TagFilter filter,
             RecordSink sink,
+            @Nullable MarkerSink markers,
             ReadScratch scratch,
             boolean isUncommitted) {
         if (fromOffset < indexes.queues().minOffset(queueNo)) {
@@ -106,7 +137,7 @@ public final class LogReader {
                 ? (entries, i) -> entries.offset(i) - entries.indexInRecord(i) >= bounds.firstOffset(queueNo)
                         && indexes.queues().isBatchWhole(queueNo, entries, i, scratch.batchEntries())
                 : null;
-        QueueRead read = new QueueRead(spans(scratch), limits, filter, sink, whole);
+        QueueRead read = new QueueRead(spans(scratch), limits, filter, sink, whole, markers);
         ReadResult.End end = read(read, queueNo, fromOffset, limits, scratch.entries(), isUncommitted);
         scratch.shrink();
         return read.result(end);

@@ -26,6 +26,8 @@ final class QueueRead {
     private final ReadLimits limits;
     private final TagFilter filter;
     private final RecordSink sink;
+    private final @Nullable MarkerFilter markers;
+    private long fromOffset;
     private long nextOffset;
     private int count;
     private int bytes;
@@ -41,7 +43,9 @@ final class QueueRead {
             ReadLimits limits,
             TagFilter filter,
             RecordSink sink,
-            @Nullable WholeBatches wholeBatches) {
+            @Nullable WholeBatches wholeBatches,
+            @Nullable MarkerSink markers) {
+        this.markers = markers == null ? null : new MarkerFilter(markers);
         this.wholeBatches = wholeBatches;
         this.spans = spans;
         this.limits = limits;
@@ -50,8 +54,9 @@ final class QueueRead {
         this.bytesMax = limits.bytesMax();
     }
 
-    void begin(long fromOffset) {
-        nextOffset = fromOffset;
+    void begin(long offset) {
+        fromOffset = offset;
+        nextOffset = offset;
     }
 
     /** Skips offsets that no longer exist. */
@@ -69,7 +74,8 @@ final class QueueRead {
     }
 
     ReadResult result(ReadResult.End end) {
-        return new ReadResult(nextOffset, count, bytes, corruptCount, end);
+        long next = markers == null ? nextOffset : markers.finish(fromOffset, nextOffset, end);
+        return new ReadResult(next, count, bytes, corruptCount, next < nextOffset ? ReadResult.End.LIMIT : end);
     }
 
     /**
@@ -81,6 +87,9 @@ final class QueueRead {
     boolean deliver(IndexEntries entries) {
         int i = 0;
         while (i < entries.count()) {
+            if (markers != null && !(entries.isHole(i) ? markers.onHole(entries, i) : markers.beforeMessage())) {
+                return false;
+            }
             if (!matches(entries, i)) {
                 i++;
                 nextOffset = entries.firstOffset() + i;
@@ -120,6 +129,9 @@ final class QueueRead {
         int spanBytes = bytes + entries.size(begin);
         int spanEnd = begin + 1;
         for (int i = begin + 1; i < entries.count(); i++) {
+            if (markers != null && entries.isMarker(i)) {
+                break;
+            }
             if (!matches(entries, i)) {
                 continue;
             }

@@ -30,6 +30,7 @@ public final class ReadScratch implements AutoCloseable {
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private @Nullable BatchExpander expander;
     private @Nullable IndexEntries batchEntries;
+    private @Nullable ReadScratch nested;
     private ByteBuffer buffer = ByteBuffer.allocateDirect(INITIAL_BYTES);
 
     public ReadScratch() {
@@ -61,6 +62,14 @@ public final class ReadScratch implements AutoCloseable {
             batchEntries = new IndexEntries(ENTRIES_MAX);
         }
         return batchEntries;
+    }
+
+    /** Returns the memory for a read that a sink starts while this one is in use. */
+    ReadScratch nested() {
+        if (nested == null) {
+            nested = new ReadScratch();
+        }
+        return nested;
     }
 
     ByteBuffer bytes() {
@@ -98,6 +107,9 @@ public final class ReadScratch implements AutoCloseable {
 
     @Override
     public void close() {
+        if (nested != null) {
+            nested.close();
+        }
         view.wrap(0, 0);
         BufferUtil.free(buffer);
     }

@@ -46,12 +46,14 @@ public final class ConsumeService {
     private final Broker broker;
     private final ConsumerRules rules;
     private final RecentReads recent;
+    private final MarkerOutcomes markerOutcomes;
     private final SettlementService settlements;
     private final Offsets offsets;
 
     public ConsumeService(Broker broker, ConsumerRules rules) {
         this.broker = broker;
         this.rules = rules;
+        this.markerOutcomes = new MarkerOutcomes(broker.shard().reader());
         this.recent = new RecentReads(broker.shard().queues(), broker.pageCache());
         this.settlements = new SettlementService(broker.shard().leases());
         this.offsets = new Offsets(broker);
@@ -286,6 +288,10 @@ public final class ConsumeService {
 
     RecentReads recent() {
         return recent;
+    }
+
+    MarkerOutcomes markerOutcomes() {
+        return markerOutcomes;
     }
 
     /**

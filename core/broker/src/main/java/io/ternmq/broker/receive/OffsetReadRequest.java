@@ -10,7 +10,7 @@ import io.ternmq.protocol.member.TopicSubscription;
  * @param bytesMax the size limit, which a single message may exceed
  * @param waitMs the long-poll timeout; 0 to return immediately
  * @param committed a piggybacked offset commit, or {@link #NOTHING_COMMITTED}
- * @param readsUncommitted whether to include open and aborted transactions; only without a filter and a wait
+ * @param readsUncommitted whether to include open and aborted transactions; only with markers and without a wait
  */
 public record OffsetReadRequest(
         String group,

@@ -7,6 +7,7 @@ import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.broker.traffic.ConsumeLimiter;
+import io.ternmq.log.MarkerSink;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
@@ -24,6 +25,7 @@ import io.ternmq.protocol.partition.EpochHistory;
 import io.ternmq.protocol.receive.OffsetReadResult;
 import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.protocol.receive.ResponseCollector;
+import io.ternmq.protocol.receive.TransactionMarker;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.claim.AcknowledgedOffsets;
@@ -31,6 +33,8 @@ import io.ternmq.shard.claim.QueueClaim;
 import io.ternmq.shard.command.DeletedTopics;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.state.Progress;
+import java.util.ArrayList;
+import java.util.List;
 import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +70,7 @@ final class ReadJob {
     private final @Nullable Connection member;
     private @Nullable QueueClaim claim;
     private @Nullable AcknowledgedOffsets done;
+    private List<TransactionMarker> markers = List.of();
     private ReadLimits limits;
     private long offset;
     private int bytesExpected;
@@ -358,8 +363,12 @@ final class ReadJob {
     }
 
     private ReadResult read(RecordSink records, ReadScratch scratch) {
-        if (readsUncommitted()) {
-            return shard().reader().readUncommitted(queueNo, offset, limits, records, scratch);
+        boolean isUnfiltered = readsUncommitted() || (filter == null && restriction == null);
+        if (isUnfiltered && response instanceof ResponseCollector.WithMarkers) {
+            markers = new ArrayList<>();
+            MarkerSink sink = consumeService.markerOutcomes().sink(markers, limits.bytesMax(), scratch);
+            return shard().reader()
+                    .readWithMarkers(queueNo, offset, limits, readsUncommitted(), records, sink, scratch);
         }
         TagFilter tags = tags();
         return filter == null && done == null
@@ -369,7 +378,7 @@ final class ReadJob {
     }
 
     private void onRead(ReadResult result, long oldestMs) {
-        if (result.count() > 0) {
+        if (result.count() > 0 || !markers.isEmpty()) {
             deliver(result, oldestMs);
             return;
         }
@@ -386,8 +395,18 @@ final class ReadJob {
         switch (result.end()) {
             case BEFORE_MIN -> end(OffsetReadResult.Kind.OUT_OF_RANGE, queues().minOffset(queueNo));
             case BEHIND_MAX -> onOffsetPastEnd();
-            case LIMIT -> end(OffsetReadResult.Kind.PASSED_OVER, result.nextOffset());
+            case LIMIT -> onLimit(result.nextOffset());
             case QUEUE_END -> nothingFound(result.nextOffset());
+        }
+    }
+
+    /** Handles a read that reached a limit before its first message. */
+    private void onLimit(long nextOffset) {
+        if (response instanceof ResponseCollector.WithMarkers && nextOffset > offset && isAwaited()) {
+            offset = nextOffset;
+            readOnReaderThread();
+        } else {
+            end(OffsetReadResult.Kind.PASSED_OVER, nextOffset);
         }
     }
 
@@ -404,6 +423,9 @@ final class ReadJob {
             broker().traffic().recordDeliveryLatency(oldestMs);
         }
         consumeLimiter.charge(result.count(), result.bytes(), nowMs());
+        if (response instanceof ResponseCollector.WithMarkers withMarkers) {
+            withMarkers.onMarkers(markers);
+        }
         end(OffsetReadResult.Kind.FOUND, result.nextOffset());
     }
 

@@ -103,6 +103,16 @@ public final class IndexEntries {
         return size(i) == 0;
     }
 
+    /** Returns whether the entry is the hole of a transaction's marker, whose {@link #position} is valid. */
+    public boolean isMarker(int i) {
+        return isHole(i) && crcs[i] == BlockLayout.MARKER;
+    }
+
+    /** Returns whether the entry is a hole that compaction has left. */
+    public boolean isRemoved(int i) {
+        return isHole(i) && crcs[i] == BlockLayout.REMOVED;
+    }
+
     /** Returns how many entries of deleted messages were scanned and skipped before the first entry. */
     public int skippedCount() {
         return skippedCount;

@@ -1,6 +1,7 @@
 package io.ternmq.node.messaging;
 
 import io.ternmq.protocol.receive.OffsetReadResult;
+import io.ternmq.protocol.receive.TransactionMarker;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import java.util.List;
@@ -16,6 +17,7 @@ public record Fetched(List<Part> parts) {
      * @param result has the offset at which to continue. Its offset range begins at the log start offset, and is
      *     {@link Messaging#NONE} after an error
      * @param records for {@link io.ternmq.protocol.message.BatchedRecords}; the caller owns the array
+     * @param markers the transaction markers among the records, in ascending order
      * @param error why the partition cannot be read; null if it can
      * @param detail describes the error
      */
@@ -23,8 +25,18 @@ public record Fetched(List<Part> parts) {
     public record Part(
             OffsetReadResult result,
             byte[] records,
+            List<TransactionMarker> markers,
             @Nullable ErrorCode error,
             String detail) {
+        static Part empty(OffsetReadResult result) {
+            return new Part(result, NO_RECORDS, List.of(), null, "");
+        }
+
+        /** Returns the size of the records and markers. */
+        public int sizeBytes() {
+            return records.length + markers.size() * TransactionMarker.BYTES;
+        }
+
         static Part unread(Fetch.Position position) {
             return withoutRange(position, null, "");
         }
@@ -38,7 +50,7 @@ public record Fetched(List<Part> parts) {
         private static Part withoutRange(Fetch.Position position, @Nullable ErrorCode error, String detail) {
             var result = new OffsetReadResult(
                     OffsetReadResult.Kind.NOTHING, position.offset(), Messaging.NONE, Messaging.NONE);
-            return new Part(result, NO_RECORDS, error, detail);
+            return new Part(result, NO_RECORDS, List.of(), error, detail);
         }
     }
 }

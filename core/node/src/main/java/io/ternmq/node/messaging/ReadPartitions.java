@@ -10,6 +10,7 @@ import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.protocol.partition.EpochHistory;
 import io.ternmq.protocol.receive.OffsetReadResult;
 import io.ternmq.protocol.receive.ResponseCollector;
+import io.ternmq.protocol.receive.TransactionMarker;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -55,17 +56,19 @@ record ReadPartitions(
                     OffsetReadResult.UNKNOWN_QUEUE,
                     EpochHistory.NONE,
                     part.result().unstableCount());
-            parts.add(part.records().length == 0 ? part : new Fetched.Part(heldBack, Fetched.NO_RECORDS, null, ""));
+            parts.add(part.sizeBytes() == 0 ? part : Fetched.Part.empty(heldBack));
         }
         return new Fetched(parts);
     }
 
-    private final class Reader implements ResponseCollector<RecordSink, OffsetReadResult> {
+    private final class Reader
+            implements ResponseCollector<RecordSink, OffsetReadResult>, ResponseCollector.WithMarkers {
         private final ConsumeService consume;
         private final Client client;
         private final Callback<Fetched> callback;
         private final List<Fetched.Part> parts = new ArrayList<>();
         private @Nullable BatchCollector collector;
+        private List<TransactionMarker> markers = List.of();
         private long partsBytes;
         private int startedCount;
         private boolean isAdvancing;
@@ -108,7 +111,7 @@ record ReadPartitions(
                         OffsetReadResult.UNKNOWN_QUEUE,
                         EpochHistory.NONE,
                         range.unstableCount());
-                return new Fetched.Part(result, Fetched.NO_RECORDS, null, "");
+                return Fetched.Part.empty(result);
             } catch (RejectedException rejection) {
                 return Fetched.Part.failed(position, rejection);
             }
@@ -137,6 +140,12 @@ record ReadPartitions(
         @Override
         public void discard() {
             collector = null;
+            markers = List.of();
+        }
+
+        @Override
+        public void onMarkers(List<TransactionMarker> found) {
+            markers = found;
         }
 
         @Override
@@ -170,12 +179,13 @@ record ReadPartitions(
 
         private void onRead(OffsetReadResult result) {
             byte[] records = collector == null ? Fetched.NO_RECORDS : collector.records();
-            partsBytes += records.length;
+            var part = new Fetched.Part(result, records, markers, null, "");
+            partsBytes += part.sizeBytes();
             // The record did not fit, or the reader is throttled. The next partitions would fare no better.
             boolean isHeldBack = result.kind() == OffsetReadResult.Kind.PASSED_OVER
                     && result.nextOffset() == current().offset();
             isFull = isHeldBack || partsBytes >= bytesMax;
-            add(new Fetched.Part(result, records, null, ""));
+            add(part);
         }
 
         @Override

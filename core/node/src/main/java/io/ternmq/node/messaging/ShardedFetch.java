@@ -136,7 +136,7 @@ final class ShardedFetch {
 
     private void set(int index, Fetched.Part part) {
         parts.set(index, part);
-        long partBytes = part.records().length;
+        long partBytes = part.sizeBytes();
         caller.memory().hold(partBytes);
         bytes += partBytes;
     }

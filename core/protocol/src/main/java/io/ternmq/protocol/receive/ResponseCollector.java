@@ -1,6 +1,7 @@
 package io.ternmq.protocol.receive;
 
 import io.ternmq.protocol.request.Callback;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,16 @@ public interface ResponseCollector<S, T> extends Callback<T> {
     }
 
     void discard();
+
+    /**
+     * A collector for a read by offset whose client advances only by messages and transaction markers. Its
+     * read scans through a gap of any length. A read with a filter finds no markers.
+     */
+    interface WithMarkers {
+
+        /** Receives the markers among the collected messages, in ascending order. Called before the result. */
+        void onMarkers(List<TransactionMarker> markers);
+    }
 
     /** A collector for a read by offset whose client can also read from a follower. */
     interface Redirectable {

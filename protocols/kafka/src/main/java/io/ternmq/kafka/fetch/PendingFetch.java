@@ -10,20 +10,12 @@ import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.kafka.connection.KafkaExchange;
 import io.ternmq.kafka.metadata.KafkaTopics;
-import io.ternmq.kafka.record.BatchEncoder;
 import io.ternmq.node.messaging.Fetch;
 import io.ternmq.node.messaging.Fetched;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.TopicPartitions;
-import io.ternmq.protocol.batch.BatchCompression;
-import io.ternmq.protocol.batch.BatchExpander;
-import io.ternmq.protocol.batch.DecompressedBatch;
-import io.ternmq.protocol.batch.StoredBatch;
-import io.ternmq.protocol.message.BatchedRecords;
-import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.partition.EpochHistory;
 import io.ternmq.protocol.receive.OffsetReadResult;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
@@ -43,17 +35,8 @@ final class PendingFetch {
     /** The pause between reads while there are records, but fewer bytes than the consumer wants. */
     private static final long ACCUMULATE_MS = 50;
 
-    /** The limit of a response. Only compressed bodies and shared headers expand beyond the profile's read limit. */
-    private static final int RESPONSE_BYTES_MAX = 4 << 20;
-
     /** The greatest {@code fetch.min.bytes} that is honoured. */
     private static final int WAITED_BYTES_MAX = 512 << 10;
-
-    /** The first version of Fetch whose clients read Zstandard. */
-    private static final int ZSTD_VERSION = 10;
-
-    /** The version of Fetch that kafka-python 2.0.2 uses. */
-    private static final int OLDEST_VERSION = 4;
 
     private final Messaging messaging;
     private final KafkaTopics topics;
@@ -63,9 +46,8 @@ final class PendingFetch {
     private final long deadlineMs;
     private final List<TopicData> responses = new ArrayList<>();
     private final List<Source> sources = new ArrayList<>();
+    private final FetchEncoder encoder;
     private long leaderOverlapMs;
-    private int encodedBytes;
-    private int decompressedBytes;
 
     /** A partition that is read, and its place in the response. */
     private record Source(
@@ -99,6 +81,7 @@ final class PendingFetch {
         this.request = request;
         this.exchange = exchange;
         this.client = exchange.connection();
+        this.encoder = new FetchEncoder(exchange.version(), readsUncommitted(), request.maxBytes());
         this.deadlineMs = messaging.node().timeMs() + Math.min(request.maxWaitMs(), Profile.KAFKA.waitMsMax());
     }
 
@@ -210,7 +193,7 @@ final class PendingFetch {
                 && parts.stream()
                         .allMatch(
                                 part -> part.error() == null && part.result().nextOffset() == endOffset(part.result()))
-                && parts.stream().mapToInt(part -> part.records().length).sum()
+                && parts.stream().mapToInt(Fetched.Part::sizeBytes).sum()
                         < Math.min(request.minBytes(), WAITED_BYTES_MAX);
     }
 
@@ -236,81 +219,8 @@ final class PendingFetch {
                 result.minOffset(),
                 readsUncommitted() ? null : List.of(), // the shard has left the aborted batches out
                 NONE,
-                records(source.position, part));
-    }
-
-    private ByteBuffer records(Fetch.Position position, Fetched.Part part) {
-        long offset = position.offset();
-        int lengthMax = Math.max(0, Math.min(request.maxBytes(), RESPONSE_BYTES_MAX)) - encodedBytes;
-        EpochHistory epochs = part.result().epochs();
-        int epoch = epochs.epochAt(offset);
-        // A batch has one epoch, so it ends with that of its first offset.
-        long nextOffset = epochs.truncate(Math.min(part.result().nextOffset(), offset + Integer.MAX_VALUE), epoch);
-        if (nextOffset <= offset || (encodedBytes > 0 && lengthMax < BatchEncoder.CONTROL_BATCH_BYTES)) {
-            return ByteBuffer.allocate(0);
-        }
-        BatchEncoder batch = exchange.version() >= ZSTD_VERSION && BatchedRecords.areStoredBatches(part.records())
-                ? BatchEncoder.inPlace(offset, part.records())
-                : new BatchEncoder(
-                        offset, part.records().length, topics.directory().isCompacted(position.topic()));
-        batch.limit(lengthMax, encodedBytes == 0);
-        for (var messages = new BatchedRecords(part.records()); messages.next(); ) {
-            long first = Math.max(offset, messages.offset());
-            long leftOut = first >= nextOffset ? first : add(messages, first, batch);
-            if (leftOut != NONE) {
-                nextOffset = Math.min(nextOffset, leftOut);
-                break;
-            }
-        }
-        if (nextOffset == offset) {
-            return ByteBuffer.allocate(0);
-        }
-        if (batch.isEmpty()) {
-            encodedBytes += BatchEncoder.CONTROL_BATCH_BYTES;
-            return gap(offset, nextOffset, epoch);
-        }
-        encodedBytes += batch.length();
-        return batch.finish(nextOffset, epoch);
-    }
-
-    /**
-     * Moves the consumer past markers, and past aborted and compacted messages. Given only a batch without records,
-     * kafkajs and Sarama would repeat their fetch at once, and kafka-python would crash. The latter also delivers markers
-     * to the application, unless they precede the fetch offset.
-     */
-    private ByteBuffer gap(long offset, long nextOffset, int epoch) {
-        if (exchange.version() > OLDEST_VERSION || !readsUncommitted()) {
-            return BatchEncoder.controlBatch(nextOffset - 1, nextOffset, epoch);
-        }
-        return offset > 0
-                ? BatchEncoder.controlBatch(offset - 1, nextOffset, epoch)
-                : new BatchEncoder(offset, 0, false).finish(nextOffset, epoch);
-    }
-
-    /** Adds the current record from an offset on. Returns the first offset that did not fit, or {@link #NONE}. */
-    private long add(BatchedRecords records, long first, BatchEncoder response) {
-        MessageRecord stored = records.storedBatch();
-        if (stored == null) {
-            return response.add(first, records) ? NONE : first;
-        }
-        if (exchange.version() >= ZSTD_VERSION || StoredBatch.compression(stored) != BatchCompression.ZSTD) {
-            return response.addStored(stored) ? NONE : first;
-        }
-        if (decompressedBytes >= RESPONSE_BYTES_MAX) {
-            return first;
-        }
-        var batch = new DecompressedBatch(stored);
-        decompressedBytes += batch.heapBytes();
-        var expander = new BatchExpander();
-        for (long offset = first; offset < StoredBatch.endOffset(stored); offset++) {
-            MessageRecord message = expander.expand(batch, (int) (offset - stored.queueOffset()));
-            byte[] bytes = new byte[message.length()];
-            message.buffer().getBytes(0, bytes);
-            if (!response.add(offset, bytes)) {
-                return offset;
-            }
-        }
-        return NONE;
+                encoder.encode(
+                        source.position.offset(), part, topics.directory().isCompacted(source.position.topic())));
     }
 
     private static PartitionData withoutRange(int partition, KafkaError error) {

@@ -13,6 +13,7 @@ import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.PropertyScanner;
 import io.ternmq.protocol.message.SysFlag;
+import io.ternmq.protocol.receive.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -28,11 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BatchEncoder {
 
-    /** The length of a batch without records. */
-    public static final int HEADER_BYTES = BatchLayout.RECORDS;
-
-    /** The length of a {@link #controlBatch}. */
-    public static final int CONTROL_BATCH_BYTES = HEADER_BYTES + 17;
+    private static final int HEADER_BYTES = BatchLayout.RECORDS;
 
     private static final int VARINT_BITS = 7;
     private static final int VARINT_MORE = 0x80;
@@ -45,9 +42,10 @@ public final class BatchEncoder {
 
     private static final byte[] NO_HEADERS = {0};
 
-    // A commit marker: a version and the type; a version and the coordinator's epoch.
+    // A marker's key has a version and the type; its value has a version and the coordinator's epoch.
+    private static final byte[] ABORT_KEY = {0, 0, 0, 0};
     private static final byte[] COMMIT_KEY = {0, 0, 0, 1};
-    private static final byte[] COMMIT_VALUE = new byte[Short.BYTES + Integer.BYTES];
+    private static final byte[] MARKER_VALUE = new byte[Short.BYTES + Integer.BYTES];
 
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private final PropertyScanner scanner = new PropertyScanner();
@@ -60,6 +58,7 @@ public final class BatchEncoder {
     // The current batch.
     private int start;
     private long baseOffset;
+    private long lastOffset;
     private boolean isAppendTime;
     private int count;
     private long baseTimestamp = NONE;
@@ -73,17 +72,13 @@ public final class BatchEncoder {
     private boolean isBodyNull;
     private boolean describesBase;
 
-    /**
-     * @param baseOffset at most the offset of the first message
-     * @param isCompacted whether the topic is compacted, so that another protocol's empty body is a tombstone
-     */
-    public BatchEncoder(long baseOffset, int bytesExpected, boolean isCompacted) {
-        this(baseOffset, new byte[BatchLayout.RECORDS + RECORD_OVERHEAD_BYTES + bytesExpected], isCompacted);
+    /** @param isCompacted whether the topic is compacted, so that another protocol's empty body is a tombstone */
+    public BatchEncoder(int bytesExpected, boolean isCompacted) {
+        this(new byte[BatchLayout.RECORDS + RECORD_OVERHEAD_BYTES + bytesExpected], isCompacted);
     }
 
-    private BatchEncoder(long baseOffset, byte[] out, boolean isCompacted) {
+    private BatchEncoder(byte[] out, boolean isCompacted) {
         this.isCompacted = isCompacted;
-        this.baseOffset = baseOffset;
         this.out = out;
     }
 
@@ -91,21 +86,8 @@ public final class BatchEncoder {
      * Returns an encoder that overwrites its input, which must be one or more stored batches. Only {@link #addStored}
      * may add them, in order. Each loses its record's header, so the output never reaches the next one.
      */
-    public static BatchEncoder inPlace(long baseOffset, byte[] storedBatches) {
-        return new BatchEncoder(baseOffset, storedBatches, false);
-    }
-
-    /** Returns a batch that ends before {@code nextOffset}, and has only a commit marker of no producer. */
-    public static ByteBuffer controlBatch(long markerOffset, long nextOffset, int epoch) {
-        var encoder = new BatchEncoder(markerOffset, 0, false);
-        encoder.begin(0, 0, bytesSize(COMMIT_KEY) + bytesSize(COMMIT_VALUE) + NO_HEADERS.length);
-        encoder.bytes(COMMIT_KEY);
-        encoder.bytes(COMMIT_VALUE);
-        encoder.varlong(0); // headers
-        encoder.count = 1;
-        ByteBuffer batch = encoder.finish(nextOffset, epoch).slice();
-        batch.putShort(BatchLayout.ATTRIBUTES, (short) (BatchLayout.TRANSACTIONAL | BatchLayout.CONTROL));
-        return batch.putInt(BatchLayout.CRC, BatchLayout.crc(batch));
+    public static BatchEncoder inPlace(byte[] storedBatches) {
+        return new BatchEncoder(storedBatches, false);
     }
 
     /** @param mayFirstExceed whether the first message is added whatever its size, so that the consumer makes progress */
@@ -114,16 +96,12 @@ public final class BatchEncoder {
         takesAnyFirst = mayFirstExceed;
     }
 
-    public boolean isEmpty() {
-        return start == 0 && count == 0;
-    }
-
     public int length() {
-        return length;
+        return count == 0 ? start : length;
     }
 
     /**
-     * Adds a message whose offset is greater than those before, and less than 2^31 beyond the base. Returns false if it
+     * Adds a message whose offset is greater than those before, and less than 2^31 beyond the first. Returns false if it
      * exceeds the limit.
      */
     public boolean add(long offset, byte[] message) {
@@ -158,7 +136,7 @@ public final class BatchEncoder {
         int lengthBefore = length;
         length += beginsBatch ? HEADER_BYTES : 0;
         begin(
-                beginsBatch ? 0 : offset - baseOffset,
+                beginsBatch || count == 0 ? 0 : offset - baseOffset,
                 beginsBatch || count == 0 ? 0 : timestamp - baseTimestamp,
                 bytesSize(keyLength) + bytesSize(valueLength) + encodedHeaders.length);
         bytes(keySource, keyIndex, keyLength);
@@ -170,13 +148,11 @@ public final class BatchEncoder {
             return false;
         }
         if (beginsBatch) {
-            writeHeader(lengthBefore, offset);
-            start = lengthBefore;
-            baseOffset = offset;
-            maxTimestamp = NONE;
-            count = 0;
+            endDataBatch(lengthBefore);
         }
+        lastOffset = offset;
         if (count++ == 0) {
+            baseOffset = offset;
             baseTimestamp = timestamp;
             isAppendTime = hasAppendTime;
         }
@@ -184,25 +160,51 @@ public final class BatchEncoder {
         return true;
     }
 
-    /** Copies a batch, which may begin before the base offset if it is the first. Returns false if it exceeds the limit. */
+    /** Copies a batch. Returns false if it exceeds the limit. */
     public boolean addStored(MessageRecord stored) {
-        int at = count == 0 ? start : length;
         int bytes = StoredBatch.batchBytes(stored);
+        if (!tryBeginBatch(bytes)) {
+            return false;
+        }
+        stored.buffer().getBytes(stored.bodyIndex(), out, start, bytes);
+        start += bytes;
+        length = start + HEADER_BYTES;
+        return true;
+    }
+
+    /**
+     * Adds a control batch. Returns false if it exceeds the limit.
+     *
+     * @param nextOffset where the consumer continues after it
+     */
+    public boolean addMarker(TransactionMarker marker, long nextOffset) {
+        if (!tryBeginBatch(TransactionMarker.BYTES)) {
+            return false;
+        }
+        length = start + HEADER_BYTES;
+        begin(0, 0, bytesSize(COMMIT_KEY) + bytesSize(MARKER_VALUE) + NO_HEADERS.length);
+        bytes(marker.isCommit() ? COMMIT_KEY : ABORT_KEY);
+        bytes(MARKER_VALUE);
+        varlong(0); // headers
+        count = 1;
+        baseOffset = marker.offset();
+        lastOffset = nextOffset - 1;
+        baseTimestamp = marker.timeMs();
+        maxTimestamp = marker.timeMs();
+        endBatch(length, BatchLayout.TRANSACTIONAL | BatchLayout.CONTROL, marker.producerId());
+        length = start + HEADER_BYTES;
+        return true;
+    }
+
+    /** Ends the current batch and reserves space for one of this size, unless that would exceed the limit. */
+    private boolean tryBeginBatch(int bytes) {
+        int at = length();
         if (at + bytes > lengthMax && !(takesAnyFirst && at == 0)) {
             return false;
         }
-        if (count > 0) {
-            writeHeader(length, stored.queueOffset());
-        }
-        baseOffset = StoredBatch.endOffset(stored); // before the copy may overwrite the record
+        endDataBatch(at);
         length = at;
         reserve(bytes + HEADER_BYTES);
-        stored.buffer().getBytes(stored.bodyIndex(), out, at, bytes);
-        start = at + bytes;
-        length = start + HEADER_BYTES;
-        baseTimestamp = NONE;
-        maxTimestamp = NONE;
-        count = 0;
         return true;
     }
 
@@ -283,22 +285,15 @@ public final class BatchEncoder {
         varlong(offsetDelta);
     }
 
-    /**
-     * Returns the batch. Call once.
-     *
-     * @param nextOffset where the consumer continues; it lies beyond the last message if later ones were compacted away
-     */
-    public ByteBuffer finish(long nextOffset) {
-        return finish(nextOffset, NONE);
+    /** Returns the batches, each of which ends with its last record. Call once. */
+    public ByteBuffer finish() {
+        return finish(NONE);
     }
 
-    /** Like {@link #finish(long)}, for messages that were all stored in one epoch of their partition. */
-    public ByteBuffer finish(long nextOffset, int epoch) {
-        if (count == 0 && start > 0 && (nextOffset <= baseOffset || length > lengthMax)) {
-            length = start;
-        } else {
-            writeHeader(length, nextOffset);
-        }
+    /** Like {@link #finish()}, for messages that were all stored in one epoch of their partition. */
+    public ByteBuffer finish(int epoch) {
+        endDataBatch(length);
+        length = start;
         ByteBuffer batches = ByteBuffer.wrap(out, 0, length);
         for (int at = 0; at < length; at += BatchLayout.LEADER_EPOCH + batches.getInt(at + BatchLayout.LENGTH)) {
             batches.putInt(at + BatchLayout.LEADER_EPOCH, epoch); // not covered by the checksum
@@ -306,21 +301,30 @@ public final class BatchEncoder {
         return batches;
     }
 
-    private void writeHeader(int end, long nextOffset) {
+    private void endDataBatch(int end) {
+        if (count > 0) {
+            endBatch(end, isAppendTime ? BatchLayout.LOG_APPEND_TIME : 0, NONE);
+        }
+    }
+
+    private void endBatch(int end, int attributes, long producerId) {
         ByteBuffer batch = ByteBuffer.wrap(out)
                 .slice(start, end - start)
-                .putShort(BatchLayout.ATTRIBUTES, (short) (isAppendTime ? BatchLayout.LOG_APPEND_TIME : 0))
+                .putShort(BatchLayout.ATTRIBUTES, (short) attributes)
                 .putLong(BatchLayout.BASE_OFFSET, baseOffset)
                 .putInt(BatchLayout.LENGTH, end - start - BatchLayout.LEADER_EPOCH)
                 .put(BatchLayout.MAGIC, BatchLayout.VERSION)
-                .putInt(BatchLayout.LAST_OFFSET_DELTA, Math.toIntExact(nextOffset - 1 - baseOffset))
+                .putInt(BatchLayout.LAST_OFFSET_DELTA, Math.toIntExact(lastOffset - baseOffset))
                 .putLong(BatchLayout.BASE_TIMESTAMP, baseTimestamp)
                 .putLong(BatchLayout.MAX_TIMESTAMP, maxTimestamp)
-                .putLong(BatchLayout.PRODUCER_ID, NONE)
+                .putLong(BatchLayout.PRODUCER_ID, producerId)
                 .putShort(BatchLayout.PRODUCER_EPOCH, (short) NONE)
                 .putInt(BatchLayout.BASE_SEQUENCE, NONE)
                 .putInt(BatchLayout.COUNT, count);
         batch.putInt(BatchLayout.CRC, BatchLayout.crc(batch));
+        start = end;
+        maxTimestamp = NONE;
+        count = 0;
     }
 
     private static byte[] utf8(String text) {

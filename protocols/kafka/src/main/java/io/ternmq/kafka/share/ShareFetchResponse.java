@@ -129,7 +129,6 @@ final class ShareFetchResponse {
             long baseOffset = offset(topic, leased.get(next));
 
             var batch = new BatchEncoder(
-                    baseOffset,
                     leased.subList(next, leased.size()).stream()
                             .mapToInt(each -> each.record().length)
                             .sum(),
@@ -147,7 +146,7 @@ final class ShareFetchResponse {
             }
             hasRecords = true;
             remainingBytes -= batch.length();
-            part.batches.add(batch.finish(offset(topic, leased.get(next - 1)) + 1));
+            part.batches.add(batch.finish());
         }
         return next;
     }

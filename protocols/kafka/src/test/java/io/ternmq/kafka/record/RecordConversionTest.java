@@ -245,11 +245,11 @@ class RecordConversionTest {
             batches.checkLimit(end + stored.length);
             end += writer.write(new UnsafeBuffer(stored), 0, stored.length, batches, end);
         }
-        var fetched = new BatchEncoder(0, 0, false);
+        var fetched = new BatchEncoder(0, false);
         var messages = new BatchedRecords(Arrays.copyOf(batches.byteArray(), end));
         for (int offset = 0; messages.next(); offset++) {
             fetched.add(offset, messages);
         }
-        return fetched.finish(produced.count());
+        return fetched.finish();
     }
 }

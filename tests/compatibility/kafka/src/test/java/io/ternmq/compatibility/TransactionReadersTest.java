@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The server leaves out aborted records and markers, and each client has its own way to get past such gaps. */
+/** Each client has its own way to get past markers, and past the aborted records that the server leaves out. */
 @Tag("slow")
 class TransactionReadersTest {
     private static final String COMMITTED = "read_committed";
@@ -55,10 +55,10 @@ class TransactionReadersTest {
     @ParameterizedTest
     @ValueSource(strings = {COMMITTED, UNCOMMITTED})
     void confluentKafka(String isolation) throws Exception {
-        follow(ClientProcesses.python("confluent_kafka", "tail_confluent_kafka.py"), isolation);
+        follow(ClientProcesses.python("confluent_kafka", "tail_confluent_kafka.py"), isolation, Topic::awaitNoLag);
     }
 
-    /** It has no other isolation level. */
+    /** It has no other isolation level. As with Kafka, it delivers markers, which the program skips. */
     @Test
     void kafkaPython() throws Exception {
         follow(ClientProcesses.python("kafka", "tail_kafka_python.py"), UNCOMMITTED);
@@ -153,8 +153,14 @@ class TransactionReadersTest {
                     .untilAsserted(() -> assertRead(reader.output()));
         }
 
-        /** A consumer that cannot pass the last marker fetches it in a busy loop. */
+        /** A consumer must commit the offset after the last marker, whatever the outcome. */
         void awaitNoLag() {
+            awaitCommittedEnd();
+            abort(2);
+            awaitCommittedEnd();
+        }
+
+        private void awaitCommittedEnd() {
             try (Admin admin = clients.admin()) {
                 Waiting.soon()
                         .untilAsserted(() -> assertThat(admin.listConsumerGroupOffsets(name)
