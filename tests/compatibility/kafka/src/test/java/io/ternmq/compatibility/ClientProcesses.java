@@ -37,11 +37,24 @@ final class ClientProcesses {
 
     static ProcessBuilder sarama(String program) throws IOException, InterruptedException {
         assume("Go with Sarama", "command -v go && test -d " + GO_PATH + "/src/github.com/Shopify/sarama");
+        return go(program, GO_PATH);
+    }
+
+    /** Debian 12's kafka-go is too old for Kafka 4, so the environment's {@code GOPATH} comes first. */
+    static ProcessBuilder kafkaGo(String program) throws IOException, InterruptedException {
+        String path = System.getenv().getOrDefault("GOPATH", GO_PATH) + File.pathSeparator + GO_PATH;
+        assume(
+                "Go with kafka-go 0.4 in GOPATH",
+                "GO111MODULE=off GOPATH='" + path + "' go list github.com/segmentio/kafka-go/protocol");
+        return go(program, path);
+    }
+
+    private static ProcessBuilder go(String program, String path) {
         var go = new ProcessBuilder("go", "run", "programs/" + program);
         go.environment()
                 .putAll(Map.of(
                         "GOPATH",
-                        GO_PATH,
+                        path,
                         "GO111MODULE",
                         "off",
                         "GOTMPDIR",

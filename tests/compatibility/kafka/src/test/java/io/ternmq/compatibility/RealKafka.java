@@ -21,6 +21,9 @@ record RealKafka(Process process, String address) implements AutoCloseable {
             controller.listener.names=CONTROLLER
             log.dirs=%3$s
             log.cleaner.dedupe.buffer.size=2097152
+            log.cleaner.backoff.ms=1000
+            log.retention.check.interval.ms=1000
+            log.initial.task.delay.ms=1000
             offsets.topic.replication.factor=1
             offsets.topic.num.partitions=1
             transaction.state.log.replication.factor=1
@@ -35,11 +38,23 @@ record RealKafka(Process process, String address) implements AutoCloseable {
                 ClientProcesses.CLASS_PATH,
                 "kafka.tools.StorageTool",
                 List.of("format", "-t", Uuid.randomUuid().toString(), "-c", settings.toString())));
+        return launch(folder, "127.0.0.1:" + port);
+    }
+
+    /** Shuts it down, and returns its successor. */
+    RealKafka restart(Path folder) throws Exception {
+        process.destroy();
+        process.waitFor();
+        return launch(folder, address);
+    }
+
+    private static RealKafka launch(Path folder, String address) throws Exception {
+        Path settings = folder.resolve("kafka.properties");
         Process process = ClientProcesses.java(ClientProcesses.CLASS_PATH, "kafka.Kafka", List.of(settings.toString()))
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("kafka.log").toFile())
                 .start();
-        var kafka = new RealKafka(process, "127.0.0.1:" + port);
+        var kafka = new RealKafka(process, address);
         try (Admin admin = new KafkaClients(kafka.address).admin()) {
             Waiting.within(Duration.ofMinutes(4))
                     .failFast(() -> !process.isAlive())
