@@ -37,11 +37,9 @@ class GuaranteesTest {
     void theScenariosCoverEveryTargetWorkloadFaultAndGoal() {
         List<Scenario> all = Stream.of(
                         List.of(shards(), upgrade()),
-                        GuaranteesSoakTest.clusters(),
-                        GuaranteesSoakTest.shards(),
-                        GuaranteesSoakTest.servers(),
-                        GuaranteesSoakTest.databases(),
-                        GuaranteesSoakTest.growth())
+                        ClusterSoakTest.scenarios(),
+                        ShardsSoakTest.scenarios(),
+                        StandaloneSoakTest.scenarios())
                 .flatMap(List::stream)
                 .toList();
 

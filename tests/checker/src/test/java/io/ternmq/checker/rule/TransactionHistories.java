@@ -75,13 +75,13 @@ final class TransactionHistories {
                         s -> s.begin("in", "a").step(REPLAY, OK).step(COMMIT, FAILED)),
                 row(
                         Rule.DELAYED_END,
-                        "a delayed abort takes effect after a crash",
+                        "a delayed abort takes effect after a crash in another shard",
                         s -> s.begin("in", "a")
-                                .then(t -> t.jump(Script.LEADER, 600))
+                                .then(t -> t.crash(Script.LEADER))
                                 .step(REPLAY, OK)
                                 .step(COMMIT, FAILED),
                         s -> s.begin("in", "a")
-                                .then(t -> t.crash(Script.LEADER))
+                                .then(t -> t.crash(Script.OTHER_LEADER))
                                 .step(REPLAY, OK)
                                 .step(COMMIT, FAILED)),
                 row(

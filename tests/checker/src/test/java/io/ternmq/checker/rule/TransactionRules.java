@@ -49,10 +49,12 @@ final class TransactionRules {
                 .map(end -> Violation.of("a delayed EndTxn ended the next transaction", steps(history, end)));
     }
 
+    /** A fault can hold up an attempt to start the producer, which then fences it. */
     private static boolean mayBeAbortedByServer(History history, Operation end) {
         Operation begin = history.ofKey(Type.BEGIN, end.key()).get(0);
         var coordinator = new Impact(history, 0, begin.startMicros(), end.endMicros());
-        return end.endMicros() - begin.startMicros() + coordinator.skippedMicros() >= begin.value();
+        return end.endMicros() - begin.startMicros() + coordinator.skippedMicros() >= begin.value()
+                || coordinator.isImpaired(end.machine());
     }
 
     static Stream<Violation> offsets(History history) {

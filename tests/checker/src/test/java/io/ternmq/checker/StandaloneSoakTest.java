@@ -8,40 +8,22 @@ import static io.ternmq.checker.fault.Fault.BURST;
 import static io.ternmq.checker.fault.Fault.CLIENT_KILL;
 import static io.ternmq.checker.fault.Fault.CLIENT_PAUSE;
 import static io.ternmq.checker.fault.Fault.CLOCK_JUMP;
-import static io.ternmq.checker.fault.Fault.CORRUPTION_DURING_RESIZE;
 import static io.ternmq.checker.fault.Fault.CRASH_POINT;
 import static io.ternmq.checker.fault.Fault.DEADLOCKS;
 import static io.ternmq.checker.fault.Fault.FULL_DISK;
-import static io.ternmq.checker.fault.Fault.FULL_PARTITION;
 import static io.ternmq.checker.fault.Fault.INDEX_CORRUPTION;
-import static io.ternmq.checker.fault.Fault.INTERRUPTED_REPAIR;
 import static io.ternmq.checker.fault.Fault.KILL;
-import static io.ternmq.checker.fault.Fault.LEADER_TRANSFER;
 import static io.ternmq.checker.fault.Fault.LOCKOUT;
-import static io.ternmq.checker.fault.Fault.LOG_CORRUPTION;
 import static io.ternmq.checker.fault.Fault.LOST_DISKS;
-import static io.ternmq.checker.fault.Fault.NEW_SHARD_HANDOVER;
-import static io.ternmq.checker.fault.Fault.ONE_WAY_PARTITION;
 import static io.ternmq.checker.fault.Fault.PACKET_LOSS;
-import static io.ternmq.checker.fault.Fault.PARTIAL_PARTITION;
-import static io.ternmq.checker.fault.Fault.PAUSE;
 import static io.ternmq.checker.fault.Fault.POINT_IN_TIME_RESTORE;
 import static io.ternmq.checker.fault.Fault.POWER_LOSS;
-import static io.ternmq.checker.fault.Fault.RAFT_LOG_CORRUPTION;
 import static io.ternmq.checker.fault.Fault.READ_ONLY;
-import static io.ternmq.checker.fault.Fault.REPLACEMENT;
-import static io.ternmq.checker.fault.Fault.RESCUE;
-import static io.ternmq.checker.fault.Fault.RESIZE;
 import static io.ternmq.checker.fault.Fault.RESTART;
 import static io.ternmq.checker.fault.Fault.RESTORE;
 import static io.ternmq.checker.fault.Fault.SLOW_DISK;
-import static io.ternmq.checker.fault.Fault.SPLIT_LEADERS;
-import static io.ternmq.checker.fault.Fault.STALLED_DISK;
-import static io.ternmq.checker.fault.Fault.STALLED_VOTER;
 import static io.ternmq.checker.fault.Fault.SWITCHOVER;
 import static io.ternmq.checker.fault.Fault.TOPIC_RECOVERY;
-import static io.ternmq.checker.fault.Fault.UPGRADE;
-import static io.ternmq.checker.fault.Fault.WITHHELD_RESPONSES;
 
 import io.ternmq.checker.fault.Fault;
 import io.ternmq.checker.rule.Goal;
@@ -51,86 +33,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The scenarios that {@link GuaranteesTest} leaves out. Each method can run alone, and takes under 25 minutes. */
+/** Servers, embedded queues, databases and backups. */
 @Tag("soak")
-class GuaranteesSoakTest {
-
-    static List<Scenario> clusters() {
-        return List.of(
-                once(
-                                Deployment.CLUSTER,
-                                List.of(
-                                        Workload.KAFKA,
-                                        Workload.GRPC,
-                                        Workload.HTTP,
-                                        Workload.ORDERED,
-                                        Workload.DEDUPLICATION,
-                                        Workload.DELAYS,
-                                        Workload.BULK,
-                                        Workload.PURGES,
-                                        Workload.SCHEDULES),
-                                UPGRADE,
-                                LEADER_TRANSFER,
-                                STALLED_VOTER,
-                                LOG_CORRUPTION,
-                                PAUSE,
-                                RESCUE,
-                                RAFT_LOG_CORRUPTION)
-                        .from(Release.V0_1)
-                        .reaching(
-                                Goal.SEND_DURING_UPGRADE, Goal.FAILOVER, Goal.RECOVERED_OFFSET, Goal.DELAYED_DELIVERY),
-                once(
-                                Deployment.CLUSTER,
-                                List.of(Workload.KAFKA, Workload.ORDERED),
-                                CORRUPTION_DURING_RESIZE,
-                                NEW_SHARD_HANDOVER,
-                                WITHHELD_RESPONSES)
-                        .reaching(Goal.SEND_WITHOUT_QUORUM, Goal.FAILOVER));
-    }
-
-    static List<Scenario> shards() {
-        return List.of(
-                once(
-                                Deployment.SHARDS,
-                                List.of(
-                                        Workload.KAFKA,
-                                        Workload.MQTT,
-                                        Workload.HTTP,
-                                        Workload.ORDERED,
-                                        Workload.DEDUPLICATION,
-                                        Workload.DELETIONS,
-                                        Workload.GROUP_SETTINGS,
-                                        Workload.PARTITION_COUNTS,
-                                        Workload.SHARE_GROUPS),
-                                PARTIAL_PARTITION,
-                                SPLIT_LEADERS,
-                                STALLED_DISK,
-                                POWER_LOSS,
-                                CLOCK_JUMP,
-                                INTERRUPTED_REPAIR)
-                        .reaching(Goal.FAILOVER, Goal.PARTITION_CHANGE, Goal.REMOVAL),
-                once(
-                                Deployment.SPREAD,
-                                List.of(
-                                        Workload.REMOTING,
-                                        Workload.TRANSACTIONS,
-                                        Workload.RETRIES,
-                                        Workload.RECEIVERS,
-                                        Workload.BATCH_HANDLERS),
-                                RESIZE,
-                                REPLACEMENT,
-                                ONE_WAY_PARTITION,
-                                FULL_PARTITION)
-                        .reaching(Goal.DEAD_LETTER, Goal.EXPIRED_LEASE),
-                once(
-                                Deployment.SHARDS,
-                                List.of(Workload.COMPACTION, Workload.USERS, Workload.LANES),
-                                KILL,
-                                SPLIT_LEADERS)
-                        .reaching(Goal.SURPLUS_SEGMENT, Goal.REVOKED_SEND, Goal.LANE_DELIVERY));
-    }
-
-    static List<Scenario> servers() {
+class StandaloneSoakTest {
+    static List<Scenario> scenarios() {
         return List.of(
                 once(
                                 Deployment.SERVER,
@@ -193,11 +99,7 @@ class GuaranteesSoakTest {
                                 List.of(Workload.KAFKA_TRANSACTIONS, Workload.KAFKA_STREAMS),
                                 POWER_LOSS,
                                 Fault.COORDINATOR_CRASH)
-                        .reaching(Goal.COORDINATOR_CRASH));
-    }
-
-    static List<Scenario> databases() {
-        return List.of(
+                        .reaching(Goal.COORDINATOR_CRASH),
                 once(
                                 Deployment.MYSQL,
                                 List.of(
@@ -247,38 +149,9 @@ class GuaranteesSoakTest {
                         .reaching(Goal.EXPIRY, Goal.LANE_DELIVERY, Goal.REMOVAL));
     }
 
-    static List<Scenario> growth() {
-        return List.of(new Scenario(Deployment.GROWTH, Long.getLong("ternmq.seed", 1), 1, List.of(), List.of())
-                .reaching(Goal.PARTITION_CHANGE, Goal.FAILOVER));
-    }
-
     @ParameterizedTest
-    @MethodSource("clusters")
-    void noGuaranteeBreaksInAClusterOfOneShard(Scenario scenario) throws Exception {
-        GuaranteesTest.check(scenario);
-    }
-
-    @ParameterizedTest
-    @MethodSource("shards")
-    void noGuaranteeBreaksInAClusterOfThreeShards(Scenario scenario) throws Exception {
-        GuaranteesTest.check(scenario);
-    }
-
-    @ParameterizedTest
-    @MethodSource("servers")
-    void noGuaranteeBreaksOnOneMachine(Scenario scenario) throws Exception {
-        GuaranteesTest.check(scenario);
-    }
-
-    @ParameterizedTest
-    @MethodSource("databases")
-    void noGuaranteeBreaksInADatabase(Scenario scenario) throws Exception {
-        GuaranteesTest.check(scenario);
-    }
-
-    @ParameterizedTest
-    @MethodSource("growth")
-    void noGuaranteeBreaksDuringGrowth(Scenario scenario) throws Exception {
+    @MethodSource("scenarios")
+    void noGuaranteeBreaks(Scenario scenario) throws Exception {
         GuaranteesTest.check(scenario);
     }
 }
