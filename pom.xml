@@ -136,6 +136,7 @@
 
     <!-- Agrona and Netty reach into these two packages for cheap access to memory. -->
     <jvm.opens>--add-opens java.base/jdk.internal.misc=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true</jvm.opens>
+    <jvm.heap>-Xmx512m</jvm.heap>
     <!-- JaCoCo's agent; filled by the profile coverage. -->
     <jvm.coverage></jvm.coverage>
     <!-- Huge pages for the JVMs of tests; filled by .ci/run where the kernel has them. -->
@@ -606,7 +607,7 @@
         <version>3.6.1</version>
         <configuration>
           <!-- As for the server itself: Netty encrypts a key at every start, and the usual 10,000 rounds take a third of a second. -->
-          <argLine>-Xmx512m -XX:MetaspaceSize=128m ${jvm.pages} ${jvm.tmpdir} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dkeystore.pkcs12.keyPbeIterationCount=1 -Djdk.attach.allowAttachSelf=true -Djazzer.hooks=${fuzz.hooks} ${jvm.opens} ${jvm.newer} @{jvm.coverage}</argLine>
+          <argLine>${jvm.heap} -XX:MetaspaceSize=128m ${jvm.pages} ${jvm.tmpdir} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dkeystore.pkcs12.keyPbeIterationCount=1 -Djdk.attach.allowAttachSelf=true -Djazzer.hooks=${fuzz.hooks} ${jvm.opens} ${jvm.newer} @{jvm.coverage}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <!-- The quick build prints one summary for each module, and none for each class. -->
           <statelessTestsetInfoReporter>

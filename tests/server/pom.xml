@@ -16,6 +16,8 @@
   <properties>
     <!-- The quick build compiles and runs only the architecture rules. -->
     <tests.folder>io/ternmq</tests.folder>
+    <!-- ArchUnit's model of all classes nearly fills the usual heap. -->
+    <jvm.heap>-Xms1g -Xmx1g</jvm.heap>
     <!-- Nobody depends on tests. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -23,10 +23,12 @@ import java.util.Map;
 import org.agrona.collections.LongArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compaction when segments are deleted, as before an upgrade is finalized and for internal topics. */
+@Tag("slow")
 class CompactionTest {
     private static final String TOPIC = "prices";
     private static final String DELETED = "";

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Consumers by lease get the highest priority first; each priority is a queue. */
@@ -93,6 +94,7 @@ class PriorityTest {
         assertThat(Consuming.bodies(billing.take(2))).containsExactly("late", "low");
     }
 
+    @Tag("slow")
     @Test
     void manyLateRetriesMakeRoomForNewMessages() {
         int count = 8_192;

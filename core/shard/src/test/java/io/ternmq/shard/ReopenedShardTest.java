@@ -22,10 +22,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A shard that is closed and opened anew in a running process, again and again, while senders go on. */
+@Tag("slow")
 class ReopenedShardTest {
     private static final int SENDERS = 4;
     private static final int LIVES = 8;

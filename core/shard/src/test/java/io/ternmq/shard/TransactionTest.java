@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -138,6 +139,7 @@ class TransactionTest {
         assertThat(shard.read("orders")).containsExactly("committed");
     }
 
+    @Tag("slow")
     @Test
     void ofManyDecisionsTheOldestAreForgotten() {
         ShardFixture.Sent first = shard.prepare("orders", "first");
@@ -367,6 +369,7 @@ class TransactionTest {
         assertThat(shard.read("orders")).isEmpty();
     }
 
+    @Tag("slow")
     @Test
     void theUndecidedOutliveTheirSegmentAndKeepTheirIds() {
         ShardFixture.Sent first = shard.prepare("orders", 0, "first", Map.of("UNIQ_KEY", "U1"));

@@ -11,6 +11,7 @@ import io.ternmq.shard.command.StateCommands;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Retained messages are freed with their topic, also those stored without a topic id by earlier versions. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class DeletedTopicTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

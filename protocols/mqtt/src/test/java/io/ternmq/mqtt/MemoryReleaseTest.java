@@ -16,10 +16,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A charge that is never released would slowly lock all clients out. */
+@Tag("slow")
 class MemoryReleaseTest {
     private static final int ROUNDS = 50;
 

@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The field by which a client takes messages in a lane. */
+@Tag("slow")
 class PopLaneTest {
     private BrokerFixture broker;
     private LeasesOverTheWire base;

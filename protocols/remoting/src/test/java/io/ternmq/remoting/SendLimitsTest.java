@@ -10,10 +10,12 @@ import java.util.Collections;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is too much for one send: it is answered, and nobody else notices. */
+@Tag("slow")
 class SendLimitsTest {
     @TempDir
     private Path folder;

@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How long a message is a consumer's, by a clock that the test turns. */
 @WithTernMQ
+@Tag("slow")
 class LeaseKeepingTest {
 
     @Test

@@ -10,10 +10,12 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Applications bring their own JUnit, 5 or 6. */
 @AnalyzeClasses(packages = "io.ternmq.junit", importOptions = ImportOption.DoNotIncludeTests.class)
+@Tag("slow")
 class OlderJUnitTest {
 
     @ArchTest

@@ -339,7 +339,8 @@ abstract class SendContract {
         Instant after = Instant.now();
         await().until(() -> received.size() == 1);
         assertThat(received.get(0).sentAt()).isBetween(before, after);
-        assertThat(received.get(0).storedAt()).isBetween(before, after);
+        // A shard reads the clock once for a batch, before it takes the requests.
+        assertThat(received.get(0).storedAt()).isBetween(before.minusSeconds(1), after);
     }
 
     @Test

@@ -26,12 +26,14 @@ import java.util.concurrent.CompletableFuture;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two real shards, the second of which replicates the topics and groups of the first. */
+@Tag("slow")
 class MetadataReplicatorTest {
     @TempDir
     private Path folder;

@@ -36,10 +36,12 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Plays the two other members of a real follower. */
+@Tag("slow")
 class RaftGuardTest {
     private static final long ELECTION_TIMEOUT_MS = 600_000;
     private static final int LEADER = 1;

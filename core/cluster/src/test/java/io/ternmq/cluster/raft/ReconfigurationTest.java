@@ -11,9 +11,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.protocol.RaftGroup;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class ReconfigurationTest {
     private static final long ELECTION_TIMEOUT_MS = 1_000;
     private static final int REPLICAS = 3;

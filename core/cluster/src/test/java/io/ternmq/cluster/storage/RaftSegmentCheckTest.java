@@ -12,11 +12,13 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Segments are written by Ratis itself, so a change of its format shows here. */
+@Tag("slow")
 class RaftSegmentCheckTest {
     private static final int ENTRIES = 5;
     private static final int PREALLOCATED_BYTES = 4_096;

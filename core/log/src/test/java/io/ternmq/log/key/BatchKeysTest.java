@@ -24,8 +24,10 @@ import net.jqwik.api.Property;
 import net.jqwik.api.lifecycle.BeforeTry;
 import org.agrona.collections.LongArrayList;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class BatchKeysTest {
     private final List<int[]> log = new ArrayList<>();
     private final Map<String, Long> written = new HashMap<>();

@@ -63,12 +63,14 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Real shards, administered from the node that leads them and from a node that leads none. */
+@Tag("slow")
 class NodeAdminTest {
     private static final HostAddress HOST = HostAddress.of(new byte[] {127, 0, 0, 1}, 10_911);
     private static final TopicAdmin.Change TWO_PARTITIONS = new TopicAdmin.Change(2, null, null, null, null, null);
