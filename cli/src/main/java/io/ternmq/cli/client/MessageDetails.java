@@ -96,7 +96,7 @@ public record MessageDetails(
 
     /** Converts a consumed message of a server. A retried message shows its original topic, not the retry topic. */
     public static MessageDetails delivered(StoredMessage message, ToIntFunction<Partition> numbers) {
-        Origin origin = (Origin) message.origin();
+        Origin origin = Origin.of(message);
         Map<String, String> properties = new LinkedHashMap<>(message.properties());
         properties.putAll(origin.reserved());
         return new MessageDetails(

@@ -6,9 +6,9 @@ import io.ternmq.cli.client.MessageDetails;
 import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.cli.terminal.Fields;
 import io.ternmq.client.json.JsonText;
+import io.ternmq.engine.BinaryProperties;
 import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.runtime.message.BinaryProperties;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -77,7 +77,7 @@ public final class MessageFormat {
     }
 
     private static boolean isBodyNull(MessageDetails message) {
-        return message.body().length == 0 && message.properties().containsKey(PropertyNames.NULL_BODY);
+        return BinaryProperties.isBodyNull(message.body(), message.properties());
     }
 
     public static void putBody(Map<String, Object> fields, byte[] bytes) {

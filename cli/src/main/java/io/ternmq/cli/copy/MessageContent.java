@@ -3,13 +3,12 @@ package io.ternmq.cli.copy;
 import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.admin.MessageKeys;
+import io.ternmq.engine.BinaryProperties;
 import io.ternmq.engine.OutgoingMessage;
-import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
-import io.ternmq.runtime.message.BinaryProperties;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -34,7 +33,7 @@ record MessageContent(
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
     static MessageContent of(StoredMessage stored) {
-        var hidden = (StoredFields) stored.origin();
+        var hidden = stored.origin();
         Map<String, String> reserved = new TreeMap<>(hidden.reserved());
         reserved.entrySet()
                 .removeIf(each -> !ReservedProperties.isContent(each.getKey())

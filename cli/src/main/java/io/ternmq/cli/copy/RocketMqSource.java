@@ -228,7 +228,7 @@ final class RocketMqSource implements CopySource {
     }
 
     private static String reserved(StoredMessage message, String name) {
-        return ((Origin) message.origin()).reserved().getOrDefault(name, "");
+        return message.reserved().getOrDefault(name, "");
     }
 
     private Delayed delayed(StoredMessage message, long dueMs) {
@@ -252,7 +252,7 @@ final class RocketMqSource implements CopySource {
 
     @Override
     public boolean isPacked(Partition partition, StoredMessage message) {
-        return ((Origin) message.origin()).isPacked();
+        return Origin.of(message).isPacked();
     }
 
     /** RocketMQ has no request that lists pending transactions. */

@@ -8,7 +8,6 @@ import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.engine.OutgoingMessage;
-import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
@@ -285,7 +284,7 @@ public final class TopicAppend {
 
     /** Also applies to the messages of partitions, since a restored source delivers its overdue timers. */
     private boolean isWanted(StoredMessage message) {
-        String dueMs = ((StoredFields) message.origin()).reserved().get(PropertyNames.TIMER_OUT_MS);
+        String dueMs = message.reserved().get(PropertyNames.TIMER_OUT_MS);
         boolean isWanted = dueMs == null || !isCancelled.test(message.id(), MessageProperties.number(dueMs, 0));
         cancelledCount += isWanted ? 0 : 1;
         return isWanted;

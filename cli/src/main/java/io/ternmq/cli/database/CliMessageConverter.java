@@ -5,10 +5,9 @@ import io.ternmq.admin.MessageKeys;
 import io.ternmq.cli.client.CliMessage;
 import io.ternmq.cli.client.MessageDetails;
 import io.ternmq.client.lease.RetryDelayLevels;
-import io.ternmq.engine.StoredFields;
+import io.ternmq.engine.BinaryProperties;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.runtime.message.BinaryProperties;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -31,7 +30,7 @@ final class CliMessageConverter {
         if (senderHeaders.priority() > 0) {
             properties.put(PropertyNames.PRIORITY, Integer.toString(senderHeaders.priority()));
         }
-        ((StoredFields) message.origin()).reserved().forEach((name, value) -> {
+        message.reserved().forEach((name, value) -> {
             if (BinaryProperties.NAMES.contains(name)) {
                 properties.put(name, value);
             }

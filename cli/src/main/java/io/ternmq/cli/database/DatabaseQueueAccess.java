@@ -19,7 +19,6 @@ import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
-import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.DatabaseTools;
 import io.ternmq.protocol.message.KeyLookup;
@@ -119,7 +118,7 @@ public final class DatabaseQueueAccess implements QueueAccess {
     /** There is no key index, so the topic is scanned from the beginning. */
     @Override
     public List<MessageDetails> byKey(String topic, String key, int countMax) {
-        return search(topic, message -> KeyLookup.matches(((StoredFields) message.origin()).reserved(), key), countMax);
+        return search(topic, message -> KeyLookup.matches(message.reserved(), key), countMax);
     }
 
     @Override

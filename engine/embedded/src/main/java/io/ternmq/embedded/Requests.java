@@ -37,7 +37,7 @@ final class Requests implements AutoCloseable {
     }
 
     private static String correlation(StoredMessage request) {
-        return ((StoredFields) request.origin()).reserved().getOrDefault(PropertyNames.CORRELATION_ID, "");
+        return request.reserved().getOrDefault(PropertyNames.CORRELATION_ID, "");
     }
 
     void fail(StoredMessage request, String reason) {
@@ -71,7 +71,7 @@ final class Requests implements AutoCloseable {
                 1,
                 now,
                 now,
-                new StoredFields.Plain(Map.of(), 0)));
+                StoredFields.NONE));
     }
 
     @Override

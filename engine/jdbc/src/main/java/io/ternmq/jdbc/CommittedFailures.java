@@ -61,7 +61,7 @@ final class CommittedFailures {
     }
 
     private static String key(StoredMessage message) {
-        RowOrigin origin = (RowOrigin) message.origin();
+        RowOrigin origin = RowOrigin.of(message);
         return origin.group() + " " + origin.first();
     }
 }

@@ -324,7 +324,7 @@ public final class JdbcEngine implements Engine {
 
     @Override
     public boolean once(StoredMessage message, Object resource) {
-        RowOrigin origin = (RowOrigin) message.origin();
+        RowOrigin origin = RowOrigin.of(message);
         long storedMs = message.storedAt().toEpochMilli();
         // not on the caller's connection, whose snapshot may be older than the message
         Awaiting.get(reading.run(

@@ -12,7 +12,6 @@ import io.ternmq.engine.PendingRequests;
 import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.message.MessageRow;
-import io.ternmq.jdbc.message.RowOrigin;
 import io.ternmq.jdbc.read.FetchRange;
 import io.ternmq.jdbc.read.LogPoller;
 import io.ternmq.jdbc.read.LogTableReader;
@@ -130,7 +129,7 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
 
     /** A request without a timeout comes from an older TernMQ version, which does not understand failure responses. */
     static RequestState state(StoredMessage message, Instant now) {
-        Map<String, String> properties = ((RowOrigin) message.origin()).all();
+        Map<String, String> properties = message.reserved();
         String timeoutMs = properties.get(PropertyNames.TTL);
         return properties.containsKey(PropertyNames.REPLY_TO_CLIENT)
                 ? RequestState.of(message, timeoutMs, timeoutMs != null, now)
@@ -138,7 +137,7 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
     }
 
     private CompletableFuture<Void> send(StoredMessage request, String properties, byte[] body, long nowMs) {
-        Map<String, String> requestProperties = ((RowOrigin) request.origin()).all();
+        Map<String, String> requestProperties = request.reserved();
         String id = requestProperties.getOrDefault(PropertyNames.CORRELATION_ID, "");
         String replyTo = requestProperties.getOrDefault(PropertyNames.REPLY_TO_CLIENT, "");
         if (id.isEmpty() || replyTo.isEmpty()) {

@@ -4,6 +4,8 @@ import java.util.Map;
 
 /** The fields of a stored message that the Java API hides. Each engine's {@link StoredMessage#origin} has them. */
 public interface StoredFields {
+
+    StoredFields NONE = new Plain(Map.of(), 0);
     /** Returns the system properties. The map may also hold the user properties. */
     Map<String, String> reserved();
 

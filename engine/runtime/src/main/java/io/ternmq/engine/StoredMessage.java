@@ -1,5 +1,6 @@
 package io.ternmq.engine;
 
+import io.ternmq.MessageHeader;
 import io.ternmq.Partition;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.TraceParent;
@@ -19,6 +20,7 @@ public final class StoredMessage {
     private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
 
     private final Partition partition;
+    private final Partition storedPartition;
     private final long offset;
     private final byte[] body;
     private final int attempt;
@@ -35,7 +37,7 @@ public final class StoredMessage {
      * @param properties the user properties, without system properties
      * @param origin engine-specific data needed to reply or send the message back
      */
-    public record Details(String id, SenderHeaders headers, Map<String, String> properties, Object origin)
+    public record Details(String id, SenderHeaders headers, Map<String, String> properties, StoredFields origin)
             implements Supplier<Details> {
         @Override
         public Details get() {
@@ -64,7 +66,7 @@ public final class StoredMessage {
             int attempt,
             Instant sentAt,
             Instant storedAt,
-            Object origin) {
+            StoredFields origin) {
         this(partition, offset, body, attempt, sentAt, storedAt, new Details(id, headers, properties, origin));
     }
 
@@ -78,6 +80,7 @@ public final class StoredMessage {
             Instant storedAt,
             Supplier<Details> decoder) {
         this.partition = partition;
+        this.storedPartition = partition;
         this.offset = offset;
         this.body = body;
         this.attempt = attempt;
@@ -86,8 +89,30 @@ public final class StoredMessage {
         this.decoder = decoder;
     }
 
+    private StoredMessage(StoredMessage other, Partition partition, int attempt) {
+        this.partition = partition;
+        this.storedPartition = other.storedPartition;
+        this.offset = other.offset;
+        this.body = other.body;
+        this.attempt = attempt;
+        this.sentAt = other.sentAt;
+        this.storedAt = other.storedAt;
+        this.decoder = other.decoder;
+        this.details = other.details;
+    }
+
     public StoredMessage withAttempt(int newAttempt) {
-        return new StoredMessage(partition, offset, body, newAttempt, sentAt, storedAt, decoder);
+        return new StoredMessage(this, partition, newAttempt);
+    }
+
+    /** Returns this message under another spelling of its topic's name. */
+    public StoredMessage shownIn(Partition shown) {
+        return shown.equals(partition) ? this : new StoredMessage(this, shown, attempt);
+    }
+
+    /** Returns this message under the name that its engine uses. */
+    public StoredMessage asStored() {
+        return shownIn(storedPartition);
     }
 
     /**
@@ -124,10 +149,7 @@ public final class StoredMessage {
         if (decoder instanceof OrderingKeyDecoder encoded) {
             return (long) body.length + encoded.properties().length;
         }
-        if (origin() instanceof StoredMessage original) {
-            return original.contentBytes();
-        }
-        Map<String, String> reserved = origin() instanceof StoredFields fields ? fields.reserved() : Map.of();
+        Map<String, String> reserved = reserved();
         return body.length + length(reserved, Map.of()) + length(properties(), reserved);
     }
 
@@ -155,9 +177,7 @@ public final class StoredMessage {
         if (decoder instanceof OrderingKeyDecoder keys) {
             return keys.orderingKey();
         }
-        return origin() instanceof StoredMessage original
-                ? original.orderingKey()
-                : headers().orderingGroup().orElse("");
+        return headers().orderingGroup().orElse("");
     }
 
     public Map<String, String> properties() {
@@ -178,7 +198,31 @@ public final class StoredMessage {
         return storedAt;
     }
 
-    public Object origin() {
+    /** Returns the system properties. The map may also hold the user properties. */
+    public Map<String, String> reserved() {
+        return origin().reserved();
+    }
+
+    /** Returns the key if it is not text. */
+    public Optional<byte[]> binaryKey() {
+        return BinaryProperties.key(reserved());
+    }
+
+    /** Returns whether {@link #properties} lacks headers that are binary, repeated or large. */
+    public boolean hasBinaryHeaders() {
+        return BinaryProperties.hasHeaders(reserved());
+    }
+
+    /** Returns the application's headers in order, including its text properties. */
+    public List<MessageHeader> userHeaders() {
+        return BinaryProperties.headers(reserved(), properties());
+    }
+
+    public boolean isBodyNull() {
+        return BinaryProperties.isBodyNull(body, reserved());
+    }
+
+    public StoredFields origin() {
         return details().origin();
     }
 

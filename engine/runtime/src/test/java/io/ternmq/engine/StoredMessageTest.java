@@ -23,7 +23,7 @@ class StoredMessageTest {
                 1,
                 Instant.EPOCH,
                 Instant.EPOCH,
-                "");
+                StoredFields.NONE);
     }
 
     @Test
@@ -39,7 +39,7 @@ class StoredMessageTest {
         Map<String, String> ofUser = Map.of("a", all.get("a"));
         StoredMessage message =
                 withTenBytes(new StoredMessage.Details("1F", headers, ofUser, new StoredFields.Plain(all, 0)));
-        StoredMessage renamed = withTenBytes(new StoredMessage.Details("1F", headers, ofUser, message));
+        StoredMessage renamed = message.shownIn(new Partition("shop.orders", "broker-a", 0));
 
         assertThat(message.contentBytes()).isEqualTo(1_110);
         assertThat(renamed.contentBytes()).isEqualTo(1_110);

@@ -298,7 +298,7 @@ public final class PopClient {
     }
 
     private CompletableFuture<Void> sendBack(StoredMessage message, int delayLevel, int attemptsMax, String reason) {
-        Origin origin = (Origin) message.origin();
+        Origin origin = Origin.of(message);
         String topic = message.partition().topic();
         ServerConnection serverConnection;
         try {

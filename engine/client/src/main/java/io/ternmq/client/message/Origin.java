@@ -30,6 +30,11 @@ public record Origin(
         int flag)
         implements StoredFields {
 
+    /** @param message read by this engine */
+    public static Origin of(StoredMessage message) {
+        return (Origin) message.origin();
+    }
+
     /** Returns the id that encodes the log position; empty for a reply. */
     public String offsetId() {
         return storeHost == null ? "" : new OffsetMessageId(storeHost, position).encode();
@@ -45,7 +50,7 @@ public record Origin(
         }
         return message.decoder() instanceof EncodedDetails encoded
                 ? encoded.topic()
-                : ((Origin) message.origin()).topic();
+                : Origin.of(message).topic();
     }
 
     /**

@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
 import io.ternmq.admin.MessageKeys;
+import io.ternmq.engine.BinaryProperties;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
-import io.ternmq.runtime.message.BinaryProperties;
 import io.ternmq.runtime.message.EpochMillis;
 
 /**

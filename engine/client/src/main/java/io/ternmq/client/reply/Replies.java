@@ -135,7 +135,7 @@ public final class Replies {
     }
 
     public RequestState state(StoredMessage message) {
-        Map<String, String> reserved = ((Origin) message.origin()).reserved();
+        Map<String, String> reserved = message.reserved();
         String correlationId = reserved.get(PropertyNames.CORRELATION_ID);
         if (correlationId == null || !reserved.containsKey(PropertyNames.REPLY_TO_CLIENT)) {
             return RequestState.NOT_A_REQUEST;
@@ -148,7 +148,7 @@ public final class Replies {
     }
 
     private CompletableFuture<Void> send(StoredMessage request, byte[] body, PropertiesText text) {
-        Origin origin = (Origin) request.origin();
+        Origin origin = Origin.of(request);
         String client = origin.reserved().get(PropertyNames.REPLY_TO_CLIENT);
         String correlationId = origin.reserved().get(PropertyNames.CORRELATION_ID);
         String cluster = origin.reserved().get(PropertyNames.CLUSTER);

@@ -74,7 +74,7 @@ public final class TransactionCheckResponder implements AutoCloseable {
             return PushResponse.rejected(ResponseCode.MESSAGE_ILLEGAL, messages.size() + " messages (expected: 1)");
         }
         StoredMessage message = messages.get(0);
-        Origin origin = (Origin) message.origin();
+        Origin origin = Origin.of(message);
         String transactionId = request.get("transactionId");
         String id = request.get("msgId");
         HalfMessageRef ref = new HalfMessageRef(

@@ -41,7 +41,7 @@ class RecordReaderTest {
         assertThat(two.properties()).containsOnlyKeys("mine");
         assertThat(two.sentAt().toEpochMilli()).isEqualTo(1_000);
         assertThat(two.storedAt().toEpochMilli()).isEqualTo(2_000);
-        Origin origin = (Origin) two.origin();
+        Origin origin = Origin.of(two);
         assertThat(origin.position()).isEqualTo(77);
         assertThat(origin.topic()).isEqualTo("orders");
     }
@@ -62,7 +62,7 @@ class RecordReaderTest {
         List<StoredMessage> messages = new RecordReader("orders", "broker-a").read(body);
         for (int i = 0; i < 20; i++) {
             StoredMessage message = messages.get(i);
-            assertThat(((Origin) message.origin()).topic()).isEqualTo(i % 2 == 0 ? "orders" : "%RETRY%g" + i % 3);
+            assertThat(Origin.of(message).topic()).isEqualTo(i % 2 == 0 ? "orders" : "%RETRY%g" + i % 3);
             assertThat(message.partition()).isEqualTo(new Partition("orders", "broker-a", i / 4));
             Map<String, String> expected = new TreeMap<>();
             for (int property = 0; property < i; property++) {

@@ -55,7 +55,7 @@ record FailureRouter(
                                                 PropertyNames.RECONSUME_TIME,
                                                 "0",
                                                 PropertyNames.ORIGIN_MESSAGE_ID,
-                                                ((RowOrigin) message.origin()).first(),
+                                                RowOrigin.of(message).first(),
                                                 PropertyNames.DEAD_LETTER_RETRIES,
                                                 Integer.toString(message.attempt() - 1)),
                                         reason)))
@@ -84,7 +84,7 @@ record FailureRouter(
 
     /** Schedules redelivery through the group's retry topic. */
     CompletableFuture<Void> sendBack(StoredMessage message, Group group, Duration delay, String reason) {
-        RowOrigin origin = (RowOrigin) message.origin();
+        RowOrigin origin = RowOrigin.of(message);
         Map<String, String> own = Map.of(
                 PropertyNames.RECONSUME_TIME,
                 Integer.toString(message.attempt()),

@@ -3,12 +3,12 @@ package io.ternmq.jdbc.message;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
 import io.ternmq.admin.MessageKeys;
+import io.ternmq.engine.BinaryProperties;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
-import io.ternmq.runtime.message.BinaryProperties;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +73,7 @@ public final class MessageRows {
      * @param systemProperties system properties to add or overwrite
      */
     public static NewMessage copyOf(StoredMessage stored, Map<String, String> systemProperties) {
-        Map<String, String> properties = new LinkedHashMap<>(((RowOrigin) stored.origin()).all());
+        Map<String, String> properties = new LinkedHashMap<>(stored.reserved());
         properties.remove(PropertyNames.FAILURE); // the recorded failure belongs to an earlier delivery attempt
         properties.remove(PropertyNames.FAILURE_MS);
         properties.putIfAbsent(PropertyNames.RETRY_TOPIC, stored.partition().topic());

@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.message;
 
 import io.ternmq.engine.StoredFields;
+import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.PropertyNames;
 import java.util.Map;
 
@@ -11,6 +12,12 @@ import java.util.Map;
  * @param all its user and system properties
  */
 public record RowOrigin(int group, int part, long pos, Map<String, String> all) implements StoredFields {
+
+    /** @param message read by this engine */
+    public static RowOrigin of(StoredMessage message) {
+        return (RowOrigin) message.origin();
+    }
+
     @Override
     public Map<String, String> reserved() {
         return all;

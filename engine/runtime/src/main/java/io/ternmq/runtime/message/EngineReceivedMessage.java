@@ -4,9 +4,8 @@ import io.ternmq.Message;
 import io.ternmq.MessageHeader;
 import io.ternmq.Partition;
 import io.ternmq.ReceivedMessage;
-import io.ternmq.engine.StoredFields;
+import io.ternmq.engine.BinaryProperties;
 import io.ternmq.engine.StoredMessage;
-import io.ternmq.protocol.message.PropertyNames;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -79,7 +78,7 @@ public final class EngineReceivedMessage implements ReceivedMessage {
 
     @Override
     public Map<String, String> properties() {
-        if (!reserved().containsKey(PropertyNames.BINARY_HEADERS)) {
+        if (!stored.hasBinaryHeaders()) {
             return stored.properties();
         }
         Map<String, String> view = textHeaders;
@@ -95,21 +94,17 @@ public final class EngineReceivedMessage implements ReceivedMessage {
 
     @Override
     public List<MessageHeader> headers() {
-        return BinaryProperties.headers(reserved(), stored.properties());
+        return stored.userHeaders();
     }
 
     @Override
     public Optional<byte[]> binaryKey() {
-        return BinaryProperties.key(reserved()).or(ReceivedMessage.super::binaryKey);
+        return stored.binaryKey().or(ReceivedMessage.super::binaryKey);
     }
 
     @Override
     public boolean isBodyNull() {
-        return stored.body().length == 0 && reserved().containsKey(PropertyNames.NULL_BODY);
-    }
-
-    private Map<String, String> reserved() {
-        return stored.origin() instanceof StoredFields fields ? fields.reserved() : Map.of();
+        return stored.isBodyNull();
     }
 
     @Override

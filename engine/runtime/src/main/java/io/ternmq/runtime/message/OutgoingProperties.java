@@ -3,6 +3,7 @@ package io.ternmq.runtime.message;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
 import io.ternmq.admin.MessageKeys;
+import io.ternmq.engine.BinaryProperties;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
 import java.util.LinkedHashMap;
@@ -85,7 +86,7 @@ public final class OutgoingProperties {
 
     /** Rejects the characters that separate properties in the log. */
     private static String checked(String what, String text, Predicate<String> isStored) {
-        if (hasSeparator(text) && !isStored.test(text)) {
+        if (BinaryProperties.hasSeparator(text) && !isStored.test(text)) {
             throw new InvalidRequestException(what + ": '" + escape(text)
                     + "' with the character 1 or 2 (expected: a text without these control characters)");
         }
@@ -94,9 +95,5 @@ public final class OutgoingProperties {
 
     private static String escape(String text) {
         return text.replace("\u0001", "\\u0001").replace("\u0002", "\\u0002");
-    }
-
-    static boolean hasSeparator(String text) {
-        return text.indexOf('\u0001') >= 0 || text.indexOf('\u0002') >= 0;
     }
 }

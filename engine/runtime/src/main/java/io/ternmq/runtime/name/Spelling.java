@@ -32,7 +32,7 @@ public record Spelling(Map<String, String> written) {
     }
 
     static StoredMessage stored(StoredMessage message) {
-        return message.origin() instanceof StoredMessage original ? original : message;
+        return message.asStored();
     }
 
     static LeasedMessage stored(LeasedMessage lease) {
@@ -67,25 +67,9 @@ public record Spelling(Map<String, String> written) {
         return new SendReceipt(receipt.id(), shown(receipt.partition()), receipt.offset(), receipt.recallHandle());
     }
 
-    /**
-     * Returns the message with its topic name as the application sees it. A converted message keeps the engine's
-     * message as its origin.
-     */
+    /** Returns the message with its topic name as the application sees it. */
     public StoredMessage shown(StoredMessage message) {
-        Partition partition = shown(message.partition());
-        return partition.equals(message.partition())
-                ? message
-                : new StoredMessage(
-                        partition,
-                        message.offset(),
-                        message.id(),
-                        message.body(),
-                        message.headers(),
-                        message.properties(),
-                        message.attempt(),
-                        message.sentAt(),
-                        message.storedAt(),
-                        message);
+        return message.shownIn(shown(message.partition()));
     }
 
     /**

@@ -7,6 +7,7 @@ import io.ternmq.BusyException;
 import io.ternmq.ClosedException;
 import io.ternmq.Partition;
 import io.ternmq.engine.LeasedMessage;
+import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.StandInEngine;
 import java.time.Duration;
@@ -55,7 +56,7 @@ class HeldMessageTest {
                 1,
                 Instant.EPOCH,
                 Instant.EPOCH,
-                "");
+                StoredFields.NONE);
         return new LeasedMessage(message, LATER, "lease");
     }
 

@@ -5,6 +5,7 @@ import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
+import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.StandInEngine;
 import java.time.Duration;
@@ -105,7 +106,7 @@ final class PlayedEngine extends StandInEngine {
                 1,
                 Instant.EPOCH,
                 Instant.EPOCH,
-                "origin");
+                StoredFields.NONE);
     }
 
     /** Sends back, and listens to operators. */

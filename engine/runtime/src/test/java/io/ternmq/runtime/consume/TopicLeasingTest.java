@@ -9,6 +9,7 @@ import io.ternmq.Retry;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.MemberOptions;
+import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.receive.LeaseExpiry;
 import io.ternmq.runtime.StandInEngine;
@@ -431,7 +432,7 @@ class TopicLeasingTest {
                 1,
                 Instant.EPOCH,
                 Instant.EPOCH,
-                "");
+                StoredFields.NONE);
         return new LeasedMessage(message, deadline, "handle");
     }
 

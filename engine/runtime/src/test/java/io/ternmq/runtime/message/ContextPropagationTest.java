@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.ReceivedMessage;
+import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
 import java.time.Instant;
 import java.util.List;
@@ -77,7 +78,7 @@ class ContextPropagationTest {
                 1,
                 Instant.EPOCH,
                 Instant.EPOCH,
-                "origin");
+                StoredFields.NONE);
         return new EngineReceivedMessage(stored, new Converters(List.of()));
     }
 }

@@ -3,6 +3,7 @@ package io.ternmq.runtime.name;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.Partition;
+import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
 import java.time.Instant;
 import java.util.Map;
@@ -15,7 +16,8 @@ class SpellingTest {
             implements Supplier<StoredMessage.Details>, StoredMessage.OrderingKeyDecoder {
         @Override
         public StoredMessage.Details get() {
-            return new StoredMessage.Details("id", StoredMessage.SenderHeaders.of(Map.of()), Map.of(), this);
+            return new StoredMessage.Details(
+                    "id", StoredMessage.SenderHeaders.of(Map.of()), Map.of(), StoredFields.NONE);
         }
     }
 

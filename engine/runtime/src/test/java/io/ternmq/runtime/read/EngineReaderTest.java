@@ -8,6 +8,7 @@ import io.ternmq.Reader;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
+import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.runtime.StandInEngine;
@@ -121,6 +122,6 @@ class EngineReaderTest {
                 1,
                 Instant.EPOCH,
                 Instant.EPOCH,
-                "origin");
+                StoredFields.NONE);
     }
 }

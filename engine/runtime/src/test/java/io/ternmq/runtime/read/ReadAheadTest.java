@@ -7,6 +7,7 @@ import io.ternmq.Partition;
 import io.ternmq.UnavailableException;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
+import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,7 +48,7 @@ class ReadAheadTest {
                         1,
                         Instant.EPOCH,
                         Instant.EPOCH,
-                        ""))
+                        StoredFields.NONE))
                 .toList();
         long next = messages.size() == request.countMax()
                 ? messages.get(messages.size() - 1).offset() + 1

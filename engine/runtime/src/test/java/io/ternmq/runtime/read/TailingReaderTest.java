@@ -10,6 +10,7 @@ import io.ternmq.UnavailableException;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
+import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.runtime.StandInEngine;
@@ -175,7 +176,7 @@ class TailingReaderTest {
                         1,
                         Instant.EPOCH,
                         Instant.EPOCH,
-                        ""))
+                        StoredFields.NONE))
                 .toList();
         return new ReadResponse(messages, end);
     }

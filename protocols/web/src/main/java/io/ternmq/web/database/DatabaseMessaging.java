@@ -208,7 +208,7 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
     }
 
     private static MessageView view(StoredMessage message) {
-        Map<String, String> properties = ((RowOrigin) message.origin()).all();
+        Map<String, String> properties = message.reserved();
         Partition partition = message.partition();
         return new MessageView(
                 message.id(),

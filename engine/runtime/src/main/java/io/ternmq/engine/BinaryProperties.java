@@ -1,4 +1,4 @@
-package io.ternmq.runtime.message;
+package io.ternmq.engine;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
@@ -49,11 +49,23 @@ public final class BinaryProperties {
     /** Returns the message with the fields that are encoded in these properties. */
     public static Message restore(Message message, Map<String, String> properties) {
         Message restored = key(properties).map(message::binaryKey).orElse(message);
-        if (properties.containsKey(PropertyNames.BINARY_HEADERS)) {
+        if (hasHeaders(properties)) {
             restored = restored.headers(headers(properties, message.properties()));
         }
-        boolean isEmpty = message.body() instanceof byte[] body && body.length == 0;
-        return isEmpty && properties.containsKey(PropertyNames.NULL_BODY) ? restored.nullBody() : restored;
+        return message.body() instanceof byte[] body && isBodyNull(body, properties) ? restored.nullBody() : restored;
+    }
+
+    public static boolean hasHeaders(Map<String, String> reserved) {
+        return reserved.containsKey(PropertyNames.BINARY_HEADERS);
+    }
+
+    public static boolean isBodyNull(byte[] body, Map<String, String> reserved) {
+        return body.length == 0 && reserved.containsKey(PropertyNames.NULL_BODY);
+    }
+
+    /** Returns whether the text has a character that separates properties in the log. */
+    public static boolean hasSeparator(String text) {
+        return text.indexOf('\u0001') >= 0 || text.indexOf('\u0002') >= 0;
     }
 
     /** Returns the key if it is not text. */
@@ -75,11 +87,11 @@ public final class BinaryProperties {
     }
 
     /** Returns a mutable map of the headers that can be stored as ordinary properties. */
-    static Map<String, String> textView(Message message) {
+    public static Map<String, String> textView(Message message) {
         Map<String, String> view = new LinkedHashMap<>(message.properties());
         view.entrySet()
                 .removeIf(each -> ReservedProperties.contains(each.getKey())
-                        || OutgoingProperties.hasSeparator(each.getKey())
+                        || hasSeparator(each.getKey())
                         || each.getValue().indexOf('\u0002') >= 0);
         return view;
     }
