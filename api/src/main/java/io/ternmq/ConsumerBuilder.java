@@ -7,8 +7,9 @@ import java.util.concurrent.Executor;
 /**
  * Configures and starts a member of a consumer group. Not thread-safe.
  *
- * <p>All members of a group must subscribe to the same topics with the same filters, because the group's messages are
- * distributed among them.
+ * <p>The group's messages are distributed among its members. Those of one {@link TernMQ} instance must use the same
+ * filter for a topic. Those of different instances may differ, as in a rolling deployment: a leased message is skipped
+ * only if no running member wants it. With {@link #allocate}, all members need the same topics and filters.
  */
 public interface ConsumerBuilder {
 

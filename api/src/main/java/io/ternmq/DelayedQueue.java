@@ -37,7 +37,7 @@ public interface DelayedQueue {
     Optional<Entry> find(String id);
 
     /**
-     * Changes the delivery time. A crash during the call may duplicate the message, but never loses it.
+     * Changes the delivery time. The change is atomic, and the sender's recall handle stays valid.
      *
      * @param entry a listed message
      * @param deliverAt the new time; a time in the past means immediately

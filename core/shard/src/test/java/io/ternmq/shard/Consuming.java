@@ -89,7 +89,7 @@ final class Consuming {
                 topic,
                 queueId,
                 fromLatest,
-                tagFilter,
+                tagFilter::test,
                 ordered,
                 withRetries,
                 waitMs == 0 ? 0 : fixture.clock.time() + waitMs,

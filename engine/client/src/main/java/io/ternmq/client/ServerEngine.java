@@ -338,6 +338,11 @@ final class ServerEngine implements Engine {
     }
 
     @Override
+    public CompletableFuture<Boolean> startedBeforeTopic(String group, String topic, List<Partition> partitions) {
+        return guarded(() -> offsetClient.startedBeforeTopic(group, topic, partitions));
+    }
+
+    @Override
     public CompletableFuture<Lag> lag(String group, String topic) {
         return guarded(() -> lags.find(group, topic));
     }

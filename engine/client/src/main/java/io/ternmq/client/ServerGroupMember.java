@@ -74,6 +74,13 @@ final class ServerGroupMember implements GroupMember {
     }
 
     @Override
+    public void setPaused(boolean isPaused) {
+        if (isPaused) {
+            var unused = popClient.quiesce(); // pending long polls may still fill its buffer
+        }
+    }
+
+    @Override
     public boolean releasesFreely() {
         return popClient.releasesFreely();
     }

@@ -47,12 +47,6 @@ record JdbcRecalls(
 
     private static final int ATTEMPTS_MAX = 50;
 
-    /**
-     * The tolerated drift of the estimated database time, from issuing a recall handle in advance until sending the
-     * message.
-     */
-    private static final long CLOCK_DRIFT_MS = 5_000;
-
     private enum Row {
         ABSENT,
         PRESENT,
@@ -61,26 +55,15 @@ record JdbcRecalls(
     }
 
     CompletableFuture<RecallResult> recall(String topic, String handle) {
-        return locate(JdbcRecallHandle.parse(handle))
+        return locate(topic, JdbcRecallHandle.parse(handle))
                 .thenCompose(located -> topics.findCached(topic).thenCompose(cached -> recall(topic, located, 1)));
     }
 
-    /**
-     * Finds the message's row if the recall handle was issued before the send, and so lacks the row's key. The query
-     * uses the index on the due time.
-     */
-    private CompletableFuture<JdbcRecallHandle> locate(JdbcRecallHandle handle) {
-        if (!handle.isReserved()) {
-            return CompletableFuture.completedFuture(handle);
-        }
-        String select = "SELECT seq FROM tern_waiting WHERE due BETWEEN ? AND ? AND id = ?";
-        long dueMs = handle.dueMs();
-        return session.submit(
-                "finding message " + handle.id(),
-                connection -> dialect.number(
-                                connection, select, dueMs - CLOCK_DRIFT_MS, dueMs + CLOCK_DRIFT_MS, handle.id())
-                        .map(seq -> new JdbcRecallHandle(seq, 0, -1, dueMs, handle.id()))
-                        .orElse(handle));
+    private CompletableFuture<JdbcRecallHandle> locate(String topic, JdbcRecallHandle handle) {
+        return handle.isReserved()
+                ? session.submit(
+                        "finding message " + handle.id(), connection -> delayed.locate(connection, topic, handle))
+                : CompletableFuture.completedFuture(handle);
     }
 
     private CompletableFuture<RecallResult> recall(String topic, JdbcRecallHandle handle, int attempt) {
@@ -113,7 +96,7 @@ record JdbcRecalls(
 
     /** Cancels within the transaction of {@code connection}, on the caller's thread. */
     CompletableFuture<RecallResult> recall(Connection connection, String topic, String text) {
-        JdbcRecallHandle handle = Awaiting.get(locate(JdbcRecallHandle.parse(text)));
+        JdbcRecallHandle handle = Awaiting.get(locate(topic, JdbcRecallHandle.parse(text)));
         try {
             boolean isVisible = isSendVisible(connection, handle);
             Awaiting.get(topics.findCached(topic));

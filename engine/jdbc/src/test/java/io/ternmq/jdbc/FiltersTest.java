@@ -1,7 +1,6 @@
 package io.ternmq.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
@@ -9,29 +8,31 @@ import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
+import java.sql.SQLException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What one consumer does not want counts as consumed, so all of a group want the same, in whichever process they are. */
+/** Processes of an earlier version skip what they do not want, so the others must have the same filter. */
 class FiltersTest {
 
     @ParameterizedTest
     @EnumSource(DatabaseKind.class)
-    void aConsumerWithAnotherFilterIsRefusedThoughTheOthersAreInAnotherProcess(DatabaseKind kind) {
+    void anotherFilterIsRejectedOnlyBesideAProcessOfAnEarlierVersion(DatabaseKind kind) throws SQLException {
         String url = DatabaseServer.shared(kind).url();
         try (TernMQ one = TernMQ.at(url).set("prefix", "filter_").open();
                 TernMQ two = TernMQ.at(url).set("prefix", "filter_").open()) {
-            Subscription first = consume(one, Filter.tags("paid", "=,refunded é"));
+            consume(one, Filter.tags("paid", "=,refunded é"));
+            DatabaseServer.shared(kind)
+                    .execute("INSERT INTO filter_process (id, until, members) SELECT 'earlier', until + 600000,"
+                            + " replace(members, 'orders=ACTIVE,', '') FROM filter_process WHERE members <> ''");
             assertThatThrownBy(() -> consume(two, Filter.tags("paid")))
                     .isInstanceOf(InvalidRequestException.class)
                     .hasMessageContaining("orders")
                     .hasMessageContaining("billing")
                     .hasMessageContaining("=,refunded é || paid");
             consume(two, Filter.tags("=,refunded é", "paid")).close();
-            first.close();
-            await("until it has left")
-                    .ignoreExceptionsInstanceOf(InvalidRequestException.class)
-                    .until(() -> consume(two, Filter.sql("amount > 5")).group().equals("billing"));
+            DatabaseServer.shared(kind).execute("DELETE FROM filter_process WHERE id = 'earlier'");
+            consume(two, Filter.sql("amount > 5")).close();
         }
     }
 

@@ -227,6 +227,14 @@ public interface Engine extends AutoCloseable {
         return commit(group, offsets);
     }
 
+    /**
+     * Returns whether the group began to consume the topic before it existed. Without partitions, this call records that.
+     * An engine whose members create their topics needs no record.
+     */
+    default CompletableFuture<Boolean> startedBeforeTopic(String group, String topic, List<Partition> partitions) {
+        return CompletableFuture.completedFuture(false);
+    }
+
     /** Returns a group's lag on a topic; zero if the group or the topic does not exist. */
     CompletableFuture<Lag> lag(String group, String topic);
 

@@ -3,6 +3,7 @@ package io.ternmq.engine;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -32,5 +33,13 @@ public final class Futures {
         List<CompletableFuture<T>> started = futures.toList();
         return all(started)
                 .thenApply(done -> started.stream().map(CompletableFuture::join).toList());
+    }
+
+    /** Completes when all have succeeded or failed, or else after so much real time. */
+    public static CompletableFuture<Void> ended(Collection<? extends CompletableFuture<?>> futures, long timeoutMs) {
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
+                .handle((all, failure) -> true)
+                .completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS)
+                .thenAccept(isInTime -> {});
     }
 }

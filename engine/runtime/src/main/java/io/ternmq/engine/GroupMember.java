@@ -105,6 +105,9 @@ public interface GroupMember extends AutoCloseable {
         return CompletableFuture.allOf();
     }
 
+    /** Tells the engine that the member receives nothing for now, so that its work goes to other members. */
+    default void setPaused(boolean isPaused) {}
+
     /** Returns whether {@link #release} is known not to count as an attempt. */
     default boolean releasesFreely() {
         return true;

@@ -13,6 +13,7 @@ import io.ternmq.shard.timer.NextTimers;
 import io.ternmq.shard.timer.PendingTimers;
 import io.ternmq.shard.timer.RecallHandle;
 import io.ternmq.shard.timer.RecallTimer;
+import io.ternmq.shard.timer.ReplaceTimer;
 import io.ternmq.shard.timer.TimerKey;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -133,14 +134,15 @@ public final class TimedMessages implements TimerAdmin {
     @Override
     public void move(String handle, @Nullable Instant deliverAt) {
         TimerKey key = key(handle);
-        ResendRequest copy = find(key);
-        if (copy == null) {
+        ResendRequest found = find(key);
+        if (found == null) {
             throw unknown(handle);
         }
         if (deliverAt != null && deliverAt.toEpochMilli() == key.dueMs()) {
-            // The time is unchanged. A rescheduled copy would share the original's timer key, and be cancelled with it.
+
             return;
         }
+        ResendRequest copy = found.with(new ReplaceTimer(shard.reader(), shard.queues(), key));
         shard.producer()
                 .sendEventually(
                         deliverAt == null
@@ -150,12 +152,6 @@ public final class TimedMessages implements TimerAdmin {
                                         Map.of(
                                                 PropertyNames.TIMER_DELIVER_MS,
                                                 Long.toString(deliverAt.toEpochMilli()))));
-        if (recall(key) == 0) { // the original was delivered before it could be cancelled
-            if (deliverAt != null) {
-                recall(new TimerKey(key.topic(), key.uniqueKey(), deliverAt.toEpochMilli()));
-            }
-            throw unknown(handle);
-        }
     }
 
     private @Nullable ResendRequest find(TimerKey key) {

@@ -20,6 +20,7 @@ final class ConsumerGroup {
     private final MemberTable members = new MemberTable();
     private final IdentityHashMap<Connection, ConsumerKind> kinds = new IdentityHashMap<>(2);
     private final Map<String, TopicSubscription> subscriptions = new TreeMap<>();
+    private final GroupFilters filters = new GroupFilters();
     private ConsumerKind kind;
     private long heldBytes;
     private int fingerprint;
@@ -32,6 +33,10 @@ final class ConsumerGroup {
 
     MemberTable members() {
         return members;
+    }
+
+    GroupFilters filters() {
+        return filters;
     }
 
     boolean notifyMembers() {
@@ -54,6 +59,7 @@ final class ConsumerGroup {
     @Nullable
     Member remove(Connection member) {
         kinds.remove(member);
+        filters.remove(member);
         return members.remove(member);
     }
 
@@ -92,7 +98,7 @@ final class ConsumerGroup {
     }
 
     long heldBytes() {
-        return heldBytes;
+        return Math.max(heldBytes, filters.heldBytes());
     }
 
     /** Returns whether the client must resend its full subscriptions. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -38,7 +39,7 @@ public final class Membership {
     private static final ConnectionGroups NO_GROUPS = new ConnectionGroups(0);
 
     private final Object lock = new Object();
-    private final Map<String, ConsumerGroup> consumers = new HashMap<>();
+    private final Map<String, ConsumerGroup> consumers = new ConcurrentHashMap<>();
     private final Map<String, MemberTable> producers = new HashMap<>();
     private final Map<String, Member> producersById = new HashMap<>();
     private final IdentityHashMap<Connection, ConnectionGroups> joined = new IdentityHashMap<>();
@@ -155,6 +156,7 @@ public final class Membership {
             if (!join.abridged()) {
                 long before = group.heldBytes();
                 changed |= group.subscribe(join.subscriptions());
+                group.filters().subscribe(member.connection(), join);
                 addBytes(group.heldBytes() - before);
             }
             if (!join.abridged() || !own.consumers().containsKey(join.group())) {
@@ -278,6 +280,12 @@ public final class Membership {
         }
     }
 
+    /** Returns the filters of the group's members, without taking the lock; null if it has no members. */
+    public @Nullable GroupFilters filters(String group) {
+        ConsumerGroup found = consumers.get(group);
+        return found == null ? null : found.filters();
+    }
+
     public boolean isOnline(String group) {
         synchronized (lock) {
             return consumers.containsKey(group);
@@ -376,11 +384,12 @@ public final class Membership {
     /** Returns the members to notify, possibly none; null if the connection was not a member. */
     private @Nullable List<Connection> removeConsumer(Connection connection, String name) {
         ConsumerGroup group = consumers.get(name);
+        long bytesBefore = group == null ? 0 : group.heldBytes();
         Member left = group == null ? null : group.remove(connection);
         if (group == null || left == null) {
             return null;
         }
-        addBytes(-MemberMemory.ofMembership(left.clientId(), name));
+        addBytes(group.heldBytes() - bytesBefore - MemberMemory.ofMembership(left.clientId(), name));
         untrack(connection, own -> own.remove(own.consumers(), name));
         if (group.members().isEmpty()) {
             consumers.remove(name);

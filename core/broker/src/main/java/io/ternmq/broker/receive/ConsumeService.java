@@ -158,7 +158,10 @@ public final class ConsumeService {
                 ReceiveOutcome.Kind.TOO_MANY_WAIT,
                 callback,
                 authorized -> new AvailabilityLongPoll(
-                        broker.shard().leases(), request.toWaitRequest(deadlineMs), client, authorized));
+                        broker.shard().leases(),
+                        request.toWaitRequest(deadlineMs, filter(client, request)),
+                        client,
+                        authorized));
     }
 
     /** Finds the queues that have messages for the request now, without receiving them. */
@@ -169,7 +172,10 @@ public final class ConsumeService {
                 List.of(),
                 callback,
                 authorized -> new DeliverableQueuesPoll(
-                        broker.shard().leases(), request.toWaitRequest(0), client, authorized));
+                        broker.shard().leases(),
+                        request.toWaitRequest(0, filter(client, request)),
+                        client,
+                        authorized));
     }
 
     /** @param ifTooMany the result if the client has too many long polls */
@@ -280,6 +286,10 @@ public final class ConsumeService {
 
     Broker broker() {
         return broker;
+    }
+
+    RequestFilter filter(Client client, LeaseRequest request) {
+        return new RequestFilter(broker.membership(), client, request);
     }
 
     ConsumerRules rules() {

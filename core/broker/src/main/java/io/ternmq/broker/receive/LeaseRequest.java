@@ -83,9 +83,9 @@ public record LeaseRequest(
     }
 
     /** @param deadlineMs the long-poll deadline on the shard's monotonic clock; 0 to return immediately */
-    LeasePoll.Request toWaitRequest(long deadlineMs) {
+    LeasePoll.Request toWaitRequest(long deadlineMs, RequestFilter filter) {
         return new LeasePoll.Request(
-                group, topic, queueId, fromLatest, subscription::mayMatch, isOrdered, withRetries, deadlineMs, lane);
+                group, topic, queueId, fromLatest, filter, isOrdered, withRetries, deadlineMs, lane);
     }
 
     /**

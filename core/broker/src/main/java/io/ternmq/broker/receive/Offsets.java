@@ -15,6 +15,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.AwaitedTopics;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
@@ -57,6 +58,21 @@ public final class Offsets {
             throw RejectedException.unknownTopic(topicName);
         }
         client.submit(StateCommands.startAtEnd(group, topic, new LoopCallback<>(client, callback)), callback);
+    }
+
+    /** Records that a group consumes a topic that is missing. The result is whether the group has ever done so. */
+    public void startBeforeTopic(
+            Client client, String group, String topic, boolean isMissing, Callback<Boolean> callback) {
+        client.principal().requireReceive(topic, group);
+        Outcome<Boolean> outcome = new LoopCallback<>(client, callback);
+        client.submit(
+                isMissing
+                        ? StateCommand.write(outcome, d -> {
+                            AwaitedTopics.add(d, group, topic);
+                            return true;
+                        })
+                        : StateCommand.read(outcome, d -> AwaitedTopics.contains(d, group, topic)),
+                callback);
     }
 
     /** Queries the committed offset; {@link #NONE} if there is none. */

@@ -15,11 +15,14 @@ import io.ternmq.protocol.receive.ReceiveOutcome;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.command.DeletedTopics;
+import io.ternmq.shard.lease.Declined;
 import io.ternmq.shard.lease.DeliveryPlan;
 import io.ternmq.shard.lease.LeasedMessageReader;
 import io.ternmq.shard.lease.UnsentLeases;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,10 +51,12 @@ final class ReceiveJob {
     private final int retryMax;
     private final ConsumeLimiter consumeLimiter;
     private final @Nullable RecordFilter filter;
+    private final RequestFilter groupFilter;
     private final long deadlineMs;
     private int tries;
     private long heldUntilMs;
     private long oldestMs;
+    private BooleanSupplier areFiltersCurrent = () -> false;
 
     ReceiveJob(
             ConsumeService consumeService,
@@ -66,6 +71,7 @@ final class ReceiveJob {
         this.request = request;
         this.response = response;
         this.retryMax = retryMax;
+        this.groupFilter = consumeService.filter(client, request);
         this.consumeLimiter = consumeLimiter;
         this.filter = TagCollisionFilter.matcher(request.subscription(), request.isExact());
         this.deadlineMs = request.waitMs() == 0 ? 0 : nowMs() + request.waitMs();
@@ -88,6 +94,11 @@ final class ReceiveJob {
         return client.isOpen() && !response.isAbandoned();
     }
 
+    /** Returns whether the client has left the group since its request. Callable from any thread. */
+    boolean hasLeft() {
+        return groupFilter.hasLeft();
+    }
+
     private void receive() {
         long nowMs = nowMs();
         long holdMs = consumeLimiter.isUnlimited() ? 0 : consumeLimiter.delayMs(nowMs);
@@ -101,7 +112,7 @@ final class ReceiveJob {
             if (!client.submit(new ReceiveLongPoll(
                     this,
                     shard().leases(),
-                    request.toWaitRequest(deadlineMs),
+                    request.toWaitRequest(deadlineMs, groupFilter),
                     request.toOptions(consumeLimiter, availableBytes, nowMs, client.address())))) {
                 onRejected(RejectedException.busy());
             }
@@ -229,6 +240,9 @@ final class ReceiveJob {
 
     private List<DeliveryPlan> read(ReceiveLongPoll poll, LeasedMessageSink sink, ReadScratch scratch) {
         oldestMs = Long.MAX_VALUE;
+        RequestFilter.Others others = groupFilter.others();
+        RecordFilter forOthers = groupFilter.onlyFor(others);
+        areFiltersCurrent = others.isCurrent();
         LeasedMessageReader.Wanted wanted =
                 new LeasedMessageReader.Wanted(request.topic(), filter, retryMax, DeletedTopics.of(shard().catalog()));
         List<DeliveryPlan> deliveries = new ArrayList<>(poll.leased().size());
@@ -236,6 +250,7 @@ final class ReceiveJob {
             DeliveryPlan deliveryPlan = DeliveryPlan.of(taken);
             var reader = new LeasedMessageReader(deliveryPlan, wanted, sink, 2 * request.bytesMax());
             reader.restrictTo(broker().authorizer().messageCheck(principal, taken.topic()));
+            reader.decline(forOthers, request.isOrdered());
             reader.read(shard().reader(), shard().queues().minOffset(taken.queueNo()), scratch);
             oldestMs = Math.min(oldestMs, reader.oldestMs());
             deliveries.add(deliveryPlan);
@@ -254,11 +269,20 @@ final class ReceiveJob {
             response.onRejected(rejection);
             return;
         }
+        if (hasLeft()) {
+            returned(poll).releaseAll(0);
+            response.discard();
+            end(ReceiveOutcome.Kind.NOTHING);
+            return;
+        }
         UnsentLeases unsentLeases = returned(poll);
         boolean isOpen = isAwaited();
         int count = 0;
         for (DeliveryPlan deliveryPlan : deliveries) {
             unsentLeases.settleUnsent(deliveryPlan);
+            if (!deliveryPlan.declined().isEmpty()) {
+                unsentLeases.decline(deliveryPlan, new Declined(Set.of(groupFilter.expression()), areFiltersCurrent));
+            }
             count += deliveryPlan.sent().size();
             if (!isOpen) {
                 unsentLeases.releaseSent(deliveryPlan);

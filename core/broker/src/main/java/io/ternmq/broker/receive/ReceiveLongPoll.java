@@ -24,7 +24,7 @@ final class ReceiveLongPoll extends AcquireLeases implements Completion {
 
     @Override
     public boolean isAbandoned() {
-        return !job.isAwaited();
+        return !job.isAwaited() || job.hasLeft();
     }
 
     @Override

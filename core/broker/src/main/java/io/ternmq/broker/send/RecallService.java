@@ -8,6 +8,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.timer.DeliveredTimers;
+import io.ternmq.shard.timer.MovedTimers;
 import io.ternmq.shard.timer.RecallHandle;
 import io.ternmq.shard.timer.RecallTimer;
 import io.ternmq.shard.timer.TimerKey;
@@ -76,12 +77,14 @@ public final class RecallService {
             callback.onSuccess(key.uniqueKey());
             return;
         }
+        TimerKey moved = MovedTimers.resolve(key, shard.catalog()::setting);
+        boolean wasSentEarly = !moved.equals(key) && moved.dueMs() == MovedTimers.DELIVERED;
         DeliveredTimers delivered = new DeliveredTimers(shard.keys(), shard.reader());
         boolean submitted = broker.readers()
                 .submit(
                         client.replies(),
                         scratch -> {
-                            RejectedException reason = delivered.contains(key, scratch)
+                            RejectedException reason = wasSentEarly || delivered.contains(moved, scratch)
                                     ? notRecallable("the message " + key.uniqueKey() + " was delivered already")
                                     : new RejectedException(
                                             ErrorCode.UNKNOWN_MESSAGE,

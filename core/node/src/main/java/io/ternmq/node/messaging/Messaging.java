@@ -508,6 +508,17 @@ public final class Messaging {
         call(caller, shard, new OffsetRequest.FetchGroupOffset(group, topic, queueId), callback);
     }
 
+    /** Records that a group consumes a topic that is missing. The result is whether the group has ever done so. */
+    public void startBeforeTopic(
+            Caller caller,
+            LocalShard shard,
+            String group,
+            String topic,
+            boolean isMissing,
+            Callback<Boolean> callback) {
+        consume(shard).offsets().startBeforeTopic(shard.client(caller), group, topic, isMissing, callback);
+    }
+
     private static <R> void call(Caller caller, ShardRef shard, ShardRequest<R> request, Callback<R> callback) {
         if (shard instanceof LocalShard local) {
             request.execute(local, local.client(caller), callback);

@@ -129,6 +129,7 @@ public final class StateCommands {
         var deleted = decision.state().groups().decideDelete(group);
         if (deleted.isPresent()) {
             decision.delete(GroupStartRows.started(group));
+            AwaitedTopics.removeGroup(decision, group);
         }
         deleted.ifPresent(record -> append(decision, record));
         if (withProgress) {

@@ -9,12 +9,16 @@ import org.jspecify.annotations.Nullable;
  * @param lane the canary lane whose consumers get the message. While that lane has no consumers, regular consumers get
  *     it. Empty for regular consumers only; null until the message has been read
  */
-record Audience(@Nullable String topic, @Nullable String lane) {
+record Audience(@Nullable String topic, @Nullable String lane, Declined declined) {
     /** A placeholder for a message that has not been read yet, so that its consumers are unknown. */
     static final Audience UNREAD = new Audience(null, null);
 
     /** Regular consumers, which receive the messages that have no canary lane. */
     static final Audience BASE = new Audience(null, "");
+
+    Audience(@Nullable String topic, @Nullable String lane) {
+        this(topic, lane, Declined.NONE);
+    }
 
     boolean isRead() {
         return lane != null;
@@ -25,6 +29,10 @@ record Audience(@Nullable String topic, @Nullable String lane) {
     }
 
     Audience ofTopic(String newTopic) {
-        return new Audience(newTopic, lane);
+        return new Audience(newTopic, lane, declined);
+    }
+
+    Audience without(Declined filter) {
+        return new Audience(topic, lane, declined.and(filter));
     }
 }

@@ -45,6 +45,10 @@ final class AudienceRules {
                 && !topic.name().equals(search.topic())) {
             return false;
         }
+        if (audience.declined().contains(search.expression())) {
+            topic.scheduleRecheck(search.nowMs()); // the member that wants it may leave
+            return false;
+        }
         if (!search.lane().isEmpty()) {
             return search.lane().equals(audience.lane());
         }

@@ -11,6 +11,7 @@ import org.agrona.collections.LongArrayList;
  * @param leased the leased messages
  * @param sent sent to the client, in this order
  * @param skipped to be skipped: deleted, corrupt or filtered out
+ * @param declined filtered out, but wanted by another member
  * @param foreign meant for consumers of another topic
  * @param exhausted out of retries
  * @param overflow did not fit into the response
@@ -21,6 +22,7 @@ public record DeliveryPlan(
         LongArrayList sent,
 
         LongArrayList skipped,
+        LongArrayList declined,
         List<Foreign> foreign,
         LongArrayList exhausted,
         LongArrayList overflow,
@@ -32,6 +34,7 @@ public record DeliveryPlan(
         return new DeliveryPlan(
                 taken,
                 new LongArrayList(taken.offsets().length, LongArrayList.DEFAULT_NULL_VALUE),
+                new LongArrayList(),
                 new LongArrayList(),
                 new ArrayList<>(0),
                 new LongArrayList(),

@@ -6,7 +6,6 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.delivery.Deadlines;
 import io.ternmq.shard.state.ShardState;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +32,7 @@ public abstract class LeasePoll extends Command implements Deadlines.Timed {
             String topic,
             int queueId,
             boolean fromLatest,
-            IntPredicate tagFilter,
+            LeaseFilter tagFilter,
             boolean ordered,
             boolean withRetries,
             long deadlineMs,

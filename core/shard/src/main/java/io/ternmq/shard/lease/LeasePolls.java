@@ -85,8 +85,9 @@ final class LeasePolls {
 
     private static int serve(TopicLeases topic, Consumer<Command> executor) {
         topic.clearSignal();
-        if (topic.usesLanes()) {
-            return serveByLane(topic, executor);
+        LeasePoll first = topic.waiting().peek();
+        if (topic.usesLanes() || (first != null && first.request().tagFilter().differsInGroup())) {
+            return serveByAudience(topic, executor);
         }
         int count = topic.waiting().size();
         for (int left = count; left > 0; left--) {
@@ -99,19 +100,20 @@ final class LeasePolls {
         return count;
     }
 
-    private static int serveByLane(TopicLeases topic, Consumer<Command> executor) {
-        Set<String> served = new HashSet<>();
+    private static int serveByAudience(TopicLeases topic, Consumer<Command> executor) {
+        Set<List<String>> served = new HashSet<>();
         int count = topic.waiting().size();
         for (int left = count; left > 0; left--) {
             LeasePoll wait = topic.waiting().remove();
-            String lane = wait.request().member().lane();
-            if (served.contains(lane)) {
-                topic.waiting().add(wait); // another request of this lane already found nothing
+            List<String> audience = List.of(
+                    wait.request().member().lane(), wait.request().tagFilter().expression());
+            if (served.contains(audience)) {
+                topic.waiting().add(wait); // another request with this lane and filter already found nothing
                 continue;
             }
             executor.accept(wait);
             if (foundNothingInAnyQueue(wait)) {
-                served.add(lane);
+                served.add(audience);
             }
         }
         return count;

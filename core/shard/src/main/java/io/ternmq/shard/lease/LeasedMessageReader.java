@@ -10,6 +10,7 @@ import io.ternmq.protocol.batch.StoredBatch;
 import io.ternmq.protocol.filter.RecordFilter;
 import io.ternmq.protocol.message.DeltaRecord;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.OrderingKey;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.protocol.naming.Names;
@@ -17,6 +18,8 @@ import io.ternmq.protocol.receive.LeaseExpiry;
 import io.ternmq.protocol.receive.LeasedMessageSink;
 import io.ternmq.shard.command.DeletedTopics;
 import io.ternmq.shard.retry.EarlierAttempts;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +41,9 @@ public final class LeasedMessageReader implements RecordSink {
 
     private final MessageRecord record = new MessageRecord();
     private @Nullable Predicate<MessageRecord> permitted;
+    private final Set<String> declinedKeys = new HashSet<>();
+    private @Nullable RecordFilter forOthers;
+    private boolean isOrdered;
     private int next;
     private int runEnd;
     /** Whether the other messages of the last message's batch need no inspection. */
@@ -71,6 +77,12 @@ public final class LeasedMessageReader implements RecordSink {
     /** Withholds the messages that fail the check; null for none. Call before {@link #read}. */
     public void restrictTo(@Nullable Predicate<MessageRecord> check) {
         permitted = check;
+    }
+
+    /** Declines the matching messages. In an ordered delivery, the later messages of their keys are not sent either. */
+    public void decline(@Nullable RecordFilter newForOthers, boolean newIsOrdered) {
+        forOthers = newForOthers;
+        isOrdered = newIsOrdered;
     }
 
     /** @param minOffset the queue's first retained offset */
@@ -116,7 +128,12 @@ public final class LeasedMessageReader implements RecordSink {
 
     @Override
     public boolean takesBatches() {
-        return sink.takesBatches() && permitted == null && !readsRetries && !isOfRetryTopic && wanted.matcher() == null;
+        return sink.takesBatches()
+                && permitted == null
+                && !readsRetries
+                && !isOfRetryTopic
+                && wanted.matcher() == null
+                && forOthers == null;
     }
 
     @Override
@@ -196,7 +213,11 @@ public final class LeasedMessageReader implements RecordSink {
                 deliveryPlan.exhausted().addLong(offsets[next]);
                 return true;
             }
-        } else if (wanted.matcher() != null && !wanted.matcher().matches(message.buffer(), index, length)) {
+        }
+        if (forOthers != null && leavesToOthers(message, forOthers.matches(message.buffer(), index, length))) {
+            return true;
+        }
+        if (!isOfRetryTopic && wanted.matcher() != null && !wanted.matcher().matches(message.buffer(), index, length)) {
             deliveryPlan.skipped().addLong(offsets[next]);
             return true;
         }
@@ -207,6 +228,7 @@ public final class LeasedMessageReader implements RecordSink {
                 && !readsRetries
                 && !isOfRetryTopic
                 && wanted.matcher() == null
+                && forOthers == null
                 && message.reconsumeTimes() == 0;
         return switch (sink.accept(message, entry(index, length, reconsumeTimes))) {
             case TAKEN -> {
@@ -220,6 +242,20 @@ public final class LeasedMessageReader implements RecordSink {
             case UNFIT -> true;
             case FULL -> false;
         };
+    }
+
+    private boolean leavesToOthers(MessageRecord message, boolean isForOthers) {
+        String key = isOrdered ? OrderingKey.of(message) : "";
+        if (isForOthers) {
+            declinedKeys.add(key);
+            deliveryPlan.declined().addLong(offsets[next]);
+            return true;
+        }
+        if (isOrdered && declinedKeys.contains(key)) {
+            deliveryPlan.overflow().addLong(offsets[next]);
+            return true;
+        }
+        return false;
     }
 
     private LeasedMessageSink.Entry entry(int index, int length, int reconsumeTimes) {

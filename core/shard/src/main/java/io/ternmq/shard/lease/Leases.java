@@ -2,6 +2,7 @@ package io.ternmq.shard.lease;
 
 import io.ternmq.log.CommitLog;
 import io.ternmq.protocol.member.Connection;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.Unfinished;
 import io.ternmq.protocol.receive.ChangedLease;
 import io.ternmq.protocol.receive.LeaseHandle;
@@ -183,6 +184,11 @@ public final class Leases {
         return StateCommand.write(
                 outcome,
                 d -> settle(handle, d, (queue, messageLease) -> queue.reserveForTopic(messageLease, topic, d.nowMs())));
+    }
+
+    /** Leaves leased messages to members with another filter. This delivery does not count as an attempt. */
+    public Command decline(LeaseHandle handle, Declined filter, Outcome<LeaseStatus> outcome) {
+        return StateCommand.write(outcome, d -> settle(handle, d, (queue, lease) -> queue.decline(lease, filter)));
     }
 
     /** Dead-letters leased messages without counting this delivery as an attempt. */
@@ -492,6 +498,14 @@ public final class Leases {
     @Nullable
     TopicLeases topic(String group, String topic) {
         return topics.get(group, topic);
+    }
+
+    List<TopicLeases> sharingKeys(TopicLeases topic) {
+        if (Names.isRetryTopic(topic.name())) {
+            return topics.ofGroup(topic.group()).filter(other -> other != topic).toList();
+        }
+        TopicLeases retries = topics.get(topic.group(), Names.retryTopic(topic.group()));
+        return retries == null ? List.of() : List.of(retries);
     }
 
     Deadlines deadlines() {

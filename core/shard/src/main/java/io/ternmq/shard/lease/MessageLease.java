@@ -3,6 +3,8 @@ package io.ternmq.shard.lease;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.shard.delivery.Deadlines;
 import io.ternmq.shard.record.InFlightMessage;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The state of an in-flight message: delivered to a group and not yet acknowledged. Shard thread only. */
@@ -61,6 +63,10 @@ final class MessageLease implements Deadlines.Timed {
     private long renewedMs;
     private long renewUntilMs;
     private String failure = "";
+    private boolean hasWaitedForKey;
+
+    /** The leases of other queues that wait for this one's next change of state. */
+    private @Nullable List<MessageLease> blocked;
 
     MessageLease(QueueLeases queue, long offset) {
         this.queue = queue;
@@ -119,6 +125,7 @@ final class MessageLease implements Deadlines.Timed {
     void deliver(
             long newPopTimeMs, long newDeadlineMs, @Nullable LaneMembership membership, @Nullable HostAddress address) {
         attempts++;
+        hasWaitedForKey = false;
         isWithConsumer = true;
         restored = false;
         renewal = null;
@@ -197,6 +204,7 @@ final class MessageLease implements Deadlines.Timed {
         deadlines.cancel(timerId);
         timerId = Deadlines.NONE;
         state = newState;
+        unblock();
     }
 
     /** Reverts a delivery that never reached the consumer, so that it does not count as an attempt. */
@@ -239,6 +247,33 @@ final class MessageLease implements Deadlines.Timed {
     /** Returns whether the message could be delivered if it were the first of its ordering key. */
     boolean isVisible() {
         return state == State.READY || state == State.BLOCKED;
+    }
+
+    boolean isWithConsumer() {
+        return isWithConsumer && (state == State.HELD || state == State.DELAYED);
+    }
+
+    /** Returns whether the lease has been {@linkplain #block blocked} since its last delivery. */
+    boolean hasWaitedForKey() {
+        return hasWaitedForKey;
+    }
+
+    /** Blocks a lease of another queue until this one changes its state. */
+    void block(MessageLease other) {
+        other.moveTo(State.BLOCKED, queue.topic().deadlines());
+        other.hasWaitedForKey = true;
+        blocked = blocked == null ? new ArrayList<>(1) : blocked;
+        blocked.add(other);
+    }
+
+    private void unblock() {
+        List<MessageLease> waiting = blocked;
+        if (waiting != null) {
+            blocked = null;
+            waiting.stream()
+                    .filter(other -> other.state == State.BLOCKED)
+                    .forEach(other -> other.queue.makeReady(other));
+        }
     }
 
     /** Returns whether a consumer appears to be processing the message. */
@@ -346,6 +381,7 @@ final class MessageLease implements Deadlines.Timed {
     private void enter(State newState, long newDeadlineMs, Deadlines deadlines) {
         deadlines.cancel(timerId);
         state = newState;
+        unblock();
         deadlineMs = newDeadlineMs;
         timerId = deadlines.schedule(this, newDeadlineMs);
         dirty = true;

@@ -74,7 +74,10 @@ final class MessageSelector {
         if (requestCounter == 0) {
             chooseRetries(batch, command, decision);
         }
-        choose(batch, command.request(), topic, decision);
+        // An ordered delivery never mixes retries with other messages, which may have the same keys.
+        if (!command.request().ordered() || batch.isEmpty() || !released.isEmpty()) {
+            choose(batch, command.request(), topic, decision);
+        }
         chooseRetries(batch, command, decision);
         command.searched(batch.isComplete());
         if (!batch.isComplete()) {
@@ -131,7 +134,7 @@ final class MessageSelector {
     }
 
     private void chooseRetries(DeliveryBatch batch, AcquireLeases command, Decision decision) {
-        if (command.request().ordered() ? !batch.acceptsKey() : batch.isFull()) {
+        if (command.request().ordered() ? !batch.isEmpty() : batch.isFull()) {
             return;
         }
         TopicLeases retries = retries(command.request(), decision);
@@ -148,13 +151,27 @@ final class MessageSelector {
     }
 
     private Search search(LeasePoll.Request request, IntPredicate tagFilter, Decision decision) {
-        return new Search(request.topic(), request.member().lane(), tagFilter, sources, null, decision.nowMs());
+        return new Search(
+                request.topic(),
+                request.member().lane(),
+                tagFilter,
+                request.tagFilter().expression(),
+                sources,
+                null,
+                decision.nowMs());
     }
 
     /** Returns the search in the requested topic. Call after {@link #queues}, which gives a new group its offsets. */
     private Search search(LeasePoll.Request request, IntPredicate tagFilter, TopicLeases topic, Decision decision) {
         OrderBarrier barrier = request.ordered() ? barriers.closed(topic, decision) : null;
-        return new Search(request.topic(), request.member().lane(), tagFilter, sources, barrier, decision.nowMs());
+        return new Search(
+                request.topic(),
+                request.member().lane(),
+                tagFilter,
+                request.tagFilter().expression(),
+                sources,
+                barrier,
+                decision.nowMs());
     }
 
     /** Returns the state of the group's retry topic if the request includes retries, otherwise null. */

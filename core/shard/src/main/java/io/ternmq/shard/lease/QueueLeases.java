@@ -405,6 +405,13 @@ final class QueueLeases implements LeasedQueue {
         }
     }
 
+    void decline(MessageLease messageLease, Declined filter) {
+        if (messageLease.state() == MessageLease.State.HELD) {
+            audiences.assign(messageLease, messageLease.audience().without(filter));
+            revertAndRelease(messageLease);
+        }
+    }
+
     /**
      * Schedules a retry. With a long delay the message waits on disk, unless that would break its ordering or lose its
      * priority.

@@ -1,6 +1,7 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.log.index.IndexEntries;
+import io.ternmq.protocol.naming.Names;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntPredicate;
@@ -153,10 +154,11 @@ final class QueueSelection {
         KeyChains chains = known == null ? queue.beginOrder(search.routing()) : known;
         boolean isRefilled = parking.refill(search);
         boolean isRead = !usesLanes() || audiences.readAll(search.routing());
+        List<TopicLeases> sharingKeys = queue.topic().sharingKeys();
         int admissions = 0;
         int admissionsMax = ADMISSIONS_MAX + batch.lookAhead() / RoutingReader.COUNT_MAX;
         while (admissions <= admissionsMax) {
-            MessageLease first = firstOfItsKey(chains, search);
+            MessageLease first = firstOfItsKey(chains, sharingKeys, search);
             if (first == null) {
                 int admitted = admit(batch.lookAhead(), search);
                 // Selected messages still look undelivered, and must not be parked.
@@ -215,6 +217,9 @@ final class QueueSelection {
                     || !isFree
                     || search.isHeld(messageLease)
                     || !audiences.isFor(audiences.read(messageLease, search.routing()), search)) {
+                if (messageLease.state() == MessageLease.State.READY) {
+                    ready.add(messageLease);
+                }
                 break;
             }
             if (!chooseIfPresent(messageLease, batch, search)) {
@@ -233,15 +238,38 @@ final class QueueSelection {
         return count;
     }
 
-    private @Nullable MessageLease firstOfItsKey(KeyChains chains, Search search) {
+    private @Nullable MessageLease firstOfItsKey(KeyChains chains, List<TopicLeases> sharingKeys, Search search) {
         for (MessageLease messageLease = poll(search); messageLease != null; messageLease = poll(search)) {
             if (!chains.isFirst(messageLease)) {
                 messageLease.moveTo(MessageLease.State.BLOCKED, queue.topic().deadlines());
-            } else if (!search.hold(messageLease)) {
+            } else if (!search.hold(messageLease) && !waitsForKey(messageLease, sharingKeys, search)) {
                 return messageLease;
             }
         }
         return null;
+    }
+
+    /**
+     * Blocks a message while its key is in use across the retry topic, where a retried dead letter has a chain of its own.
+     * The retry goes first, so that a busy key cannot starve it.
+     */
+    private static boolean waitsForKey(MessageLease messageLease, List<TopicLeases> sharingKeys, Search search) {
+        for (TopicLeases topic : sharingKeys) {
+            for (QueueLeases other : topic.queues()) {
+                KeyChains chains = other.chains();
+                MessageLease first =
+                        chains == null ? null : chains.of(messageLease).peekFirst();
+                if (first != null
+                        && (first.isWithConsumer()
+                                || (first.hasWaitedForKey()
+                                        && Names.isRetryTopic(topic.name())
+                                        && other.selection().audiences.isFor(first.audience(), search)))) {
+                    first.block(messageLease);
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private @Nullable MessageLease poll(Search search) {

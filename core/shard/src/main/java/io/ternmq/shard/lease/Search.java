@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param lane the requester's canary lane; empty if it has none
  * @param tagFilter the requester's tag filter; a message that is meant for the requester but fails the filter counts
  *     as acknowledged
+ * @param expression see {@link LeaseFilter#expression}
  * @param barrier holds an ordered request's messages after a change of the partition count; null if none has to wait
  * @param nowMs the shard time
  */
@@ -19,6 +20,7 @@ record Search(
         String topic,
         String lane,
         IntPredicate tagFilter,
+        String expression,
         Sources sources,
         @Nullable OrderBarrier barrier,
         long nowMs) {

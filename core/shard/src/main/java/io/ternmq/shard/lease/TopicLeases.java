@@ -141,7 +141,7 @@ final class TopicLeases {
         return waiting;
     }
 
-    /** Schedules a recheck, because a queue is owned by a pull consumer. */
+    /** Schedules a recheck, because messages are left to a pull consumer or to a member with another filter. */
     void scheduleRecheck(long nowMs) {
         if (recheckTimer == Deadlines.NONE) {
             recheckTimer = deadlines().schedule(this::recheck, nowMs + RECHECK_MS);
@@ -192,5 +192,10 @@ final class TopicLeases {
     /** Schedules the message's move to the dead-letter or retry topic. */
     void failed(MessageLease messageLease) {
         leases.failed(messageLease);
+    }
+
+    /** Returns the group's other topics that can hold messages with this one's ordering keys. */
+    List<TopicLeases> sharingKeys() {
+        return leases.sharingKeys(this);
     }
 }

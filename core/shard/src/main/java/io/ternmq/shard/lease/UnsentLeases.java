@@ -69,6 +69,12 @@ public final class UnsentLeases {
         }
     }
 
+    /** Leaves the messages that only other members want to those members. */
+    public void decline(DeliveryPlan deliveryPlan, Declined filter) {
+        submit.accept(leases.decline(
+                handle(deliveryPlan.leased(), deliveryPlan.declined().toLongArray()), filter, Outcome.ignored()));
+    }
+
     private void release(LeasedMessages leased, LongArrayList offsets) {
         if (!offsets.isEmpty()) {
             submit.accept(leases.revertDelivery(handle(leased, offsets.toLongArray()), 0, Outcome.ignored()));

@@ -13,6 +13,7 @@ import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.PushResponse;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
+import io.ternmq.engine.CallsInFlight;
 import io.ternmq.engine.Futures;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.protocol.remoting.HostPort;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -50,6 +52,9 @@ public final class ClientRegistration implements ConnectionListener {
     /** How often a producer tries to find all brokers again. After that, the periodic heartbeat continues the search. */
     private static final int RENEWALS_MAX = 60;
 
+    /** How long joining and closing wait for slow brokers. */
+    private static final long STRAGGLERS_MS = 2_000;
+
     private final String clientId;
     private final Heartbeat.Scheduler scheduler;
     private final AtomicBoolean isRenewing = new AtomicBoolean();
@@ -65,6 +70,7 @@ public final class ClientRegistration implements ConnectionListener {
     private final Map<String, CompletableFuture<Void>> registrations = new ConcurrentHashMap<>();
 
     private final AtomicLong version = new AtomicLong();
+    private final CallsInFlight departures = new CallsInFlight();
 
     public record Parts(
             String clientId, Connections connections, RouteCache routes, EpochClock clock, long timeoutMs) {}
@@ -104,7 +110,7 @@ public final class ClientRegistration implements ConnectionListener {
         if (known != null) {
             return known;
         }
-        CompletableFuture<Void> unused = register(Stream.of(RouteCache.TEMPLATE_TOPIC))
+        CompletableFuture<Void> unused = register(Stream.of(RouteCache.TEMPLATE_TOPIC), 0)
                 .whenComplete((sent, failure) -> {
                     if (failure == null) {
                         mine.complete(null);
@@ -132,7 +138,10 @@ public final class ClientRegistration implements ConnectionListener {
         });
         version.set(Math.max(version.get() + 1, clock.time()));
         Membership membership = new Membership(group, member);
-        return register(Stream.concat(options.topics().keySet().stream(), Stream.of(RouteCache.TEMPLATE_TOPIC)))
+        // A broker that does not know this member yet skips the messages that only its filter matches.
+        return register(
+                        Stream.concat(options.topics().keySet().stream(), Stream.of(RouteCache.TEMPLATE_TOPIC)),
+                        STRAGGLERS_MS)
                 .thenCompose(sent -> checkFilters(options))
                 .thenCompose(valid -> refreshMembers(group))
                 .handle((sent, failure) -> {
@@ -187,9 +196,15 @@ public final class ClientRegistration implements ConnectionListener {
             }
             JoinedGroup rest = groups.compute(group.name(), (name, known) -> group.removeLast(member) ? null : known);
             if (rest != null) {
+                if (!rest.mergedOptions()
+                        .map(MemberOptions::topics)
+                        .equals(Optional.of(member.options().topics()))) {
+                    heartbeatAll();
+                }
                 return leaveLane();
             }
             CompletableFuture<Void> sent = unregister("consumerGroup", group.name());
+            departures.add(sent);
             if (groups.containsKey(group.name())) {
                 // A local member joined concurrently, and the unregister request may have removed it. Register it
                 // again.
@@ -210,8 +225,14 @@ public final class ClientRegistration implements ConnectionListener {
         }
     }
 
-    /** Leaves all producer groups. */
+    /**
+     * Leaves all producer groups. First waits for the consumers that are leaving: until a broker has confirmed that, their
+     * long polls can still bring messages, which must be released.
+     */
     public void close() {
+        if (!connections.inEventLoop()) {
+            departures.ended(STRAGGLERS_MS).join();
+        }
         for (String group : Set.copyOf(producerGroups)) {
             producerGroups.remove(group);
             registrations.remove(group);
@@ -242,9 +263,9 @@ public final class ClientRegistration implements ConnectionListener {
      * Resolves the topics' routes and registers with their brokers. The periodic heartbeat is started first, so that a
      * failed registration is retried by the next heartbeat.
      */
-    private CompletableFuture<Void> register(Stream<String> topics) {
+    private CompletableFuture<Void> register(Stream<String> topics, long stragglersMs) {
         heartbeat.start();
-        return Futures.all(topics.map(routeCache::route)).thenCompose(known -> heartbeatAny());
+        return Futures.all(topics.map(routeCache::route)).thenCompose(known -> heartbeatAny(stragglersMs));
     }
 
     /**
@@ -311,8 +332,8 @@ public final class ClientRegistration implements ConnectionListener {
         }
     }
 
-    /** Sends a heartbeat to all brokers and completes on the first success. */
-    private CompletableFuture<Void> heartbeatAny() {
+    /** Sends a heartbeat to all brokers and completes at most so long after the first success. */
+    private CompletableFuture<Void> heartbeatAny(long stragglersMs) {
         List<CompletableFuture<Void>> sent = routeCache.brokers().stream()
                 .map(connections::to)
                 .map(this::sendHeartbeat)
@@ -324,7 +345,7 @@ public final class ClientRegistration implements ConnectionListener {
             }
         });
         sent.forEach(one -> completeWith(one, result));
-        return result;
+        return stragglersMs == 0 ? result : result.thenCompose(first -> Futures.ended(sent, stragglersMs));
     }
 
     private static TernMQException joinFailure(@Nullable Throwable failure) {

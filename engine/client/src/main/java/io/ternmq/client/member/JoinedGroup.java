@@ -88,7 +88,8 @@ final class JoinedGroup {
         }
         Map<String, Filter> topics = new TreeMap<>();
         for (Joined member : members) {
-            topics.putAll(member.options().topics());
+            // The filter outside canary lanes wins, because the broker compares it with those of other clients.
+            member.options().topics().forEach(member.options().lane().isEmpty() ? topics::put : topics::putIfAbsent);
         }
         MemberOptions first = members.get(0).options();
         return Optional.of(new MemberOptions(name, first.mode(), topics, first.ordered(), first.lane(), first.start()));

@@ -4,6 +4,7 @@ import io.ternmq.Partition;
 import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.WireErrors;
+import io.ternmq.engine.Futures;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.Outcomes;
 import io.ternmq.protocol.partition.EpochHistory;
@@ -11,6 +12,7 @@ import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.runtime.message.EpochMillis;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +60,34 @@ public final class OffsetClient {
                     case ResponseCode.QUERY_NOT_FOUND -> OptionalLong.empty();
                     default -> throw WireErrors.rejected(what, response);
                 }));
+    }
+
+    /**
+     * See {@link io.ternmq.engine.Engine#startedBeforeTopic}. Other servers ignore the field. One broker suffices to record
+     * the start, so the query needs all brokers of the topic.
+     */
+    public CompletableFuture<Boolean> startedBeforeTopic(String group, String topic, List<Partition> partitions) {
+        String what = "start " + group + " in " + topic;
+        boolean isMissing = partitions.isEmpty();
+        List<CompletableFuture<Boolean>> responses = (isMissing
+                        ? routes.brokerNames().stream()
+                        : partitions.stream().map(Partition::broker).distinct())
+                .map(broker -> call(RequestCode.QUERY_CONSUMER_OFFSET, new Partition(topic, broker, 0))
+                        .field("consumerGroup", group)
+                        .field("topicMissing", isMissing)
+                        .to(routes.connection(broker), response -> switch (response.code()) {
+                            case ResponseCode.SUCCESS -> response.getInt("startedBefore", 0) == 1;
+                            case ResponseCode.QUERY_NOT_FOUND,
+                                    ResponseCode.TOPIC_NOT_EXIST,
+                                    ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST -> false;
+                            default -> throw WireErrors.rejected(what, response);
+                        }))
+                .toList();
+        return Futures.all(responses)
+                .handle((all, failure) -> responses.stream()
+                                .filter(each -> !each.isCompletedExceptionally())
+                                .anyMatch(CompletableFuture::join)
+                        || responses.stream().anyMatch(CompletableFuture::join));
     }
 
     /** Returns the group's unacknowledged messages, or {@code estimate} if the server knows only committed offsets. */

@@ -126,7 +126,7 @@ public final class Connections implements AutoCloseable {
         return transport.group().shutdownGracefully(QUIET_MS, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
-    private boolean inEventLoop() {
+    public boolean inEventLoop() {
         for (EventExecutor loop : transport.group()) {
             if (loop.inEventLoop()) {
                 return true;

@@ -55,6 +55,9 @@ final class GroupTopic {
     private final Deque<PendingReceive> pendingReceives = new ArrayDeque<>();
     private volatile Group group;
     private int members;
+    private boolean isFiltered;
+    private List<String> otherFilters = List.of();
+    private Predicate<MessageRow> wantedElsewhere = row -> false;
     private int turn;
     private int priorityTurns;
     private long receives;
@@ -122,8 +125,25 @@ final class GroupTopic {
         return topic;
     }
 
-    synchronized void joined() {
+    synchronized void joined(String filter) {
         members++;
+        isFiltered |= !FilterText.matchesAll(filter);
+    }
+
+    /** Returns whether a member may skip messages. */
+    synchronized boolean isFiltered() {
+        return isFiltered;
+    }
+
+    /** @param filters of the members in other processes, as {@link FilterText} */
+    synchronized void setOtherFilters(List<String> filters) {
+        if (isFiltered && !filters.equals(otherFilters)) {
+            otherFilters = filters;
+            wantedElsewhere = filters.stream()
+                    .map(FilterText::compile)
+                    .reduce(row -> false, Predicate::or)
+                    .and(row -> row.isFor(group.name()));
+        }
     }
 
     /** Returns whether the last member has left. */
@@ -272,9 +292,13 @@ final class GroupTopic {
         return revoked;
     }
 
-    /** Returns the final checkpoint of a partition; null if it is no longer owned. */
-    synchronized @Nullable ClaimCheckpoint finalCheckpoint(int part) {
+    /**
+     * Drops a partition and returns its final checkpoint, in one step so that no settlement falls in between. Returns null
+     * if it is no longer owned.
+     */
+    synchronized @Nullable ClaimCheckpoint giveUp(int part) {
         OwnedPartition partition = owned.get(part);
+        lost(part);
         return partition == null ? null : partition.cursor.finalCheckpoint().checkpoint();
     }
 
@@ -321,6 +345,7 @@ final class GroupTopic {
                     ++receives, isPriorityTurn(), request, wanted, ordered, new CompletableFuture<>());
             isFirst = pendingReceives.isEmpty();
             pendingReceives.add(receive);
+            lastReceiveMs = context.time().nowMs(); // a short wait may end before the fetch begins
         }
         serve();
         if (receive.result().isDone()) {
@@ -445,6 +470,7 @@ final class GroupTopic {
             int left = receive.request().countMax() - messages.size();
             JdbcPartition part = each.part();
             each.cursor.dropBefore(part.begin(), nowMs);
+            each.cursor.setWantedElsewhere(wantedElsewhere);
             long nextBefore = each.cursor.next();
             KeySelection keys =
                     receive.ordered() ? new KeySelection(receive.request().perKeyMax()) : null;
@@ -574,6 +600,11 @@ final class GroupTopic {
             context.tail().resume();
         }
         return windows;
+    }
+
+    /** Looks up what former owners have settled, so that their keys and retries need not wait for the leases to end. */
+    synchronized void applyLateAcks() {
+        owned.values().forEach(lookups::findLateAcks);
     }
 
     /** Runs an action on each owned partition while holding the lock. */

@@ -136,6 +136,11 @@ final class JdbcMember implements GroupMember {
     }
 
     @Override
+    public void setPaused(boolean isPaused) {
+        assignor.setPaused(name, isPaused);
+    }
+
+    @Override
     public boolean ordersByKey() {
         return true;
     }

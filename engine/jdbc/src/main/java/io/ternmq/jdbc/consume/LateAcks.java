@@ -33,10 +33,12 @@ record LateAcks(Dialect dialect) {
 
     /** Stores the outcome of a message, replacing any outcome already stored for that message. */
     void put(Connection connection, int group, int part, long pos, LateAck ack) throws SQLException {
-        dialect.update(
-                connection, "DELETE FROM tern_answered WHERE grp = ? AND part = ? AND pos = ?", group, part, pos);
+        // Never deleted in between: the owner would take a missing row for an expired lease.
         String insert = "INSERT INTO tern_answered (grp, part, pos, until, attempt) VALUES (?, ?, ?, ?, ?)";
-        dialect.insertIfAbsent(connection, insert, group, part, pos, ack.untilMs(), ack.attempt());
+        String update = "UPDATE tern_answered SET until = ?, attempt = ? WHERE grp = ? AND part = ? AND pos = ?";
+        if (!dialect.insertIfAbsent(connection, insert, group, part, pos, ack.untilMs(), ack.attempt())) {
+            dialect.update(connection, update, ack.untilMs(), ack.attempt(), group, part, pos);
+        }
     }
 
     /** Returns the stored outcomes from the first to the last of the given offsets, which must be sorted. */
@@ -87,6 +89,17 @@ record LateAcks(Dialect dialect) {
                 .filter(pos -> pos >= committed
                         && stored.getOrDefault(pos, new LateAck(0, 0)).untilMs() != ACKED)
                 .findFirst();
+    }
+
+    /** Deletes a release before it is applied. The next delivery has the same count, and would seem released too. */
+    boolean takeRelease(Connection connection, int group, int part, long pos) throws SQLException {
+        return dialect.update(
+                        connection,
+                        "DELETE FROM tern_answered WHERE grp = ? AND part = ? AND pos = ? AND until = 0",
+                        group,
+                        part,
+                        pos)
+                == 1;
     }
 
     /** Deletes the outcomes of messages before the committed offset. */

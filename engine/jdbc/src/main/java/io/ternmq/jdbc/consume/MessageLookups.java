@@ -45,8 +45,9 @@ final class MessageLookups {
             for (long pos : positions) {
                 rows.put(pos, context.log().one(connection, part, pos));
             }
+            long readMs = context.time().nowMs(); // a lease that ends later may have been renewed since
             var lateAcks = context.lateAcks().find(connection, topic.group().id(), part.id(), positions);
-            return () -> positions.forEach(pos -> lookedUp(cursor, pos, rows.get(pos), lateAcks.get(pos)));
+            return () -> positions.forEach(pos -> lookedUp(cursor, pos, rows.get(pos), lateAcks.get(pos), readMs));
         });
     }
 
@@ -63,6 +64,30 @@ final class MessageLookups {
             return () -> {
                 cursor.refill(from, rows, partition.hasMemory());
                 topic.lanes().onChange(cursor.takeRoutingRequest());
+            };
+        });
+    }
+
+    /** Applies the stored outcomes of the messages that other processes hold, unless a lookup is running. */
+    void findLateAcks(OwnedPartition partition) {
+        PartitionCursor cursor = partition.cursor;
+        List<Long> positions = cursor.foreignInFlight(context.time().nowMs());
+        if (positions.isEmpty() || running.contains(cursor)) {
+            return;
+        }
+        run(partition, (connection, part) -> {
+            int group = topic.group().id();
+            var lateAcks = context.lateAcks().find(connection, group, part.id(), positions);
+            Map<Long, Integer> released = new HashMap<>();
+            for (var each : lateAcks.entrySet()) {
+                if (each.getValue().untilMs() == 0
+                        && context.lateAcks().takeRelease(connection, group, part.id(), each.getKey())) {
+                    released.put(each.getKey(), each.getValue().attempt());
+                }
+            }
+            return () -> {
+                lateAcks.forEach(cursor::apply);
+                released.forEach(cursor::applyRelease);
             };
         });
     }
@@ -102,7 +127,11 @@ final class MessageLookups {
     }
 
     private void lookedUp(
-            PartitionCursor cursor, long pos, @Nullable MessageRow row, LateAcks.@Nullable LateAck lateAck) {
+            PartitionCursor cursor,
+            long pos,
+            @Nullable MessageRow row,
+            LateAcks.@Nullable LateAck lateAck,
+            long readMs) {
         UnackedMessage message = cursor.unacked(pos);
         if (message == null) {
             return;
@@ -117,8 +146,8 @@ final class MessageLookups {
         }
         cursor.load(message, row);
         topic.lanes().onChange(cursor.takeRoutingRequest());
-        if (message.isForeign && message.dueMs <= context.time().nowMs()) {
-            if (lateAck != null && lateAck.untilMs() > context.time().nowMs()) {
+        if (message.isForeign && message.dueMs <= readMs) {
+            if (lateAck != null && lateAck.untilMs() > readMs) {
                 cursor.release(message, lateAck.untilMs(), lateAck.attempt());
             } else {
                 message.isForeign = false;

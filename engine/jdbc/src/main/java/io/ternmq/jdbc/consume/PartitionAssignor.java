@@ -154,7 +154,7 @@ final class PartitionAssignor {
             members.put(member.name(), new Member(member, events));
             groupTopic.forEach((topic, each) -> {
                 consumed.put(key(group.name(), topic), each);
-                each.joined();
+                each.joined(member.topics().getOrDefault(topic, ""));
             });
         }
         return session.submit("joining a group", connection -> rebalance(connection, Set.of(group.name())))
@@ -202,11 +202,22 @@ final class PartitionAssignor {
         }
     }
 
+    /** The next heartbeats move the partitions. */
+    void setPaused(String name, boolean isPaused) {
+        members.computeIfPresent(
+                name,
+                (key, member) -> new Member(
+                        member.joined().with(isPaused ? Processes.Status.PAUSED : Processes.Status.ACTIVE),
+                        member.events()));
+    }
+
     private void releaseAll(Connection connection, GroupTopic abandoned) throws SQLException {
         for (int part : abandoned.epochs().keySet()) {
             release(connection, abandoned, part);
         }
-        abandoned.revoked().keySet().forEach(abandoned::lost);
+        for (int part : abandoned.revoked().keySet()) {
+            release(connection, abandoned, part);
+        }
         abandoned.close();
     }
 
@@ -293,10 +304,12 @@ final class PartitionAssignor {
             String group = each.group().name();
             if (isWantedGroup.test(group)) {
                 followCatalog(connection, each);
+                each.setOtherFilters(processes.otherFilters(group, each.topic()));
                 if (balance(connection, each) && !closed && belowShare.add(group)) {
                     context.time().later(REBALANCE_RETRY, this::retryBelowShare);
                 }
                 each.lanes().onHeartbeat(processes.hasOpenLanes(group, each.topic()));
+                each.applyLateAcks();
                 each.serve(); // resume delivery, which is paused while heartbeats fail
             }
         }
@@ -357,8 +370,8 @@ final class PartitionAssignor {
         List<String> sharing = processes.sharing(groupTopic.group().name(), groupTopic.topic());
         int index = Math.max(0, sharing.indexOf(processes.id()));
         int count = Math.max(1, sharing.size());
-        boolean isOnlyInLanes = !sharing.isEmpty() && !sharing.contains(processes.id());
-        int share = isOnlyInLanes ? 0 : all.size() / count + (index < all.size() % count ? 1 : 0);
+        boolean isLeftOut = !sharing.isEmpty() && !sharing.contains(processes.id());
+        int share = isLeftOut ? 0 : all.size() / count + (index < all.size() % count ? 1 : 0);
         List<Integer> owned = List.copyOf(groupTopic.epochs().keySet());
         for (int i = share; i < owned.size(); i++) {
             revoke(groupTopic, owned.get(i));
@@ -472,12 +485,9 @@ final class PartitionAssignor {
     /** In-flight messages are checkpointed with their leases, so that the next owner does not redeliver them early. */
     private void release(Connection connection, GroupTopic groupTopic, int part) throws SQLException {
         dropDiverged(connection, groupTopic, List.of(part));
-        ClaimCheckpoint last = groupTopic.finalCheckpoint(part);
-        if (last != null) {
-            groupTopic.lost(part); // from here on, the partition's messages are acknowledged through the database
-            if (dialect.checkpoint(connection, List.of(last))[0]) {
-                rows.release(connection, last.group(), part, last.epoch());
-            }
+        ClaimCheckpoint last = groupTopic.giveUp(part);
+        if (last != null && dialect.checkpoint(connection, List.of(last))[0]) {
+            rows.release(connection, last.group(), part, last.epoch());
         }
     }
 
@@ -507,8 +517,15 @@ final class PartitionAssignor {
     }
 
     private void checkpoint(Connection connection, GroupTopic groupTopic) throws SQLException {
-        List<PartitionCursor.PendingCheckpoint> pending = groupTopic.pendingCheckpoints(pace.aheadMs());
+        // A filter may skip a message only if the other members' filters were read after it was fetched.
+        boolean isFiltered = groupTopic.isFiltered();
+        List<PartitionCursor.PendingCheckpoint> pending =
+                groupTopic.pendingCheckpoints(isFiltered ? 0 : pace.aheadMs());
         try {
+            if (isFiltered && !pending.isEmpty()) {
+                groupTopic.setOtherFilters(
+                        processes.otherFilters(connection, groupTopic.group().name(), groupTopic.topic()));
+            }
             dropDiverged(
                     connection,
                     groupTopic,

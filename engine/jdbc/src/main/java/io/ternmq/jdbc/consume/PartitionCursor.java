@@ -80,6 +80,7 @@ final class PartitionCursor {
     private boolean mayHoldUnfiltered;
     private OrderGate gate = OrderGate.OPEN;
     private int number;
+    private Predicate<MessageRow> wantedElsewhere = row -> false;
 
     record PendingCheckpoint(PartitionCursor cursor, ClaimCheckpoint checkpoint, long next, long limit) {}
 
@@ -156,6 +157,11 @@ final class PartitionCursor {
     void setGate(OrderGate newGate, int newNumber) {
         gate = newGate;
         number = newNumber;
+    }
+
+    /** Keeps the messages that other processes want in the window, for the partition's next owner. */
+    void setWantedElsewhere(Predicate<MessageRow> filter) {
+        wantedElsewhere = filter;
     }
 
     /** Returns whether an ordered consumer must wait for the earlier messages of this one's key in other partitions. */
@@ -256,9 +262,11 @@ final class PartitionCursor {
         mayHoldUnfiltered = false;
         for (Iterator<UnackedMessage> window = unacked.values().iterator(); window.hasNext(); ) {
             UnackedMessage each = window.next();
-            if (each.isUnfiltered && isFree(each, nowMs)) {
-                each.isUnfiltered = false;
-                if (!wanted.test(each.row)) {
+            if (each.isUnfiltered && isDue(each, nowMs)) {
+                boolean isWanted = wanted.test(each.row);
+                each.isForOthers = !isWanted && wantedElsewhere.test(each.row);
+                each.isUnfiltered = each.isForOthers;
+                if (!isWanted && !each.isForOthers) {
                     window.remove();
                     isChanged = true;
                 }
@@ -289,6 +297,10 @@ final class PartitionCursor {
     }
 
     private static boolean isFree(UnackedMessage message, long nowMs) {
+        return isDue(message, nowMs) && !message.isForOthers;
+    }
+
+    private static boolean isDue(UnackedMessage message, long nowMs) {
         return message.dueMs <= nowMs
                 && message.row != null
                 && !message.isForeign
@@ -343,11 +355,17 @@ final class PartitionCursor {
             return null;
         }
         // a message of a canary lane is filtered later, because the lane has its own filter
-        if (row.lane().isEmpty() && !wanted.test(row)) {
+        boolean isUnwanted = row.lane().isEmpty() && !wanted.test(row);
+        if (isUnwanted && !wantedElsewhere.test(row)) {
             return null;
         }
         UnackedMessage fresh = new UnackedMessage(row.pos(), 0, 0);
         load(fresh, row);
+        if (isUnwanted) {
+            fresh.isForOthers = true;
+            markUnfiltered(fresh);
+            release(fresh, 0, 0);
+        }
         unacked.put(fresh.pos, fresh);
         return fresh;
     }
@@ -361,7 +379,7 @@ final class PartitionCursor {
             isChanged = true;
             return;
         }
-        if (isFirstLoad && (!message.lane.isEmpty() || (message.isForeign && message.attempts == 0))) {
+        if (isFirstLoad && (!message.lane.isEmpty() || message.isForeign)) {
             markUnfiltered(message);
         }
         needsRouting |= message.route != UnackedMessage.Route.BASE;
@@ -593,6 +611,14 @@ final class PartitionCursor {
                 && ack.untilMs() > message.detachedMs
                 && ack.untilMs() != message.dueMs) {
             release(message, ack.untilMs(), ack.attempt());
+        }
+    }
+
+    /** Applies a former owner's release of a message whose handler never started. */
+    void applyRelease(long pos, int attempts) {
+        UnackedMessage message = unacked.get(pos);
+        if (message != null && message.isForeign && message.attempts == attempts + 1) {
+            release(message, 0, attempts);
         }
     }
 

@@ -32,6 +32,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class Processes {
 
+    /** How a member takes part. It is stored as a topic's first filter, which earlier versions overwrite with the second. */
+    enum Status {
+        /** Of an earlier version, which skips the messages that only other members want. */
+        LEGACY,
+        ACTIVE,
+        PAUSED
+    }
+
     private final Dialect dialect;
     private final DatabaseClock clock;
     private final String id;
@@ -54,7 +62,8 @@ final class Processes {
             String name,
             Map<String, String> topics,
             String lane,
-            boolean ordered) {
+            boolean ordered,
+            Status status) {
 
         static Registration of(MemberOptions options, String name) {
             Map<String, String> filters = new HashMap<>();
@@ -62,7 +71,17 @@ final class Processes {
             String lane =
                     options.mode() == MemberOptions.Mode.LEASED ? options.lane().orElse("") : "";
             return new Registration(
-                    options.group(), options.mode(), name, filters, lane, options.ordered() && !lane.isEmpty());
+                    options.group(),
+                    options.mode(),
+                    name,
+                    filters,
+                    lane,
+                    options.ordered() && !lane.isEmpty(),
+                    Status.ACTIVE);
+        }
+
+        Registration with(Status newStatus) {
+            return new Registration(group, mode, name, topics, lane, ordered, newStatus);
         }
 
         private static List<Registration> parseAll(String text) {
@@ -75,16 +94,20 @@ final class Processes {
         private static Registration parse(String line) {
             String[] words = line.split(" ", 4);
             Map<String, String> topics = new TreeMap<>();
+            Status status = Status.LEGACY;
             for (String topic : words[3].split(",", -1)) {
                 int equals = topic.indexOf('=');
-                topics.put(
+                String first = topics.put(
                         topic.substring(0, equals),
                         URLDecoder.decode(topic.substring(equals + 1), StandardCharsets.UTF_8));
+                if (first != null) {
+                    status = first.equals(Status.PAUSED.name()) ? Status.PAUSED : Status.ACTIVE;
+                }
             }
             String[] group = words[0].split("@", -1);
             String lane = group.length > 1 ? URLDecoder.decode(group[1], StandardCharsets.UTF_8) : "";
             return new Registration(
-                    group[0], MemberOptions.Mode.valueOf(words[1]), words[2], topics, lane, group.length > 2);
+                    group[0], MemberOptions.Mode.valueOf(words[1]), words[2], topics, lane, group.length > 2, status);
         }
 
         /**
@@ -100,6 +123,11 @@ final class Processes {
                     + ' '
                     + name
                     + ' '
+                    + topics.keySet().stream()
+                            .sorted()
+                            .limit(1)
+                            .map(topic -> topic + '=' + status + ',')
+                            .collect(Collectors.joining())
                     + new TreeMap<>(topics)
                             .entrySet().stream()
                                     .map(each -> each.getKey()
@@ -114,7 +142,7 @@ final class Processes {
 
         /**
          * Rejects two members whose filters differ, unless they are in different canary lanes or only one is in a lane.
-         * They would lose each other's messages, because a filtered-out message counts as consumed for the whole group.
+         * Only regular members in different processes of this version can leave messages to each other.
          *
          * @throws InvalidRequestException if the filters differ
          */
@@ -256,12 +284,53 @@ final class Processes {
 
     /**
      * Returns the processes that share a topic's partitions for a group, in the same order in every process. These are
-     * the processes that have regular members. If there are none, the processes with canary lane members are returned.
+     * the processes that have regular members, and paused ones only if all are. If there are none, the processes with
+     * canary lane members are returned.
+     *
+     * <p>Of different filters, the one that covers the others gets the partitions. Without such a filter they take turns.
      */
     List<String> sharing(String group, String topic) {
-        List<String> base =
-                having(each -> each.shares(group, topic) && each.lane().isEmpty());
-        return base.isEmpty() ? having(each -> each.shares(group, topic)) : base;
+        Predicate<Registration> regular =
+                each -> each.shares(group, topic) && each.lane().isEmpty();
+        Predicate<Registration> active = regular.and(each -> each.status() != Status.PAUSED);
+        List<String> filters = filters(alive, active, topic);
+        if (filters.isEmpty()) {
+            List<String> paused = having(regular);
+            return paused.isEmpty() ? having(each -> each.shares(group, topic)) : paused;
+        }
+        List<String> widest = filters.stream()
+                .filter(filter -> filters.stream()
+                        .noneMatch(other -> FilterText.covers(other, filter) && !FilterText.covers(filter, other)))
+                .toList();
+        String chosen = widest.get(Math.floorMod(clock.nowMs() / lease.toMillis(), widest.size()));
+        return having(active.and(each -> chosen.equals(each.topics().get(topic))));
+    }
+
+    /** Reads the different filters of a topic's regular members in the other processes. */
+    List<String> otherFilters(Connection connection, String group, String topic) throws SQLException {
+        return otherFilters(read(connection, nowMs -> {}), group, topic);
+    }
+
+    /** Like {@link #otherFilters(Connection, String, String)}, as of the last refresh. */
+    List<String> otherFilters(String group, String topic) {
+        return otherFilters(alive, group, topic);
+    }
+
+    private List<String> otherFilters(List<Row> rows, String group, String topic) {
+        return filters(
+                rows.stream().filter(row -> !row.id().equals(id)).toList(),
+                each -> each.shares(group, topic) && each.lane().isEmpty(),
+                topic);
+    }
+
+    private static List<String> filters(List<Row> rows, Predicate<Registration> member, String topic) {
+        return rows.stream()
+                .flatMap(row -> row.members().stream())
+                .filter(member)
+                .map(each -> each.topics().getOrDefault(topic, ""))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Returns whether a process had a member that leases the topic's messages for the group at the last refresh. */
@@ -277,7 +346,9 @@ final class Processes {
     }
 
     void requireSameFilters(Registration member) {
-        others().forEach(member::requireSameFilters);
+        others().filter(other ->
+                        other.status() == Status.LEGACY || !other.lane().isEmpty())
+                .forEach(member::requireSameFilters);
     }
 
     Set<String> othersIn(String group) {

@@ -57,6 +57,9 @@ final class UnackedMessage {
     /** Whether the message still has to pass the filter of the regular (non-canary) members. */
     boolean isUnfiltered;
 
+    /** Whether only the filter of another process matches the message. */
+    boolean isForOthers;
+
     private KeySelection.@Nullable Run run;
 
     /** Which consumers may receive a message. A message without a canary lane always goes to the regular consumers. */

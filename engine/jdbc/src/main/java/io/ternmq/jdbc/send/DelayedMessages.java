@@ -4,6 +4,7 @@ import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Reschedules pending delayed messages for operators. Thread-safe. */
@@ -13,6 +14,12 @@ public final class DelayedMessages {
      * The pseudo group id under which {@code tern_once} records the messages that were rescheduled to an earlier time.
      */
     private static final int ADVANCED_GROUP = -1;
+
+    /** The pseudo group id of the rows that lead from a rescheduled message's id and former due time to its key. */
+    private static final int MOVED_GROUP = -2;
+
+    /** The tolerated drift of the estimated database time, from reserving a recall handle until sending the message. */
+    private static final long CLOCK_DRIFT_MS = 5_000;
 
     private final Session session;
     private final Dialect dialect;
@@ -35,6 +42,7 @@ public final class DelayedMessages {
             if (dueMs < fromMs) {
                 markAdvanced(connection, seq);
             }
+            markMoved(connection, seq, formerTime(id, fromMs), Math.max(fromMs, dueMs));
             String update = "UPDATE tern_waiting SET due = ? WHERE seq = ? AND id = ? AND half IS NULL";
             return dialect.update(connection, update, dueMs, seq, id) == 1;
         });
@@ -48,6 +56,52 @@ public final class DelayedMessages {
     private void markAdvanced(Connection connection, long seq) throws SQLException {
         String insert = "INSERT INTO tern_once (grp, part, pos, since) VALUES (?, 0, ?, $now)";
         dialect.insertIfAbsent(connection, insert, ADVANCED_GROUP, seq);
+    }
+
+    /** @param untilMs retention keeps the message's marks at least until then */
+    private void markMoved(Connection connection, long seq, int formerTime, long untilMs) throws SQLException {
+        dialect.insertIfAbsent(
+                connection,
+                "INSERT INTO tern_once (grp, part, pos, since) VALUES (?, ?, ?, ?)",
+                MOVED_GROUP,
+                formerTime,
+                seq,
+                untilMs);
+        dialect.update(
+                connection,
+                "UPDATE tern_once SET since = GREATEST(since, ?) WHERE grp = ? AND pos = ?",
+                untilMs,
+                MOVED_GROUP,
+                seq);
+    }
+
+    /** Negative, so that it is no partition's id. */
+    private static int formerTime(String id, long dueMs) {
+        return (id + ' ' + dueMs / CLOCK_DRIFT_MS).hashCode() | Integer.MIN_VALUE;
+    }
+
+    /** Adds the row's key to a handle that was reserved before the send, if the message waits or was rescheduled. */
+    public JdbcRecallHandle locate(Connection connection, String topic, JdbcRecallHandle reserved) throws SQLException {
+        long dueMs = reserved.dueMs();
+        String id = reserved.id();
+        String waiting =
+                "SELECT w.seq FROM tern_waiting w WHERE w.due BETWEEN ? AND ? AND w.id = ? AND ? = (SELECT t.name"
+                        + " FROM tern_part p JOIN tern_topic t ON t.id = p.topic WHERE p.id = w.part) ORDER BY ABS(w.due - ?)";
+        Optional<Long> seq =
+                dialect.number(connection, waiting, dueMs - CLOCK_DRIFT_MS, dueMs + CLOCK_DRIFT_MS, id, topic, dueMs);
+        if (seq.isEmpty()) {
+            String moved = "SELECT o.pos FROM tern_once o LEFT JOIN tern_waiting w ON w.seq = o.pos"
+                    + " WHERE o.grp = ? AND o.part IN (?, ?, ?) AND (w.id = ? OR w.id IS NULL) ORDER BY w.id IS NULL";
+            seq = dialect.number(
+                    connection,
+                    moved,
+                    MOVED_GROUP,
+                    formerTime(id, dueMs - CLOCK_DRIFT_MS),
+                    formerTime(id, dueMs),
+                    formerTime(id, dueMs + CLOCK_DRIFT_MS),
+                    id);
+        }
+        return seq.map(found -> new JdbcRecallHandle(found, 0, -1, dueMs, id)).orElse(reserved);
     }
 
     /** For a message that is no longer pending, returns the earliest database time at which it may have been delivered. */

@@ -64,11 +64,13 @@ final class EngineSubscription implements Subscription {
     public void pause() {
         paused = true;
         topics.forEach(TopicConsumption::pause);
+        member.setPaused(true);
     }
 
     @Override
     public void resume() {
         paused = false;
+        member.setPaused(false);
         topics.forEach(TopicConsumption::resume);
     }
 

@@ -1,5 +1,6 @@
 package io.ternmq.runtime.consume;
 
+import io.ternmq.engine.CallsInFlight;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
@@ -13,10 +14,12 @@ final class HeldBatch {
     private final Engine engine;
     private final GroupMember member;
     private final List<HeldMessage> messages;
+    private final CallsInFlight settlements;
     private final long contentBytes;
     private final AtomicInteger openCount;
 
-    HeldBatch(Engine engine, GroupMember member, List<LeasedMessage> leases) {
+    HeldBatch(Engine engine, GroupMember member, List<LeasedMessage> leases, CallsInFlight settlements) {
+        this.settlements = settlements;
         this.engine = engine;
         this.member = member;
         messages = new ArrayList<>(leases.size());
@@ -39,6 +42,10 @@ final class HeldBatch {
 
     List<HeldMessage> messages() {
         return messages;
+    }
+
+    CallsInFlight settlements() {
+        return settlements;
     }
 
     long contentBytes() {

@@ -197,15 +197,16 @@ final class HeldMessage implements GroupMember.AckListener {
             last = lease;
             open = renewing;
         }
-        if (open == null) {
-            settle(last, outcome, action);
-        } else {
-            CompletableFuture<Void> unused = open.thenAccept(renewed -> settle(renewed, outcome, action));
-        }
+        batch.settlements()
+                .add(
+                        open == null
+                                ? settle(last, outcome, action)
+                                : open.thenCompose(renewed -> settle(renewed, outcome, action)));
     }
 
-    private void settle(LeasedMessage last, String outcome, Function<LeasedMessage, CompletableFuture<Void>> action) {
-        CompletableFuture<Void> unused = Futures.of(() -> action.apply(last)).whenComplete((nothing, failure) -> {
+    private CompletableFuture<Void> settle(
+            LeasedMessage last, String outcome, Function<LeasedMessage, CompletableFuture<Void>> action) {
+        return Futures.of(() -> action.apply(last)).whenComplete((nothing, failure) -> {
             if (failure != null) {
                 failed(outcome, action, Awaiting.cause(failure));
             }
@@ -226,7 +227,7 @@ final class HeldMessage implements GroupMember.AckListener {
                     outcome,
                     cause.toString());
         } else {
-            batch.engine().schedule(RETRY_DELAY, () -> settle(currentLease(), outcome, action));
+            batch.engine().schedule(RETRY_DELAY, () -> settle(outcome, action));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.runtime.consume;
 
+import io.ternmq.engine.CallsInFlight;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
@@ -44,6 +45,9 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
     /** How long a consumer that stops during a backlog waits for the responses that are on their way. */
     private static final Duration STOP_WAIT = Duration.ofSeconds(1);
 
+    /** How long a consumer that stops waits for its settlements. A dead letter takes several requests. */
+    private static final long SETTLE_WAIT_MS = 5_000;
+
     /**
      * The maximum renewal interval for a member of a canary lane. Renewals also show that the member is alive while
      * its handlers are slow.
@@ -65,6 +69,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
     private final OutageLog outageLog;
     private final int receiveMax;
     private final Duration leaseTime;
+    private final CallsInFlight settlements = new CallsInFlight();
     private final Set<HeldBatch> hold = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final List<CompletableFuture<List<LeasedMessage>>> receives = new ArrayList<>(RECEIVES_MAX);
@@ -145,7 +150,8 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
         }
         isolation.onStopping(this);
         release(workers.drain());
-        return stopped.whenComplete((nothing, failure) -> stopRenewing());
+        return stopped.whenComplete((nothing, failure) -> stopRenewing())
+                .thenCompose(nothing -> settlements.ended(SETTLE_WAIT_MS));
     }
 
     private void cancelReceive(boolean nowPaused) {
@@ -220,7 +226,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
         if (leases.isEmpty()) {
             ended(open, 0, 0);
         } else {
-            HeldBatch batch = new HeldBatch(engine, member, leases);
+            HeldBatch batch = new HeldBatch(engine, member, leases, settlements);
             hold.add(batch);
             ended(open, leases.size(), batch.contentBytes());
             dispatch(batch.messages());

@@ -270,6 +270,14 @@ public final class EscapingEngine implements Engine {
     }
 
     @Override
+    public CompletableFuture<Boolean> startedBeforeTopic(String group, String topic, List<Partition> partitions) {
+        return engine.startedBeforeTopic(
+                NameEscaping.escapeGroup(group),
+                escape(topic),
+                partitions.stream().map(Spelling::stored).toList());
+    }
+
+    @Override
     public int readAheadCount() {
         return engine.readAheadCount();
     }

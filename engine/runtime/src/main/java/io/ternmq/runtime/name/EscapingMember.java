@@ -65,6 +65,11 @@ record EscapingMember(GroupMember member, Spelling spelling) implements GroupMem
     }
 
     @Override
+    public void setPaused(boolean isPaused) {
+        member.setPaused(isPaused);
+    }
+
+    @Override
     public boolean releasesFreely() {
         return member.releasesFreely();
     }

@@ -7,6 +7,7 @@ import io.ternmq.engine.Futures;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.OffsetRange;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -51,6 +52,9 @@ public final class LatestStart {
                 .thenCompose(partitions -> EachPartition.query(
                         partitions, partition -> engine.range(partition).thenApply(OffsetRange::end)))
                 .thenCompose(ends -> hasCommitted(ends.keySet())
+                        .thenCompose(committed -> committed
+                                ? CompletableFuture.completedFuture(true)
+                                : engine.startedBeforeTopic(group, topic, List.copyOf(ends.keySet())))
                         .thenCompose(started -> started ? CompletableFuture.allOf() : skipExisting(ends)));
     }
 

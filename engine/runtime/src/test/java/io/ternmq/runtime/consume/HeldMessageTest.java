@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.ternmq.BusyException;
 import io.ternmq.ClosedException;
 import io.ternmq.Partition;
+import io.ternmq.engine.CallsInFlight;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
@@ -69,7 +70,10 @@ class HeldMessageTest {
             }
         };
 
-        new HeldBatch(engine, busyOnce, List.of(lease())).messages().get(0).ack();
+        new HeldBatch(engine, busyOnce, List.of(lease()), new CallsInFlight())
+                .messages()
+                .get(0)
+                .ack();
         engine.scheduled.remove().run();
 
         assertThat(answers).isEmpty();
@@ -85,15 +89,16 @@ class HeldMessageTest {
                 throw new ClosedException("closed");
             }
         };
-        HeldMessage held =
-                new HeldBatch(closed, member, List.of(lease())).messages().get(0);
+        HeldMessage held = new HeldBatch(closed, member, List.of(lease()), new CallsInFlight())
+                .messages()
+                .get(0);
 
         assertThatCode(() -> held.onAckFailed(new ClosedException("closed"))).doesNotThrowAnyException();
     }
 
     @Test
     void failedDeadLetterMoveIsRetriedWithTheCurrentHandle() {
-        HeldBatch batch = new HeldBatch(engine, member, List.of(lease()));
+        HeldBatch batch = new HeldBatch(engine, member, List.of(lease()), new CallsInFlight());
         batch.messages().get(0).deadLetter("why");
         engine.scheduled.remove().run();
         assertThat(buried).containsExactly("lease+", "lease++");

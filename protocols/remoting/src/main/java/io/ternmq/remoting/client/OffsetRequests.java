@@ -56,6 +56,17 @@ public final class OffsetRequests {
                             exchange.then(lag -> exchange.succeed("lag", lag)));
             return;
         }
+        if (request.get("topicMissing") != null) {
+            exchange.messaging()
+                    .startBeforeTopic(
+                            exchange.connection(),
+                            exchange.shard(),
+                            group,
+                            topic,
+                            request.getBoolean("topicMissing", false),
+                            exchange.then(started -> exchange.succeed("startedBefore", started ? 1 : 0)));
+            return;
+        }
         boolean startsAtZero = request.getBoolean("setZeroIfNotFound", true);
         Consumer<Long> callback = offset -> {
             if (offset != Messaging.NONE) {

@@ -1,0 +1,103 @@
+package io.ternmq.shard.timer;
+
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.message.KeyHash;
+import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.record.SettingDeleted;
+import io.ternmq.shard.record.SettingPut;
+import io.ternmq.shard.state.Settings;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Leads from a rescheduled timer's former due times, which its recall handles name, to its present one. The moves of one
+ * message id are a key-value entry of {@code FROM>TO} pairs, in a reserved namespace that earlier versions ignore.
+ */
+public final class MovedTimers {
+
+    /** The due time of a timer that was delivered at once. */
+    public static final long DELIVERED = 0;
+
+    private static final String NAMESPACE = "TERN_SCHEDULE_MOVED";
+    private static final int ENTRIES_MAX = 50_000;
+
+    /** The first move and the latest ones of a message id are kept. */
+    private static final int MOVES_MAX = 32;
+
+    /** How long an entry outlives its last due time. */
+    private static final long KEPT_MS = TimeUnit.DAYS.toMillis(1);
+
+    private static final int REMOVED_PER_MOVE = 16;
+
+    private MovedTimers() {}
+
+    /** Returns the key under which the timer waits now, or has fired. */
+    public static TimerKey resolve(TimerKey key, Function<SettingKey, @Nullable String> entries) {
+        return key.due(parse(entries.apply(entryKey(key))).getOrDefault(key.dueMs(), key.dueMs()));
+    }
+
+    /** Returns why no further move can be recorded, or null. */
+    static @Nullable String problem(Decision decision, TimerKey from) {
+        Settings settings = decision.state().settings();
+        if (settings.get(entryKey(from)) != null) {
+            return null;
+        }
+        if (find(decision, false).size() >= ENTRIES_MAX) {
+            return "rescheduled messages: " + ENTRIES_MAX
+                    + ", which is the limit; cancel the message and send it again";
+        }
+        return decision.memory().hasCapacity(MemoryUse.METADATA, settings.growthBytes(entryKey(from), ""))
+                ? settings.problem(entryKey(from), "")
+                : decision.memory().reportRejection(MemoryUse.METADATA);
+    }
+
+    static void record(Decision decision, TimerKey from, long toMs) {
+        find(decision, true).stream().limit(REMOVED_PER_MOVE).forEach(key -> decision.append(new SettingDeleted(key)));
+        Map<Long, Long> moves = parse(decision.state().settings().get(entryKey(from)));
+        moves.replaceAll((formerMs, dueMs) -> dueMs == from.dueMs() ? Long.valueOf(toMs) : dueMs);
+        moves.put(from.dueMs(), toMs);
+        moves.replace(toMs, toMs); // a timer waits there again, so no cycle can form
+        if (moves.size() > MOVES_MAX) {
+            moves.remove(List.copyOf(moves.keySet()).get(1));
+        }
+        decision.append(new SettingPut(
+                entryKey(from),
+                moves.entrySet().stream()
+                        .map(move -> move.getKey() + ">" + move.getValue())
+                        .collect(Collectors.joining(" "))));
+    }
+
+    private static List<SettingKey> find(Decision decision, boolean isExpired) {
+        List<SettingKey> found = new ArrayList<>();
+        long beforeMs = decision.nowMs() - KEPT_MS;
+        decision.state().settings().forEach((key, value) -> {
+            if (key.namespace().equals(NAMESPACE)
+                    && isExpired
+                            == parse(value).entrySet().stream()
+                                    .allMatch(move -> Math.max(move.getKey(), move.getValue()) < beforeMs)) {
+                found.add(key);
+            }
+        });
+        return found;
+    }
+
+    private static SettingKey entryKey(TimerKey key) {
+        return new SettingKey(NAMESPACE, Long.toHexString(KeyHash.of(key.topic(), key.uniqueKey())));
+    }
+
+    private static Map<Long, Long> parse(@Nullable String text) {
+        Map<Long, Long> moves = new LinkedHashMap<>();
+        for (String move : text == null ? new String[0] : text.split(" ", -1)) {
+            int arrow = move.indexOf('>');
+            moves.put(Long.parseLong(move, 0, arrow, 10), Long.parseLong(move, arrow + 1, move.length(), 10));
+        }
+        return moves;
+    }
+}

@@ -1,0 +1,55 @@
+package io.ternmq.shard.timer;
+
+import io.ternmq.log.LogReader;
+import io.ternmq.log.index.QueueIndex;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.shard.command.AppendRule;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.record.TimerCancelled;
+import java.util.List;
+
+/** Cancels a timer atomically with the append of its rescheduled copy, unless it no longer waits. */
+public final class ReplaceTimer implements AppendRule {
+
+    private final LogReader reader;
+    private final QueueIndex queues;
+    private final TimerKey key;
+    private List<TimerCancelled> cancellations = List.of();
+
+    public ReplaceTimer(LogReader reader, QueueIndex queues, TimerKey key) {
+        this.reader = reader;
+        this.queues = queues;
+        this.key = key;
+    }
+
+    @Override
+    public boolean admits(Command command, Decision decision) {
+        var search = new TimerSearch(reader, queues, key);
+        cancellations = search.next(decision, Integer.MAX_VALUE);
+        if (cancellations.isEmpty()) {
+            command.reject(
+                    ErrorCode.UNKNOWN_MESSAGE,
+                    "handle: of the message " + key.uniqueKey() + " (expected: that of a message that still waits)");
+            return false;
+        }
+        String problem = MovedTimers.problem(decision, key);
+        if (problem != null) {
+            command.reject(ErrorCode.BUSY, problem);
+        }
+        return problem == null;
+    }
+
+    @Override
+    public void appended(EncodedMessage message, Decision decision) {
+        cancellations.forEach(decision::append);
+        MessageRecord copy = message.wrap(new MessageRecord());
+        MovedTimers.record(
+                decision,
+                key,
+                copy.topic().equals(Names.TIMER_TOPIC) ? TimerKey.of(copy).dueMs() : MovedTimers.DELIVERED);
+    }
+}

@@ -1,0 +1,245 @@
+package io.ternmq.contract;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+
+/**
+ * The reference model of one consumer group. The program reports what it does, and the handlers what they get. The model
+ * knows which deliveries are owed, allowed or forbidden. It uses no code of the product. Thread-safe.
+ */
+final class QueueModel {
+
+    enum State {
+        /** In an open transaction, or far from its due time. */
+        HIDDEN,
+        VISIBLE,
+        DEAD,
+        DONE,
+        /** Cancelled, rolled back, or older than a group that starts at the latest message. */
+        FORBIDDEN
+    }
+
+    enum Outcome {
+        ACKNOWLEDGE,
+        RETRY,
+        DEAD_LETTER
+    }
+
+    /** A message. Its mutable fields are guarded by the model. */
+    static final class Item {
+        final String name;
+        final String topic;
+        final String key;
+        final String tag;
+        final boolean isBinary;
+        private final Deque<Outcome> failures;
+        private final List<String> history = new CopyOnWriteArrayList<>();
+        private State state = State.HIDDEN;
+        private String path = UNORDERED;
+        private long rank;
+        private boolean isOptional;
+        private boolean isRunning;
+        private boolean isInTopic;
+
+        Item(String name, String topic, String key, String tag, boolean isBinary, List<Outcome> failures) {
+            this.name = name;
+            this.topic = topic;
+            this.key = key;
+            this.tag = tag;
+            this.isBinary = isBinary;
+            this.failures = new ArrayDeque<>(failures);
+        }
+
+        @Override
+        public String toString() {
+            return String.join(" ", name, topic, key, tag, state.name(), history.toString());
+        }
+    }
+
+    record Member(int instance, Set<String> topics, Set<String> tags) {
+        boolean wants(Item item) {
+            return topics.contains(item.topic) && tags.contains(item.tag);
+        }
+    }
+
+    /** The path of a send that is in its partition when it returns. */
+    static final String DIRECT = "direct";
+
+    /** The path of a message that has no place in its key's order, such as a retried dead letter. */
+    static final String UNORDERED = "";
+
+    private final boolean isOrdered;
+    private final boolean startsAtLatest;
+    private final Map<String, Item> items = new LinkedHashMap<>();
+    private final Set<Member> members = new HashSet<>();
+    private final Set<Member> paused = new HashSet<>();
+    private final Set<String> startedTopics = new HashSet<>();
+    private final List<String> violations = new ArrayList<>();
+    private long ranks;
+
+    QueueModel(boolean isOrdered, boolean startsAtLatest) {
+        this.isOrdered = isOrdered;
+        this.startsAtLatest = startsAtLatest;
+    }
+
+    synchronized void add(Item item) {
+        items.put(item.name, item);
+    }
+
+    synchronized Item item(String name) {
+        return Objects.requireNonNull(items.get(name), name);
+    }
+
+    /** Call before the message can arrive. A key's messages keep their order within a path, and behind direct ones. */
+    synchronized void publish(Item item, String path) {
+        item.state = State.VISIBLE;
+        item.path = path;
+        item.rank = ++ranks;
+        item.isInTopic = true;
+        item.isOptional = false;
+        excuseUnwanted();
+    }
+
+    synchronized void setPath(Item item, String path) {
+        item.path = path;
+    }
+
+    synchronized void forbid(Item item) {
+        item.state = State.FORBIDDEN;
+    }
+
+    /** Call before the member starts. */
+    synchronized void join(Member member) {
+        for (String topic : member.topics) {
+            if (startedTopics.add(topic) && startsAtLatest) {
+                for (Item item : in(State.VISIBLE)) {
+                    if (item.topic.equals(topic)) {
+                        item.isOptional = true;
+                        item.state = item.path.equals(DIRECT) ? State.FORBIDDEN : item.state;
+                    }
+                }
+            }
+        }
+        members.add(member);
+        excuseUnwanted();
+    }
+
+    /** Call before the member stops. */
+    synchronized void leave(Member member) {
+        members.remove(member);
+        paused.remove(member);
+        excuseUnwanted();
+    }
+
+    synchronized void setPaused(Member member, boolean isPaused) {
+        if (isPaused) {
+            paused.add(member);
+        } else {
+            paused.remove(member);
+        }
+    }
+
+    private void excuseUnwanted() {
+        for (Item item : in(State.VISIBLE)) {
+            item.isOptional |= members.stream().anyMatch(member -> member.topics.contains(item.topic))
+                    && members.stream().noneMatch(member -> member.wants(item));
+        }
+    }
+
+    /** Call when a handler begins. Returns what it must do. */
+    synchronized Outcome begin(Member member, Item item) {
+        check(item.state != State.HIDDEN && item.state != State.FORBIDDEN, "delivered: " + item);
+        check(member.wants(item) || item.isOptional, member + " got " + item);
+        check(!item.isRunning, "two handlers at once: " + item);
+        for (Item other : items.values()) {
+
+            if (isOrdered && other != item && other.topic.equals(item.topic) && other.key.equals(item.key)) {
+                boolean precedes =
+                        other.rank < item.rank && (other.path.equals(item.path) || other.path.equals(DIRECT));
+                if (other.isRunning) {
+                    violations.add("two handlers for one key: " + item + " and " + other);
+                } else if (precedes
+                        && !item.path.equals(UNORDERED)
+                        && other.state == State.VISIBLE
+                        && !other.isOptional) {
+                    violations.add(item + " overtook " + other + " on the path " + other.path);
+                }
+            }
+        }
+        item.isRunning = true;
+        return item.state == State.VISIBLE && !item.failures.isEmpty() ? item.failures.remove() : Outcome.ACKNOWLEDGE;
+    }
+
+    synchronized void end(Item item, Outcome outcome) {
+        item.isRunning = false;
+        item.history.add(outcome.name());
+        if (item.state == State.VISIBLE && outcome != Outcome.RETRY) {
+            item.state = outcome == Outcome.ACKNOWLEDGE ? State.DONE : State.DEAD;
+        }
+    }
+
+    /** Returns the messages that must be handled without a further step of the program. */
+    synchronized List<Item> owed() {
+        List<Item> visible = in(State.VISIBLE);
+        Set<String> blockedTopics = visible.stream()
+                .filter(item ->
+                        isOrdered && !hasActiveMember(item) && paused.stream().anyMatch(member -> member.wants(item)))
+                .map(item -> item.topic)
+                .collect(Collectors.toSet());
+        return visible.stream()
+                .filter(item -> !item.isOptional && hasActiveMember(item) && !blockedTopics.contains(item.topic))
+                .toList();
+    }
+
+    private boolean hasActiveMember(Item item) {
+        return members.stream().anyMatch(member -> member.wants(item) && !paused.contains(member));
+    }
+
+    synchronized List<Item> in(State state) {
+        return items.values().stream().filter(item -> item.state == state).toList();
+    }
+
+    synchronized Set<String> contentOf(String topic) {
+        return items.values().stream()
+                .filter(item -> item.isInTopic && item.topic.equals(topic))
+                .map(item -> item.name)
+                .collect(Collectors.toSet());
+    }
+
+    /** Notes an operation in the history of each unfinished message. */
+    synchronized void record(String operation) {
+        items.values().stream()
+                .filter(item -> item.history.isEmpty() || (item.state != State.DONE && item.state != State.FORBIDDEN))
+                .forEach(item -> item.history.add(operation));
+    }
+
+    /** Counts the different pairs of operations that have met on one message. */
+    synchronized long pairCount() {
+        return items.values().stream()
+                .flatMap(item -> item.history.stream()
+                        .flatMap(first -> item.history.stream()
+                                .filter(second -> first.compareTo(second) < 0)
+                                .map(second -> first + ' ' + second)))
+                .distinct()
+                .count();
+    }
+
+    synchronized void check(boolean holds, String violation) {
+        if (!holds) {
+            violations.add(violation);
+        }
+    }
+
+    synchronized List<String> violations() {
+        return List.copyOf(violations);
+    }
+}
