@@ -37,7 +37,7 @@ public interface ConsumerBuilder {
      *
      * @param topic the topic
      * @param filter selects the messages
-     * @param countMax the maximum batch size, 1 to 32
+     * @param countMax the maximum batch size, 1 to 1,000. An embedded or database queue delivers up to 256 at once
      * @param handler called for each batch
      * @return this builder
      */
@@ -143,6 +143,16 @@ public interface ConsumerBuilder {
      * @return this builder
      */
     ConsumerBuilder invisible(Duration duration);
+
+    /**
+     * Limits how long one call of a handler may take. After that, its thread is interrupted and the attempt fails with a
+     * {@link java.util.concurrent.TimeoutException}. If the handler ignores the interrupt, its leases are no longer renewed.
+     * Its messages are then redelivered after the {@linkplain #invisible invisible time}, even while it still runs.
+     *
+     * @param timeout 1 ms to 365 days; unlimited by default
+     * @return this builder
+     */
+default ConsumerBuilder handlerTimeout(Duration timeout) { throw new UnsupportedException("handlerTimeout (expected: an engine of this version of TernMQ)"); }
 
     /**
      * Joins a canary lane, so that this consumer receives only the messages sent to that lane. If the topic already

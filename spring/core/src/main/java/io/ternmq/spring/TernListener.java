@@ -98,7 +98,7 @@ public @interface TernListener {
     /**
      * Handles several messages of a topic in one call.
      *
-     * @return the maximum batch size, 1 to 32; by default messages are passed individually
+     * @return the maximum batch size, 1 to 1,000; by default messages are passed individually
      */
     String batch() default "";
 
@@ -137,6 +137,13 @@ public @interface TernListener {
      * @return {@code earliest} or {@code latest}; for the default see {@link io.ternmq.ConsumerBuilder#startAt}
      */
     String startAt() default "";
+
+    /**
+     * Limits how long one call may take; see {@link io.ternmq.ConsumerBuilder#handlerTimeout}.
+     *
+     * @return a duration such as {@code 5m}; unlimited by default
+     */
+String timeout() default "";
 
     /**
      * The lease duration: how long messages stay invisible to other consumers if this process crashes. The lease is

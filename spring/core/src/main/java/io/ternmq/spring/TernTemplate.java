@@ -124,7 +124,8 @@ public final class TernTemplate {
     }
 
     /**
-     * Sends a message with a key. Messages with the same key go to the same partition, in order.
+     * Sends a message with a key. Messages with the same key go to the same partition, in order. In an ordered listener,
+     * a failing one blocks the other keys of its partition; {@link #sendOrdered} avoids that.
      *
      * @param topic the destination
      * @param key   the business key, such as an order id
@@ -134,6 +135,17 @@ public final class TernTemplate {
     public void send(String topic, String key, Object body) {
         send(Message.to(topic).key(key).body(body));
     }
+
+    /**
+     * Sends a message whose key is also its ordering key. An ordered listener handles different keys in parallel, and a
+     * failing message blocks only its own key.
+     *
+     * @param topic the destination
+     * @param key   the business key, such as an order id
+     * @param body  bytes, a string, or an object that is written as JSON
+     * @throws TernMQException as for {@link #send(Message)}
+     */
+public void sendOrdered(String topic, String key, Object body) { send(Message.to(topic).key(key).orderingGroup(key).body(body)); }
 
     /**
      * Sends a delayed message. To be able to cancel it, use {@link #sendCancellable(String, Object, Duration)}.

@@ -407,12 +407,12 @@ final class EngineProgram implements AutoCloseable {
         ConsumerBuilder consumer = instance.consumer(group)
                 .startAt(start)
                 .concurrency(pick(List.of(1, 4, 32)))
-                .closeTimeout(PATIENCE)
+                .closeTimeout(PATIENCE).handlerTimeout(Duration.ofHours(1))
                 .retry(Retry.every(RETRY_DELAY).attempts(1_000).deadLetterOn(IOException.class));
         if (steps.stream().anyMatch(step -> step.operation == Operation.OUTLAST_LEASES)) {
             consumer.invisible(SHORT_LEASE);
         }
-        int batchSize = pick(List.of(1, 1, 5, 32));
+        int batchSize = pick(List.of(1, 1, 5, 1_000));
         for (String topic : subscribed) {
             if (batchSize == 1) {
                 consumer.on(topic, filter, message -> handle(member, List.of(message)));

@@ -19,6 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
 @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
 final class EngineReceiver implements Receiver, OpenReceivers.Entry {
 
+private static final int COUNT_MAX = 32;
+
     /** How much longer than the requested wait a response may take. */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
@@ -75,9 +77,8 @@ final class EngineReceiver implements Receiver, OpenReceivers.Entry {
         if (closed) {
             throw new ClosedException("the receiver of '" + topic + "' is closed");
         }
-        if (countMax < 1 || countMax > TopicPlan.COUNT_MAX) {
-            throw new IllegalArgumentException(
-                    "countMax: " + countMax + " (expected: 1 to " + TopicPlan.COUNT_MAX + ")");
+        if (countMax < 1 || countMax > COUNT_MAX) {
+            throw new IllegalArgumentException("countMax: " + countMax + " (expected: 1 to " + COUNT_MAX + ")");
         }
         InvisibleTime.check(invisible);
         if (wait.isNegative() || wait.compareTo(WAIT_MAX) > 0) {

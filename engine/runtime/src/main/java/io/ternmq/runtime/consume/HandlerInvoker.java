@@ -1,5 +1,6 @@
 package io.ternmq.runtime.consume;
 
+import org.jspecify.annotations.Nullable;
 import io.ternmq.BatchHandler;
 import io.ternmq.ConsumeInterceptor;
 import io.ternmq.PartlyHandledException;
@@ -20,7 +21,7 @@ final class HandlerInvoker {
     private final String group;
     private final List<ConsumeInterceptor> interceptors;
     private final ContextPropagation contextPropagation;
-    private final Converters converters;
+    private final Converters converters; private final @Nullable HandlerTimeout timeout;
     private final FailureMdc failureMdc = new FailureMdc();
 
     @SuppressWarnings("ThreadLocalUsage") // per subscription, so that each detects only its own handlers
@@ -30,14 +31,19 @@ final class HandlerInvoker {
             String group,
             List<ConsumeInterceptor> interceptors,
             ContextPropagation contextPropagation,
-            Converters converters) {
+            Converters converters, @Nullable HandlerTimeout timeout) { this.timeout = timeout;
         this.group = group;
         this.interceptors = interceptors;
         this.contextPropagation = contextPropagation;
         this.converters = converters;
     }
 
-    void handle(BatchHandler handler, List<StoredMessage> stored) throws Exception {
+    /** @param onTimeout see {@link HandlerTimeout#run} */
+void handle(BatchHandler handler, List<StoredMessage> stored, Runnable onTimeout) throws Exception {
+if (timeout == null) { invoke(handler, stored); } else { timeout.run(() -> invoke(handler, stored), onTimeout); }
+}
+
+private void invoke(BatchHandler handler, List<StoredMessage> stored) throws Exception {
         List<ReceivedMessage> messages = new ArrayList<>(stored.size());
         for (int i = 0; i < stored.size(); i++) {
             messages.add(new EngineReceivedMessage(stored.get(i), converters));

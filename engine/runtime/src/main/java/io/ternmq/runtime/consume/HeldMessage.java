@@ -36,7 +36,7 @@ final class HeldMessage implements GroupMember.AckListener {
     private final LeasedMessage first;
     private LeasedMessage lease;
     private @Nullable CompletableFuture<LeasedMessage> renewing;
-    private boolean settled;
+    private boolean settled; private boolean isOverdue;
 
     HeldMessage(LeasedMessage lease, HeldBatch batch) {
         this.batch = batch;
@@ -105,7 +105,7 @@ final class HeldMessage implements GroupMember.AckListener {
     }
 
     private void renew(Duration invisible) {
-        if (settled || renewing != null) {
+        if (settled || isOverdue || renewing != null) {
             return;
         }
         LeasedMessage old = lease;
@@ -121,6 +121,11 @@ final class HeldMessage implements GroupMember.AckListener {
         renewing = renewal;
         CompletableFuture<Void> unused = renewal.thenAccept(this::renewed);
     }
+
+/** Ends the renewals, because the handler has timed out. */
+synchronized void setOverdue() { isOverdue = true; }
+
+synchronized boolean isOverdue() { return isOverdue; }
 
     private synchronized void renewed(LeasedMessage newLease) {
         lease = newLease;

@@ -1,5 +1,6 @@
 package io.ternmq.runtime.consume;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import io.ternmq.RetryLaterException;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.receive.LeaseExpiry;
@@ -20,7 +21,7 @@ final class LeaseProcessor {
     private final ConsumerPlan plan;
     private final TopicPlan topic;
     private final HandlerInvoker handlerInvoker;
-    private final BooleanSupplier stopping;
+    private final BooleanSupplier stopping; private final AtomicInteger overdueCount = new AtomicInteger();
 
     /** @param stopping returns true once no new handler call may start */
     LeaseProcessor(ConsumerPlan plan, TopicPlan topic, HandlerInvoker handlerInvoker, BooleanSupplier stopping) {
@@ -37,7 +38,7 @@ final class LeaseProcessor {
      * @return how many were passed to the handler
      */
     int handle(List<HeldMessage> messages) {
-        int next = 0;
+        int next = 0; Runnable onTimeout = plan.options().handlerTimeout().isEmpty() ? () -> {} : () -> { overdueCount.incrementAndGet(); messages.forEach(HeldMessage::setOverdue); };
         try {
             boolean proceed = true;
             while (next < messages.size()
@@ -46,7 +47,7 @@ final class LeaseProcessor {
                     && !messages.get(next).isExpired()) {
                 int end = Math.min(messages.size(), next + topic.countMax());
                 // Stop after an interrupt, so that the interrupt does not affect the next message.
-                proceed = handleNow(end - next == messages.size() ? messages : messages.subList(next, end))
+                proceed = handleNow(end - next == messages.size() ? messages : messages.subList(next, end), onTimeout)
                         && !Thread.currentThread().isInterrupted();
                 next = end;
             }
@@ -58,7 +59,10 @@ final class LeaseProcessor {
         }
     }
 
-    private boolean handleNow(List<HeldMessage> messages) {
+/** Returns whether all handlers have timed out, and none has returned. */
+boolean areAllOverdue() { return overdueCount.get() >= plan.concurrency(); }
+
+    private boolean handleNow(List<HeldMessage> messages, Runnable onTimeout) {
         HeldMessage first = messages.get(0);
         if (messages.size() == 1 && first.isExhaustedByExpiry(plan.retry().attempts())) {
             LOG.warn("Dead-lettering message {} of group '{}': {}", first.message(), plan.group(), LeaseExpiry.FAILURE);
@@ -69,8 +73,9 @@ final class LeaseProcessor {
                 ? List.of(messages.get(0).message())
                 : messages.stream().map(HeldMessage::message).toList();
         try {
-            handlerInvoker.handle(topic.handler(), stored);
+            handlerInvoker.handle(topic.handler(), stored, onTimeout);
         } catch (Throwable failure) { // any exception or error from the application nacks its messages
+if (first.isOverdue()) { overdueCount.decrementAndGet(); }
             handlerInvoker.withFailureMdc(() -> settleAfter(failure, messages));
             if (failure instanceof InterruptedException) {
                 Thread.currentThread().interrupt();

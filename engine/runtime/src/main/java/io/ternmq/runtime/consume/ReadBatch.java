@@ -83,7 +83,7 @@ final class ReadBatch {
                 return;
             }
             try {
-                invoker.handle(topic.handler(), response.messages().subList(from, to));
+                invoker.handle(topic.handler(), response.messages().subList(from, to), () -> {});
             } catch (HandlerStoppedException stopped) {
                 done(from, from + stopped.handledCount());
                 settled(to - from - stopped.handledCount());

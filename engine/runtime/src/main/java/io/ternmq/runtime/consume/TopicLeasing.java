@@ -187,7 +187,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
                 || stopping
                 || backingOff
                 || !isolation.mayReceive(this)
-                || workers.isShutdown()
+                || workers.isShutdown() || handlers.areAllOverdue()
                 || budget.count() > dueAtCount()) {
             return;
         }
@@ -421,7 +421,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
         Duration after = renewalInterval();
         renewal = engine.schedule(after.dividedBy(2), () -> {
             try {
-                if (workers.isShutdown()) { // an executor that was shut down drops its queued tasks
+                if (workers.isShutdown() || handlers.areAllOverdue()) { // no handler will take the queued messages
                     release(workers.drain());
                 }
                 Instant now = engine.clock().instant();

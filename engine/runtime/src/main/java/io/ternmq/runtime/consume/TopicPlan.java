@@ -10,6 +10,6 @@ import io.ternmq.Filter;
  */
 record TopicPlan(String topic, Filter filter, int countMax, BatchHandler handler) {
 
-    /** The maximum batch size for a handler or a receiver. */
-    static final int COUNT_MAX = 32;
+    /** The maximum batch size for a handler. */
+    static final int COUNT_MAX = 1_000;
 }

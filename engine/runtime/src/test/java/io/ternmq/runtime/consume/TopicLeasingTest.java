@@ -384,7 +384,7 @@ class TopicLeasingTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Duration.ZERO);
+                Duration.ZERO, Optional.empty());
         ConsumerPlan plan = new ConsumerPlan(
                 "billing",
                 MemberOptions.Mode.LEASED,
@@ -396,7 +396,7 @@ class TopicLeasingTest {
                 options,
                 List.of());
         HandlerInvoker handlerInvoker =
-                new HandlerInvoker("billing", List.of(), new ContextPropagation(), new Converters(List.of()));
+                new HandlerInvoker("billing", List.of(), new ContextPropagation(), new Converters(List.of()), null);
         TopicLeasing leasing =
                 new TopicLeasing(engine, member, plan, topic, handlerInvoker, executor, new Isolation(engine));
         leasing.resume();

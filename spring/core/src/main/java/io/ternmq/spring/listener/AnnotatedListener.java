@@ -22,7 +22,7 @@ import org.springframework.util.ClassUtils;
 final class AnnotatedListener {
 
     /** The limit of {@link ConsumerBuilder#onBatch}. */
-    private static final int BATCH_MAX = 32;
+    private static final int BATCH_MAX = 1_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(AnnotatedListener.class);
 
@@ -154,7 +154,8 @@ final class AnnotatedListener {
         expressions
                 .number("concurrency", annotation.concurrency())
                 .ifPresent(count -> settings.add(consumer -> consumer.concurrency(count)));
-        expressions
+        expressions.duration("timeout", annotation.timeout()).ifPresent(time -> settings.add(consumer -> consumer.handlerTimeout(time)));
+expressions
                 .duration("invisible", annotation.invisible())
                 .ifPresent(time -> settings.add(consumer -> consumer.invisible(time)));
         expressions

@@ -22,7 +22,7 @@ public class OrderService {
     @Transactional
     public void place(Order order) {
         database.update("INSERT INTO book_order VALUES (?, ?, 'placed')", order.id(), order.books());
-        messages.send("orders", order.id(), order);
+        messages.sendOrdered("orders", order.id(), order);
     }
 
     @TernListener(topics = "parcels")

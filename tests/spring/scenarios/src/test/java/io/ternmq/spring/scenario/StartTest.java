@@ -154,7 +154,7 @@ class StartTest {
                 "topic=or ders | topic: 'or ders' (expected: letters",
                 "group=#{'g'.repeat(1018)} | group: a name of 1018 characters",
                 "sql=price >> 5 | filter: SQL92 expression: '>' at 8",
-                "batch=500 | batch: 500 (expected: 1 to 32)",
+                "batch=5000 | batch: 5000 (expected: 1 to 1000)",
                 "executor=pool | executor: 'pool' (expected: the name of a bean of type Executor)",
                 "connection=audit | connection: 'audit' (expected: a queue, as ternmq.connections.audit.address makes",
                 "start=#{nobody.knows} | EL1008E: Property or field 'nobody' cannot be found"
