@@ -152,7 +152,9 @@ public interface ConsumerBuilder {
      * @param timeout 1 ms to 365 days; unlimited by default
      * @return this builder
      */
-default ConsumerBuilder handlerTimeout(Duration timeout) { throw new UnsupportedException("handlerTimeout (expected: an engine of this version of TernMQ)"); }
+    default ConsumerBuilder handlerTimeout(Duration timeout) {
+        throw new UnsupportedException("handlerTimeout (expected: an engine of this version of TernMQ)");
+    }
 
     /**
      * Joins a canary lane, so that this consumer receives only the messages sent to that lane. If the topic already

@@ -45,9 +45,9 @@ public interface Producer {
      * Sends a batch and waits until it is stored. Each message goes to the partition of its ordering group or first key,
      * as if it were sent alone. Messages with neither go with the first message that has one.
      *
-     * <p>The messages of one such key are stored atomically, and so is a batch with at most one. If only some keys of a
-     * batch are stored, it fails with an {@link OutcomeUnknownException}. To store any batch atomically, give its
-     * messages one ordering group.
+     * <p>A batch is stored atomically if it has at most one such key. With several, it is if their partitions share a
+     * shard or a database, and it has at most 10,000 messages and 1 MiB. Otherwise each key's messages are, and a batch
+     * of which only some keys are stored fails with an {@link OutcomeUnknownException}.
      *
      * @param messages at least one message, all for the same topic and none delayed
      * @return the receipts, in the same order
@@ -55,7 +55,7 @@ public interface Producer {
     List<SendReceipt> send(List<Message> messages);
 
     /**
-     * Like {@link #send(List)}, but asynchronous.
+     * Like {@link #send(List)}, but asynchronous, and atomic only for each key.
      *
      * @param messages at least one message, all for the same topic and none delayed
      * @return a future that completes when all are stored

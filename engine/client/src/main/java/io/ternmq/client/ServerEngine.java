@@ -237,6 +237,12 @@ final class ServerEngine implements Engine {
     }
 
     @Override
+    public CompletableFuture<Optional<List<SendReceipt>>> sendAcross(
+            List<Partition> partitions, List<OutgoingMessage> messages) {
+        return guarded(() -> sendClient.sendAcross(partitions, messages));
+    }
+
+    @Override
     public void sendOneWay(Partition partition, OutgoingMessage message) {
         sendClient.sendOneWay(partition, message);
     }

@@ -155,7 +155,13 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public CompletableFuture<List<SendReceipt>> send(Partition partition, List<OutgoingMessage> messages) {
-        return AsyncCalls.of(() -> sends.send(partition, messages));
+        return AsyncCalls.of(() -> sends.send(List.of(partition), messages));
+    }
+
+    @Override
+    public CompletableFuture<Optional<List<SendReceipt>>> sendAcross(
+            List<Partition> partitions, List<OutgoingMessage> messages) {
+        return AsyncCalls.of(() -> sends.send(partitions, messages)).thenApply(Optional::of);
     }
 
     @Override

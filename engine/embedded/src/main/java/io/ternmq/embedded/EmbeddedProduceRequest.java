@@ -12,13 +12,14 @@ import io.ternmq.runtime.message.OutgoingProperties;
 import java.util.List;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Adapts the application's messages to the broker's produce request. Confined to the sending thread. */
 final class EmbeddedProduceRequest implements ProduceRequest {
     // one per sending thread
     private static final ThreadLocal<PropertiesWriter> WRITERS = ThreadLocal.withInitial(PropertiesWriter::new);
 
-    private final Partition partition;
+    private final List<Partition> partitions;
     private final List<OutgoingMessage> messages;
     private final Map<String, String> added;
     private final String producerGroup;
@@ -27,17 +28,18 @@ final class EmbeddedProduceRequest implements ProduceRequest {
     private int next;
 
     /**
+     * @param partitions one for all messages, or one for each
      * @param added extra system properties
      * @param producerGroup the group that receives transaction checks
      * @param nowMs the creation time of the messages
      */
     EmbeddedProduceRequest(
-            Partition partition,
+            List<Partition> partitions,
             List<OutgoingMessage> messages,
             Map<String, String> added,
             String producerGroup,
             long nowMs) {
-        this.partition = partition;
+        this.partitions = partitions;
         this.messages = messages;
         this.added = added;
         this.producerGroup = producerGroup;
@@ -46,12 +48,19 @@ final class EmbeddedProduceRequest implements ProduceRequest {
 
     @Override
     public String topic() {
-        return partition.topic();
+        return partitions.get(0).topic();
     }
 
     @Override
     public int queueId() {
-        return partition.id();
+        return partitions.get(0).id();
+    }
+
+    @Override
+    public int @Nullable [] queueIds() {
+        return partitions.size() == 1
+                ? null
+                : partitions.stream().mapToInt(Partition::id).toArray();
     }
 
     @Override
@@ -80,7 +89,7 @@ final class EmbeddedProduceRequest implements ProduceRequest {
 
     @Override
     public ProduceRequest retain() {
-        return new EmbeddedProduceRequest(partition, messages, added, producerGroup, nowMs);
+        return new EmbeddedProduceRequest(partitions, messages, added, producerGroup, nowMs);
     }
 
     @Override

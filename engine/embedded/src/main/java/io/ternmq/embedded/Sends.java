@@ -22,11 +22,11 @@ final class Sends {
         return send(partition, message, Map.of(), "", stored -> receipt(partition, message, stored, 0));
     }
 
-    CompletableFuture<List<SendReceipt>> send(Partition partition, List<OutgoingMessage> messages) {
-        return send(partition, messages, Map.of(), "", stored -> {
+    CompletableFuture<List<SendReceipt>> send(List<Partition> partitions, List<OutgoingMessage> messages) {
+        return send(partitions, messages, Map.of(), "", stored -> {
             List<SendReceipt> receipts = new ArrayList<>(stored.count());
             for (int i = 0; i < stored.count(); i++) {
-                receipts.add(receipt(partition, messages.get(i), stored, i));
+                receipts.add(receipt(partitions.get(0), messages.get(i), stored, i));
             }
             return receipts;
         });
@@ -44,11 +44,11 @@ final class Sends {
             Map<String, String> added,
             String producerGroup,
             Function<StoredMessages, T> result) {
-        return send(partition, List.of(message), added, producerGroup, result);
+        return send(List.of(partition), List.of(message), added, producerGroup, result);
     }
 
     private <T> CompletableFuture<T> send(
-            Partition partition,
+            List<Partition> partitions,
             List<OutgoingMessage> messages,
             Map<String, String> added,
             String producerGroup,
@@ -56,7 +56,7 @@ final class Sends {
         EmbeddedSendFuture<T> future = new EmbeddedSendFuture<>(result);
         EmbeddedClient client = node.client();
         var request = new EmbeddedProduceRequest(
-                partition, messages, added, producerGroup, client.shard().timeMs());
+                partitions, messages, added, producerGroup, client.shard().timeMs());
         client.messaging().send(client, client.shard(), request, future);
         return future;
     }

@@ -323,6 +323,12 @@ public final class JdbcEngine implements Engine {
     }
 
     @Override
+    public CompletableFuture<Optional<List<SendReceipt>>> sendAcross(
+            List<Partition> partitions, List<OutgoingMessage> messages) {
+        return Futures.of(() -> sends.sendAcross(partitions, messages));
+    }
+
+    @Override
     public boolean once(StoredMessage message, Object resource) {
         RowOrigin origin = RowOrigin.of(message);
         long storedMs = message.storedAt().toEpochMilli();

@@ -25,6 +25,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,7 +78,7 @@ record JdbcSends(
         }
         if (topic.deduplicationMs() > 0) {
             return deduplicated
-                    .append(topic, part.partition(), List.of(row), List.of(message.id()), message.routeSize())
+                    .append(topic, List.of(part.partition()), List.of(row), List.of(message.id()), message.routeSize())
                     .thenApply(receipts -> receipts.get(0));
         }
         return appender.append(part.partition(), List.of(row), message.routeSize())
@@ -141,7 +144,7 @@ record JdbcSends(
         if (topic.deduplicationMs() > 0) {
             return deduplicated.append(
                     topic,
-                    partition,
+                    Collections.nCopies(rows.size(), partition),
                     rows,
                     messages.stream().map(OutgoingMessage::id).toList(),
                     messages.get(0).routeSize());
@@ -151,6 +154,52 @@ record JdbcSends(
                         .mapToObj(i ->
                                 new SendReceipt(messages.get(i).id(), partition, stored.first() + i, Optional.empty()))
                         .toList());
+    }
+
+    /** See {@link io.ternmq.engine.Engine#sendAcross}. One statement writes to one log table. */
+    CompletableFuture<Optional<List<SendReceipt>>> sendAcross(
+            List<Partition> partitions, List<OutgoingMessage> messages) {
+        JdbcTopic topic = topics.topicOf(partitions.get(0));
+        int routeSize = messages.get(0).routeSize();
+        List<JdbcPartition> parts = IntStream.range(0, messages.size())
+                .mapToObj(i -> target(partitions.get(i), messages.get(i).message()))
+                .toList();
+        List<Partition> targets = parts.stream().map(JdbcPartition::partition).toList();
+        List<NewMessage> rows = messages.stream()
+                .map(each -> MessageRows.of(each, clock.millis()))
+                .toList();
+        if (parts.stream().anyMatch(each -> each.log() != parts.get(0).log())) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        if (topic.deduplicationMs() > 0) {
+            return deduplicated
+                    .append(
+                            topic,
+                            targets,
+                            rows,
+                            messages.stream().map(OutgoingMessage::id).toList(),
+                            routeSize)
+                    .thenApply(Optional::of);
+        }
+        Map<Partition, List<NewMessage>> byPartition = new LinkedHashMap<>();
+        for (int i = 0; i < rows.size(); i++) {
+            byPartition
+                    .computeIfAbsent(targets.get(i), any -> new ArrayList<>())
+                    .add(rows.get(i));
+        }
+        return appender.append(byPartition, routeSize).thenApply(positions -> {
+            Map<Partition, Long> next = new HashMap<>();
+            byPartition
+                    .keySet()
+                    .forEach(each -> next.put(each, positions.get(next.size()).first()));
+            return Optional.of(IntStream.range(0, rows.size())
+                    .mapToObj(i -> new SendReceipt(
+                            messages.get(i).id(),
+                            targets.get(i),
+                            next.merge(targets.get(i), 1L, Long::sum) - 1,
+                            Optional.empty()))
+                    .toList());
+        });
     }
 
     /** Stores a message within the caller's transaction, on the caller's thread. */

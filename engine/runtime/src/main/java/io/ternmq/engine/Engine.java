@@ -126,6 +126,17 @@ public interface Engine extends AutoCloseable {
     }
 
     /**
+     * Stores a batch atomically in several {@link #writable} partitions of one broker.
+     *
+     * @param partitions each message's partition; equal ones are adjacent
+     * @return empty, with nothing stored, if the engine cannot do that
+     */
+    default CompletableFuture<Optional<List<SendReceipt>>> sendAcross(
+            List<Partition> partitions, List<OutgoingMessage> messages) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    /**
      * Records in the caller's transaction that a message has been processed, for idempotent consumption. Blocks while
      * a concurrent transaction records the same message.
      *

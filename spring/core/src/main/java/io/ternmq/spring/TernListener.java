@@ -143,7 +143,7 @@ public @interface TernListener {
      *
      * @return a duration such as {@code 5m}; unlimited by default
      */
-String timeout() default "";
+    String timeout() default "";
 
     /**
      * The lease duration: how long messages stay invisible to other consumers if this process crashes. The lease is

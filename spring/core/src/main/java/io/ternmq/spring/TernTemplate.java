@@ -145,7 +145,9 @@ public final class TernTemplate {
      * @param body  bytes, a string, or an object that is written as JSON
      * @throws TernMQException as for {@link #send(Message)}
      */
-public void sendOrdered(String topic, String key, Object body) { send(Message.to(topic).key(key).orderingGroup(key).body(body)); }
+    public void sendOrdered(String topic, String key, Object body) {
+        send(Message.to(topic).key(key).orderingGroup(key).body(body));
+    }
 
     /**
      * Sends a delayed message. To be able to cancel it, use {@link #sendCancellable(String, Object, Duration)}.

@@ -407,7 +407,8 @@ final class EngineProgram implements AutoCloseable {
         ConsumerBuilder consumer = instance.consumer(group)
                 .startAt(start)
                 .concurrency(pick(List.of(1, 4, 32)))
-                .closeTimeout(PATIENCE).handlerTimeout(Duration.ofHours(1))
+                .closeTimeout(PATIENCE)
+                .handlerTimeout(Duration.ofHours(1))
                 .retry(Retry.every(RETRY_DELAY).attempts(1_000).deadLetterOn(IOException.class));
         if (steps.stream().anyMatch(step -> step.operation == Operation.OUTLAST_LEASES)) {
             consumer.invisible(SHORT_LEASE);

@@ -1,71 +1,94 @@
 package io.ternmq.contract;
 
-import java.util.concurrent.Semaphore;
-import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
-import io.ternmq.DeadLetter;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
-import io.ternmq.ConsumerBuilder;
-import java.time.Duration;
-import io.ternmq.Message;
 import static org.awaitility.Awaitility.await;
+
+import io.ternmq.ConsumerBuilder;
+import io.ternmq.DeadLetter;
 import io.ternmq.Filter;
+import io.ternmq.Message;
 import io.ternmq.Retry;
-import org.junit.jupiter.api.Tag;
-import java.util.Optional;
-import io.ternmq.TernMQ;
-import java.util.concurrent.ConcurrentHashMap;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Collections;
-import org.junit.jupiter.params.provider.CsvSource;
 import io.ternmq.StartAt;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import io.ternmq.TernMQ;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 class HandlerLimitsTest {
 
-@RegisterExtension
-static final RemoteServer SERVER = new RemoteServer();
+    @RegisterExtension
+    static final RemoteServer SERVER = new RemoteServer();
 
-@Test void aHandlerThatTimesOutIsInterruptedAndItsAttemptFails() {
-try (TernMQ mq = PatientSends.of(TernMQ.open("mem:"))) {
- String id = mq.send(Message.to("jobs").body("slow")).id();
- mq.consumer("workers").on("jobs", job -> {
-  while (!Thread.currentThread().isInterrupted()) { LockSupport.park(); }
- }).handlerTimeout(Duration.ofMillis(50)).retry(Retry.every(Duration.ZERO).attempts(2)).start();
+    @Test
+    void aHandlerThatTimesOutIsInterruptedAndItsAttemptFails() {
+        try (TernMQ mq = PatientSends.of(TernMQ.open("mem:"))) {
+            String id = mq.send(Message.to("jobs").body("slow")).id();
+            mq.consumer("workers")
+                    .on("jobs", job -> {
+                        while (!Thread.currentThread().isInterrupted()) {
+                            LockSupport.park();
+                        }
+                    })
+                    .handlerTimeout(Duration.ofMillis(50))
+                    .retry(Retry.every(Duration.ZERO).attempts(2))
+                    .start();
 
- DeadLetter dead = await().until(() -> mq.admin().deadLetters("workers").find(id), Optional::isPresent).orElseThrow();
- assertThat(dead.failure().orElseThrow()).contains("took longer than PT0.05S");
-}
-}
+            DeadLetter dead = await().until(
+                            () -> mq.admin().deadLetters("workers").find(id), Optional::isPresent)
+                    .orElseThrow();
+            assertThat(dead.failure().orElseThrow()).contains("took longer than PT0.05S");
+        }
+    }
 
-@Tag("soak") @Test void aHandlerThatIgnoresTheInterruptLosesItsMessageAndThoseBehindIt() {
-var hang = new Semaphore(0);
-try (TernMQ mq = PatientSends.of(TernMQ.open("mem:"))) {
- mq.send(List.of(Message.to("jobs").body("a"), Message.to("jobs").body("b")));
- mq.consumer("workers").on("jobs", job -> hang.acquireUninterruptibly()).concurrency(1).invisible(Duration.ofSeconds(10)).handlerTimeout(Duration.ofMillis(50)).closeTimeout(Duration.ZERO).start();
- await().until(hang::hasQueuedThreads);
+    @Tag("soak")
+    @Test
+    void aHandlerThatIgnoresTheInterruptLosesItsMessageAndThoseBehindIt() {
+        var hang = new Semaphore(0);
+        try (TernMQ mq = PatientSends.of(TernMQ.open("mem:"))) {
+            mq.send(List.of(Message.to("jobs").body("a"), Message.to("jobs").body("b")));
+            mq.consumer("workers")
+                    .on("jobs", job -> hang.acquireUninterruptibly())
+                    .concurrency(1)
+                    .invisible(Duration.ofSeconds(10))
+                    .handlerTimeout(Duration.ofMillis(50))
+                    .closeTimeout(Duration.ZERO)
+                    .start();
+            await().until(hang::hasQueuedThreads);
 
- Set<String> handled = ConcurrentHashMap.newKeySet();
- mq.consumer("workers").on("jobs", job -> handled.add(job.text())).start();
- await().until(() -> handled.size() == 2);
-} finally { hang.release(2); }
-}
+            Set<String> handled = ConcurrentHashMap.newKeySet();
+            mq.consumer("workers").on("jobs", job -> handled.add(job.text())).start();
+            await().until(() -> handled.size() == 2);
+        } finally {
+            hang.release(2);
+        }
+    }
 
-@ParameterizedTest @CsvSource({"false, false", "false, true", "true, false", "true, true"})
-void aBatchCanHaveHundredsOfMessages(boolean isRemote, boolean isBroadcast) {
-try (TernMQ mq = PatientSends.of((isRemote ? SERVER.queue() : TernMQ.at("mem:")).open())) {
- String topic = "large-" + isBroadcast;
- mq.send(Collections.nCopies(3_000, Message.to(topic).body("m")));
- List<Integer> sizes = new CopyOnWriteArrayList<>();
- ConsumerBuilder consumer = mq.consumer(topic).startAt(StartAt.EARLIEST).onBatch(topic, Filter.all(), 1_000, batch -> sizes.add(batch.size()));
- (isBroadcast ? consumer.broadcast() : consumer).start();
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void aBatchCanHaveHundredsOfMessages(boolean isRemote, boolean isBroadcast) {
+        try (TernMQ mq = PatientSends.of((isRemote ? SERVER.queue() : TernMQ.at("mem:")).open())) {
+            String topic = "large-" + isBroadcast;
+            mq.send(Collections.nCopies(3_000, Message.to(topic).body("m")));
+            List<Integer> sizes = new CopyOnWriteArrayList<>();
+            ConsumerBuilder consumer = mq.consumer(topic)
+                    .startAt(StartAt.EARLIEST)
+                    .onBatch(topic, Filter.all(), 1_000, batch -> sizes.add(batch.size()));
+            (isBroadcast ? consumer.broadcast() : consumer).start();
 
- await().until(() -> sizes.stream().mapToInt(Integer::intValue).sum() >= 3_000);
- assertThat(Collections.max(sizes)).isBetween(100, 1_000);
-}
-}
+            await().until(() -> sizes.stream().mapToInt(Integer::intValue).sum() >= 3_000);
+            assertThat(Collections.max(sizes)).isBetween(100, 1_000);
+        }
+    }
 }

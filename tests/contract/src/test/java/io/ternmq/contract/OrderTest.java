@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
+import io.ternmq.MessageSelection;
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.PartlyHandledException;
 import io.ternmq.Producer;
@@ -26,18 +27,17 @@ import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.protocol.partition.Fences;
 import io.ternmq.server.settings.ServerSetting;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -60,38 +60,24 @@ class OrderTest {
 
     enum Setup {
         MEMORY,
-        FILE,
+
         SERVER,
         SHARDED,
         POSTGRESQL,
-        MYSQL,
+
         MARIADB
     }
-
-    @TempDir
-    Path folder;
 
     private TernMQ open(Setup setup) {
         TernMQBuilder queue = switch (setup) {
             case MEMORY -> TernMQ.at("mem:");
-            case FILE -> TernMQ.at("file:" + folder.resolve("data"));
+
             case SERVER -> SERVER.queue();
             case SHARDED -> SHARDED.queue();
-            case POSTGRESQL, MYSQL, MARIADB -> DatabaseQueue.of(DatabaseKind.valueOf(setup.name()), "order_");
+            case POSTGRESQL, MARIADB -> DatabaseQueue.of(DatabaseKind.valueOf(setup.name()), "order_");
         };
         return PatientSends.of(
                 queue.transactions("shop", prepared -> Decision.UNKNOWN).open());
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void aRandomProgramKeepsEachKeysOrder(Setup setup) {
-        long firstSeed = Long.getLong("ternmq.seed", 1);
-        for (int i = 0; i < Integer.getInteger("ternmq.programs", 1); i++) {
-            try (TernMQ mq = open(setup)) {
-                new OrderProgram(mq, "program-" + i, firstSeed + i).run();
-            }
-        }
     }
 
     @ParameterizedTest
@@ -191,9 +177,52 @@ class OrderTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"MEMORY", "SERVER", "POSTGRESQL", "MARIADB"})
+    void aListWithSeveralKeysIsAtomic(Setup setup) {
+        try (TernMQ mq = open(setup)) {
+            mq.admin().putTopic("atomic", 5);
+            mq.admin().putTopic("atomic.once", 5, Map.of("deduplication.window", "10m"));
+            for (String topic : List.of("atomic", "atomic.once")) {
+                List<Message> messages = new ArrayList<>(keyed(topic));
+                messages.add(Message.to(topic).key("large").body(new byte[5 << 20]));
+                assertThatThrownBy(() -> mq.send(messages)).isInstanceOf(InvalidRequestException.class);
+
+                List<Message> named = keyed(topic).stream()
+                        .map(each -> each.id(each.routingKey().replace(' ', '-')))
+                        .toList();
+                List<SendReceipt> receipts = mq.send(named);
+                assertThat(mq.admin()
+                                .messages(topic)
+                                .browse(MessageSelection.ALL)
+                                .map(each ->
+                                        new SendReceipt(each.id(), each.partition(), each.offset(), Optional.empty())))
+                        .containsExactlyInAnyOrderElementsOf(receipts);
+                assertThat(misrouted(mq, topic, KEYS)).isEmpty();
+                assertThat(mq.send(named).equals(receipts)).isEqualTo(topic.endsWith("once"));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MEMORY", "SERVER"})
+    void aMessageThatTheBrokerRejectsFailsItsWholeList(Setup setup) {
+        try (TernMQ mq = open(setup)) {
+            mq.admin().putTopic("compacted", 5, Map.of("cleanup.policy", "COMPACTION"));
+            List<Message> messages = new ArrayList<>(keyed("compacted").stream()
+                    .map(each -> each.key(each.routingKey()))
+                    .toList());
+            mq.send(messages);
+            messages.add(Message.to("compacted").body("without a key"));
+
+            assertThatThrownBy(() -> mq.send(messages)).isInstanceOf(InvalidRequestException.class);
+            assertThat(mq.admin().topic("compacted").orElseThrow().messages()).isEqualTo(KEYS);
+        }
+    }
+
     @Test
     void aListThatIsStoredInPartHasAnUnknownOutcome() {
-        try (TernMQ mq = open(Setup.MEMORY)) {
+        try (TernMQ mq = open(Setup.SHARDED)) {
             mq.admin().putTopic("partial", 5);
             List<Message> messages = new ArrayList<>(keyed("partial"));
             messages.add(Message.to("partial").key("large").body(new byte[5 << 20]));

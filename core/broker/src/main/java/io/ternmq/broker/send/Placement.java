@@ -31,6 +31,7 @@ import io.ternmq.shard.timer.TimerRule;
 import io.ternmq.shard.transaction.HalfRule;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntUnaryOperator;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -123,18 +124,27 @@ final class Placement {
      *
      * @param ids the message ids if the topic has a deduplication window; otherwise empty
      * @param sendHashes the send hashes in a cluster; otherwise empty
+     * @param queueIds see {@link ProduceRequest#queueIds}
      */
-    SendCommand batch(Request request, EncodedMessage[] messages, @Nullable MessageId[] ids, long... sendHashes) {
+    SendCommand batch(
+            Request request,
+            EncodedMessage[] messages,
+            @Nullable MessageId[] ids,
+            long[] sendHashes,
+            int @Nullable [] queueIds) {
         int queueNo = request.queueNo();
-        findKeys(request, messages);
+        IntUnaryOperator queueOf = i -> queueIds == null ? request.queueId() : queueIds[i];
+        for (int i = 0; request.topic().isCompacted() && i < messages.length; i++) {
+            messages[i].findKeyIn(request.topic().queueNo(queueOf.applyAsInt(i)));
+        }
         RetriedSends retriedSends = shard.retriedSends();
         AppendRule rule = AppendRule.NONE;
         if (ids.length > 0) {
-            rule = new DeduplicationRule(AppendRule.NONE, request.topic(), request.queueId(), ids);
+            rule = new DeduplicationRule(AppendRule.NONE, request.topic(), queueOf, ids);
         } else if (retriedSends != null) {
             rule = retriedSends.deduplicate(AppendRule.NONE, request.client().member(), sendHashes);
         }
-        return new SendCommand(request, listener, rule, queueNo, null, messages);
+        return new SendCommand(request, listener, rule, queueNo, null, messages).withQueues(queueIds);
     }
 
     /**

@@ -409,11 +409,20 @@ public final class ProduceService {
         answer.allocate(records, (int) expectedBytes);
         boolean usesIdRanges = shard.featureLevel().isAtLeast(FeatureLevel.V0_1);
         boolean ordersByKey = produceRequest.isAppend() && shard.featureLevel().isAtLeast(FeatureLevel.V0_2);
+        int[] queueIds = produceRequest.queueIds();
+        if (queueIds != null && queueIds.length != count) {
+            throw new RejectedException(
+                    ErrorCode.BAD_MESSAGE,
+                    "queues: " + queueIds.length + " (expected: " + count + ", one for each message)");
+        }
         Request request = null;
         PlaceTimers timers = null;
         int end = 0;
         writer.begin(produceRequest, topic.name());
         for (int i = 0; i < count; i++) {
+            if (queueIds != null && i > 0 && (queueIds[i] != queueIds[i - 1] || topic.isPrioritized())) {
+                writer.begin(produceRequest, topic.name()); // a message of another queue is no template
+            }
             writer.load(produceRequest, topic.sendRules(), nowMs);
             if (ordersByKey) {
                 writer.orderByKey();
@@ -423,8 +432,11 @@ public final class ProduceService {
             TimerKey timer = null;
             if (!isSimilar) {
                 checkBatched(produceRequest, topic, writer, nowMs);
+                if (queueIds != null) {
+                    queueIds[i] = queueId(produceRequest, queueIds[i], topic, writer);
+                }
                 if (request == null) {
-                    int queueId = queueId(produceRequest, topic, writer);
+                    int queueId = queueIds == null ? queueId(produceRequest, topic, writer) : queueIds[i];
                     request = new Request(
                             client,
                             answer,
@@ -433,13 +445,19 @@ public final class ProduceService {
                             writer.properties().kind(),
                             nowMs,
                             route(produceRequest, topic, writer.properties()));
-                } else if (topic.isPrioritized() && queueId(produceRequest, topic, writer) != request.queueId()) {
+                } else if (queueIds == null
+                        && topic.isPrioritized()
+                        && queueId(produceRequest, topic, writer) != request.queueId()) {
                     throw new RejectedException(
                             ErrorCode.WRONG_KIND, "messages of different priorities cannot be sent together");
                 }
                 timer = placement.timer(request, writer, nowMs);
                 length = timer == null
-                        ? writer.measure(topic.name(), request.queueId(), client.address(), options.storeHost())
+                        ? writer.measure(
+                                topic.name(),
+                                queueIds == null ? request.queueId() : queueIds[i],
+                                client.address(),
+                                options.storeHost())
                         : writer.measure(Names.TIMER_TOPIC, 0, client.address(), options.storeHost());
             }
             if (end + length > records.capacity()) {
@@ -466,7 +484,7 @@ public final class ProduceService {
                 produceRequest,
                 produceRequest.isAppend()
                         ? placement.producerBatch(first, messages, ids, timers, produceRequest)
-                        : placement.batch(first, messages, ids, sendHashes),
+                        : placement.batch(first, messages, ids, sendHashes, queueIds),
                 nowMs);
     }
 
@@ -563,7 +581,10 @@ public final class ProduceService {
      * queue, unless the message has an ordering key.
      */
     private int queueId(ProduceRequest produceRequest, Topic topic, RecordWriter writer) {
-        int queueId = produceRequest.queueId();
+        return queueId(produceRequest, produceRequest.queueId(), topic, writer);
+    }
+
+    private int queueId(ProduceRequest produceRequest, int queueId, Topic topic, RecordWriter writer) {
         if (queueId >= topic.partitionCount()) {
             throw new RejectedException(
                     ErrorCode.ILLEGAL,

@@ -42,6 +42,7 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
     private @Nullable RetriedBatchRule whole;
     private final @Nullable ProducerBatchRule batch;
     private final @Nullable DeduplicationRule window;
+    private int @Nullable [] queueIds;
     private int uniqueKeyIndex;
     private int uniqueKeyLength;
     private @Nullable RejectedException rejection;
@@ -94,6 +95,17 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
         uniqueKeyIndex = index;
         uniqueKeyLength = length;
         return this;
+    }
+
+    /** @param newQueueIds the queue of each message; null if all go to the request's */
+    SendCommand withQueues(int @Nullable [] newQueueIds) {
+        queueIds = newQueueIds;
+        return this;
+    }
+
+    @Override
+    protected int queueNoOf(int i) {
+        return queueIds == null ? super.queueNoOf(i) : request.topic().queueNo(queueIds[i]);
     }
 
     /** Returns the ids that the topic's deduplication window applies to. */
@@ -191,7 +203,10 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
     @Override
     public int queueId(int i) {
         DeduplicationEntry first = firstOf(i);
-        return first == null ? request.queueId() : first.queueId();
+        if (first != null) {
+            return first.queueId();
+        }
+        return queueIds == null ? request.queueId() : queueIds[i];
     }
 
     private @Nullable DeduplicationEntry firstOf(int i) {

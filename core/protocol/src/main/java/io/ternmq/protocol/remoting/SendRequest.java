@@ -21,6 +21,12 @@ public final class SendRequest {
     /** A request field that only TernMQ's client sets; see {@link io.ternmq.protocol.message.BatchBody#bornTimestamp}. */
     public static final String BORN_TIMES = "bornTimes";
 
+    /** A request field that only TernMQ's client sets: the queue of each message of a batch, separated by commas. */
+    public static final String QUEUE_IDS = "queueIds";
+
+    /** The queue of a request with {@link #QUEUE_IDS}, so that a server without that field rejects it. */
+    public static final int SEVERAL_QUEUES = Integer.MAX_VALUE;
+
     private static final byte[] NO_BYTES = {};
     /** The long names, in the order of their one-letter names: index 0 is 'a'. */
     private static final String[] LONG_NAMES = {

@@ -15,6 +15,11 @@ public interface ProduceRequest {
 
     int queueId();
 
+    /** For a batch that spans queues, returns a new array with each message's queue, not negative. Otherwise null. */
+    default int @Nullable [] queueIds() {
+        return null;
+    }
+
     /**
      * Returns whether the request must be rejected if a message's priority selects a queue other than the requested
      * one.

@@ -2,7 +2,7 @@ package io.ternmq.shard.command;
 
 import io.ternmq.log.append.CommandLimits;
 import io.ternmq.protocol.request.ErrorCode;
-import java.util.Arrays;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,12 +83,13 @@ public abstract class AppendCommand extends Command {
             reject(ErrorCode.TOO_LARGE, problem);
         } else if (!decision.state().topics().isLive(queueNo)) {
             reject(ErrorCode.UNKNOWN_TOPIC, "queue: " + queueNo + " (expected: a queue of an existing topic)");
-        } else if (isCompacted && !Arrays.stream(messages).allMatch(message -> message.hasKeyIn(queueNo))) {
+        } else if (isCompacted
+                && !IntStream.range(0, messages.length).allMatch(i -> messages[i].hasKeyIn(queueNoOf(i)))) {
             reject(ErrorCode.KEY_MISSING, "KEYS: none (expected: a key in each message, since the topic is compacted)");
         } else if (isAdmitted(decision) && rule.admits(this, decision) && decision.admitsWrite(this, bytes)) {
             storeTimeMs = decision.nowMs();
-            for (EncodedMessage message : messages) {
-                rule.append(message, queueNo, decision);
+            for (int i = 0; i < messages.length; i++) {
+                rule.append(messages[i], queueNoOf(i), decision);
             }
         }
     }
@@ -98,9 +99,14 @@ public abstract class AppendCommand extends Command {
         return true;
     }
 
+    /** Returns the i-th message's queue. A subclass may choose among the queues of one topic. */
+    protected int queueNoOf(int i) {
+        return queueNo;
+    }
+
     private long compactedBytes() {
-        return Arrays.stream(messages)
-                .mapToLong(message -> message.logBytesIn(queueNo))
+        return IntStream.range(0, messages.length)
+                .mapToLong(i -> messages[i].logBytesIn(queueNoOf(i)))
                 .sum();
     }
 

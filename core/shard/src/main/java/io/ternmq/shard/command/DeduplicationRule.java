@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,7 @@ public final class DeduplicationRule implements DuplicateDetectingRule {
 
     private final AppendRule rule;
     private final Topic topic;
-    private final int queueId;
+    private final IntUnaryOperator queueIds;
     private final @Nullable MessageId[] ids;
     private final @Nullable DeduplicationEntry[] originals;
     /**
@@ -48,9 +49,14 @@ public final class DeduplicationRule implements DuplicateDetectingRule {
      * @param ids the message ids in order; null for a message without one
      */
     public DeduplicationRule(AppendRule rule, Topic topic, int queueId, @Nullable MessageId... ids) {
+        this(rule, topic, i -> queueId, ids);
+    }
+
+    /** @param queueIds the queue of each message, by its index */
+    public DeduplicationRule(AppendRule rule, Topic topic, IntUnaryOperator queueIds, @Nullable MessageId[] ids) {
         this.rule = rule;
         this.topic = topic;
-        this.queueId = queueId;
+        this.queueIds = queueIds;
         this.ids = ids;
         this.originals = new @Nullable DeduplicationEntry[ids.length];
     }
@@ -128,7 +134,12 @@ public final class DeduplicationRule implements DuplicateDetectingRule {
         rule.append(message, queueNo, decision);
         if (id != null) {
             DeduplicationEntry stored = new DeduplicationEntry(
-                    id, queueId, message.queueOffset(), message.position(), decision.nowMs(), dueMs(message));
+                    id,
+                    queueIds.applyAsInt(i),
+                    message.queueOffset(),
+                    message.position(),
+                    decision.nowMs(),
+                    dueMs(message));
             inThisCommand.put(id, stored);
             decision.append(new FirstSendNoted(topic.name(), stored));
         }

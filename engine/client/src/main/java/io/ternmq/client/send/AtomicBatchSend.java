@@ -8,7 +8,9 @@ import io.ternmq.client.wire.RequestWriter;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.protocol.remoting.BadFieldException;
 import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.protocol.remoting.SendRequest;
 import io.ternmq.protocol.remoting.StoredOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +42,7 @@ final class AtomicBatchSend extends Request {
         this.bytes = messages.stream().mapToInt(WireMessage::batchedBytes).sum();
     }
 
+    /** Has no receipts if the batch spans partitions, and the server has rejected that. */
     CompletableFuture<List<SendReceipt>> result() {
         return result;
     }
@@ -74,13 +77,34 @@ final class AtomicBatchSend extends Request {
     }
 
     @Override
+    protected List<?> alsoOrderedAfter() {
+        return spansPartitions()
+                ? messages.stream().map(WireMessage::partition).distinct().toList()
+                : List.of();
+    }
+
+    private boolean spansPartitions() {
+        return !first.partition().equals(messages.get(messages.size() - 1).partition());
+    }
+
+    @Override
     protected void write(RequestWriter out) {
-        requests.write(out, connection, first, new BatchBodyWriter(messages, hasBornTimes));
+        if (spansPartitions()) {
+            SendFields.writeAcross(out, RequestCode.SEND_BATCH_MESSAGE, context, messages);
+        } else {
+            requests.write(out, connection, first, new BatchBodyWriter(messages, hasBornTimes));
+        }
     }
 
     @Override
     protected void onResponse(@Nullable RemotingFrame response) {
         if (response == null) {
+            return;
+        }
+        if (spansPartitions()
+                && response.code() != ResponseCode.SUCCESS
+                && String.valueOf(response.remark()).contains(Integer.toString(SendRequest.SEVERAL_QUEUES))) {
+            result.complete(List.of());
             return;
         }
         BatchRequests.onResponse(connection, response);

@@ -16,8 +16,11 @@ import io.ternmq.protocol.message.PropertyNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.agrona.concurrent.EpochClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +30,10 @@ public final class SendClient {
 
     private static final Logger LOG = LoggerFactory.getLogger(SendClient.class);
 
+    /** How long a broker that has rejected a batch for several partitions gets no other. It may be upgraded. */
+    private static final long UNSUPPORTED_MS = 60_000;
+
+    private final Map<String, Long> splitsUntilMs = new ConcurrentHashMap<>();
     private final SendContext context;
     private final Bodies bodies;
     private final EpochClock clock;
@@ -122,11 +129,32 @@ public final class SendClient {
      * @param messages at least one, none delayed
      */
     public CompletableFuture<List<SendReceipt>> send(Partition partition, List<OutgoingMessage> messages) {
+        return sendBatch(index -> partition, messages);
+    }
+
+    /** See {@link io.ternmq.engine.Engine#sendAcross}. */
+    public CompletableFuture<Optional<List<SendReceipt>>> sendAcross(
+            List<Partition> partitions, List<OutgoingMessage> messages) {
+        String broker = partitions.get(0).broker();
+        if (clock.time() < splitsUntilMs.getOrDefault(broker, Long.MIN_VALUE)) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return sendBatch(partitions::get, messages).thenApply(receipts -> {
+            if (receipts.isEmpty()) {
+                splitsUntilMs.put(broker, clock.time() + UNSUPPORTED_MS);
+            }
+            return receipts.isEmpty() ? Optional.empty() : Optional.of(receipts);
+        });
+    }
+
+    private CompletableFuture<List<SendReceipt>> sendBatch(
+            IntFunction<Partition> partitions, List<OutgoingMessage> messages) {
+        Partition partition = partitions.apply(0);
         try {
             List<WireMessage> drafts = new ArrayList<>(messages.size());
             for (OutgoingMessage message : messages) {
                 rejectDelayed(message, "a batch");
-                drafts.add(encodeUncompressed(partition, message));
+                drafts.add(encodeUncompressed(partitions.apply(drafts.size()), message));
             }
             ServerConnection connection = connection(partition);
             AtomicBatchSend batch = new AtomicBatchSend(

@@ -5,6 +5,7 @@ import io.ternmq.client.wire.RequestWriter;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.remoting.SendRequest;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Writes the header of a send request: single-letter fields in RocketMQ's order. */
 final class SendFields {
@@ -32,14 +33,31 @@ final class SendFields {
         return write(out, code, context, first, NONE).field("m", "true").field(SendRequest.WITHOUT_IDS, "true");
     }
 
+    static void writeAcross(RequestWriter out, int code, SendContext context, List<WireMessage> messages) {
+        write(out, code, context, messages.get(0), SendRequest.SEVERAL_QUEUES, NONE)
+                .field("m", "true")
+                .field(SendRequest.WITHOUT_IDS, "true")
+                .field(
+                        SendRequest.QUEUE_IDS,
+                        messages.stream()
+                                .map(each -> Integer.toString(each.partition().id()))
+                                .collect(Collectors.joining(",")))
+                .end(new BatchBodyWriter(messages));
+    }
+
     private static RequestWriter write(
             RequestWriter out, int code, SendContext context, WireMessage encoded, byte[] properties) {
+        return write(out, code, context, encoded, encoded.partition().id(), properties);
+    }
+
+    private static RequestWriter write(
+            RequestWriter out, int code, SendContext context, WireMessage encoded, int queueId, byte[] properties) {
         RequestWriter request = out.begin(code)
                 .field("a", context.producerGroup())
                 .field("b", encoded.partition().topic())
                 .field("c", RouteCache.TEMPLATE_TOPIC)
                 .field("d", RouteCache.NEW_TOPIC_PARTITIONS)
-                .field("e", encoded.partition().id())
+                .field("e", queueId)
                 .field("f", encoded.sysFlag())
                 .field("g", encoded.bornMs())
                 .field("h", encoded.flag())

@@ -2,6 +2,7 @@ package io.ternmq.client.wire;
 
 import io.ternmq.TernMQException;
 import io.ternmq.protocol.remoting.RemotingFrame;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +72,11 @@ public abstract class Request {
      */
     protected @Nullable Object orderedAfterKey() {
         return null;
+    }
+
+    /** Like {@link #orderedAfterKey}, for further batches. */
+    protected List<?> alsoOrderedAfter() {
+        return List.of();
     }
 
     /** Starts a batch with this request, which must have a {@link #batchKey}. */

@@ -18,6 +18,7 @@ import io.ternmq.protocol.remoting.ResponseCode;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -242,7 +243,14 @@ public final class ServerConnection {
     }
 
     private void writePrecedingBatch(Channel open, Request request, long nowMs) {
-        Object key = request.orderedAfterKey();
+        writeBatchOf(open, request.orderedAfterKey(), nowMs);
+        List<?> more = request.alsoOrderedAfter();
+        for (int i = 0; i < more.size(); i++) {
+            writeBatchOf(open, more.get(i), nowMs);
+        }
+    }
+
+    private void writeBatchOf(Channel open, @Nullable Object key, long nowMs) {
         RequestBatcher before = key == null ? null : batches.remove(key);
         if (before != null) {
             writeBatch(open, before, nowMs);

@@ -6,6 +6,7 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.Partition;
 import io.ternmq.TernMQException;
+import io.ternmq.engine.Outcomes;
 import io.ternmq.engine.StaleRouteException;
 import io.ternmq.engine.Wakeups;
 import io.ternmq.jdbc.read.LogTableReader;
@@ -22,12 +23,14 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,15 +69,16 @@ public final class Appender {
     private final Wakeups wakeups;
     private final Runnable onStored;
     private final LongSupplier nanoTime;
-    private final SendQueue<PendingSend> queue;
+    private final SendQueue<List<PendingSend>> queue;
 
-    /** One caller's messages for one partition, stored atomically. */
+    /** One caller's messages for one partition. Those with the same {@code call} are stored atomically. */
     private record PendingSend(
             Partition partition,
             List<NewMessage> messages,
             int routeSize,
             @Nullable TopicSize size,
-            CompletableFuture<AppendPosition> placed) {}
+            CompletableFuture<AppendPosition> placed,
+            Object call) {}
 
     /**
      * @param session has a dedicated connection
@@ -96,7 +100,11 @@ public final class Appender {
         this.wakeups = wakeups;
         this.onStored = onStored;
         this.nanoTime = nanoTime;
-        this.queue = new SendQueue<>(session, dialect, BATCH_COUNT_MAX, this::store);
+        this.queue = new SendQueue<>(
+                session,
+                dialect,
+                BATCH_COUNT_MAX,
+                calls -> store(calls.stream().flatMap(List::stream).toList()));
     }
 
     /** Appends one or more messages atomically. The future completes when they are stored. */
@@ -111,8 +119,31 @@ public final class Appender {
      */
     public CompletableFuture<AppendPosition> append(Partition partition, List<NewMessage> messages, int routeSize) {
         var send = new PendingSend(
-                partition, messages, routeSize, topics.size(partition, routeSize), new CompletableFuture<>());
-        return queue.add(send, messages, send.placed());
+                partition,
+                messages,
+                routeSize,
+                topics.size(partition, routeSize),
+                new CompletableFuture<>(),
+                new Object());
+        return queue.add(List.of(send), messages, send.placed());
+    }
+
+    /** Appends to partitions of one log table atomically. The positions are in the order of the map. */
+    public CompletableFuture<List<AppendPosition>> append(Map<Partition, List<NewMessage>> messages, int routeSize) {
+        Object call = new Object();
+        List<PendingSend> sends = messages.entrySet().stream()
+                .map(each -> new PendingSend(
+                        each.getKey(),
+                        each.getValue(),
+                        routeSize,
+                        topics.size(each.getKey(), routeSize),
+                        new CompletableFuture<>(),
+                        call))
+                .toList();
+        return queue.add(
+                sends,
+                messages.values().stream().flatMap(List::stream).toList(),
+                Outcomes.ofParts(sends.stream().map(PendingSend::placed)));
     }
 
     /**
@@ -190,12 +221,14 @@ public final class Appender {
 
     /** Retries the sends individually, so that one rejected message does not fail the others. */
     private List<PendingSend> storeIndividually(long number, List<PendingSend> batch, SQLException e) {
-        if (batch.size() == 1) {
+        Map<Object, List<PendingSend>> byCall = batch.stream()
+                .collect(Collectors.groupingBy(PendingSend::call, LinkedHashMap::new, Collectors.toList()));
+        if (byCall.size() == 1) {
             fail(batch, SqlFailures.of("sending to '" + batch.get(0).partition().topic() + "'", e));
             return List.of();
         }
         List<PendingSend> moved = new ArrayList<>();
-        batch.forEach(each -> moved.addAll(store(number, List.of(each), 0)));
+        byCall.values().forEach(each -> moved.addAll(store(number, each, 0)));
         return moved;
     }
 

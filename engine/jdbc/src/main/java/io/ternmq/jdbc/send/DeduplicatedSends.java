@@ -53,12 +53,17 @@ public final class DeduplicatedSends {
     private final SendQueue<Append> appends;
     private final SendQueue<Runnable> transactions;
 
+    /** @param partitions of each message */
     private record Append(
-            Partition partition,
+            List<Partition> partitions,
             List<NewMessage> messages,
             List<SentId> ids,
             int routeSize,
-            CompletableFuture<List<FirstSend>> result) {}
+            CompletableFuture<List<FirstSend>> result) {
+        Partition partition() {
+            return partitions.get(0);
+        }
+    }
 
     /** @param transacting runs short transactions, which lock no partition */
     public DeduplicatedSends(
@@ -81,10 +86,14 @@ public final class DeduplicatedSends {
 
     /** Atomically appends the messages whose ids are new. Duplicates get the receipt of their original send. */
     public CompletableFuture<List<SendReceipt>> append(
-            JdbcTopic topic, Partition partition, List<NewMessage> messages, List<String> messageIds, int routeSize) {
+            JdbcTopic topic,
+            List<Partition> partitions,
+            List<NewMessage> messages,
+            List<String> messageIds,
+            int routeSize) {
         List<SentId> ids =
                 messages.stream().map(each -> topic.sentId(each.id())).toList();
-        Append send = new Append(partition, messages, ids, routeSize, new CompletableFuture<>());
+        Append send = new Append(partitions, messages, ids, routeSize, new CompletableFuture<>());
         return appends.add(send, messages, send.result())
                 .thenApply(firsts -> IntStream.range(0, firsts.size())
                         .mapToObj(i -> firsts.get(i).receipt(topic.name(), messageIds.get(i)))
@@ -134,11 +143,16 @@ public final class DeduplicatedSends {
     private void storeInOneLog(Connection connection, List<Append> batch) throws SQLException {
         Map<SentId, FirstSend> known = rows.find(
                 connection, batch.stream().flatMap(each -> each.ids().stream()).toList());
-        long log = topics.part(batch.get(0).partition()).log();
+        Append oldest = batch.get(0);
+        int firstNew = IntStream.range(0, oldest.ids().size())
+                .filter(i -> !known.containsKey(oldest.ids().get(i)))
+                .findFirst()
+                .orElse(0);
+        long log = topics.part(oldest.partitions().get(firstNew)).log();
         Map<SentId, PartitionMessage> fresh = new LinkedHashMap<>();
         Map<Integer, Partition> partitions = new HashMap<>();
         for (Append each : batch) {
-            JdbcPartition part = topics.part(each.partition());
+
             TopicSize size;
             try {
                 size = topics.size(each.partition(), each.routeSize());
@@ -146,12 +160,13 @@ public final class DeduplicatedSends {
                 each.result().completeExceptionally(e);
                 continue;
             }
-            for (int i = 0; i < each.ids().size() && part.log() == log; i++) {
+            for (int i = 0; i < each.ids().size(); i++) {
+                JdbcPartition part = topics.part(each.partitions().get(i));
                 SentId id = each.ids().get(i);
-                if (!known.containsKey(id)) {
+                if (!known.containsKey(id) && part.log() == log) {
                     fresh.putIfAbsent(
                             id, new PartitionMessage(part.id(), each.messages().get(i), id, size));
-                    partitions.put(part.id(), each.partition());
+                    partitions.put(part.id(), part.partition());
                 }
             }
         }

@@ -103,7 +103,8 @@ public final class PostgresDialect implements Dialect {
 
     /**
      * Returns an expression for the log's number, or for a number that no partition has if a {@link TopicSize} is
-     * outdated. It locks the partitions first, as the function would. Only a locking read then sees a change that was
+     * outdated, or if the partitions are in different logs and only some would be written.
+     * It locks the partitions first, as the function would. Only a locking read then sees a change that was
      * committed meanwhile.
      *
      * @param arguments receives the expression's
@@ -126,7 +127,8 @@ public final class PostgresDialect implements Dialect {
                 array(connection, "int4", sizes, Integer[]::new, TopicSize::topic),
                 array(connection, "int4", sizes, Integer[]::new, TopicSize::partitions),
                 log));
-        return "CASE WHEN (SELECT count(*) FROM (SELECT 1 FROM tern_part WHERE id = ANY (?) ORDER BY id FOR UPDATE) p) < 0"
+        return "CASE WHEN (SELECT count(DISTINCT log)"
+                + " FROM (SELECT log FROM tern_part WHERE id = ANY (?) ORDER BY id FOR UPDATE) p) > 1"
                 + " THEN -1 WHEN (SELECT bool_and(s.partitions = s.size) FROM (SELECT t.partitions, r.size"
                 + " FROM tern_topic t JOIN unnest(?, ?) r (id, size) ON r.id = t.id FOR SHARE OF t) s) THEN ? ELSE -1 END";
     }

@@ -52,7 +52,8 @@ record ConsumerPlan(
             Optional<Path> offsets,
             Optional<AllocationStrategy> allocation,
             Optional<MembershipListener> membership,
-            Duration closeTimeout, Optional<Duration> handlerTimeout) {}
+            Duration closeTimeout,
+            Optional<Duration> handlerTimeout) {}
 
     MemberOptions memberOptions() {
         Map<String, Filter> filters = new LinkedHashMap<>();

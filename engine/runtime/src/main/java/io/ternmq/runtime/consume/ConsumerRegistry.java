@@ -94,7 +94,15 @@ public final class ConsumerRegistry {
                         plan.group(), plan.concurrency() * plan.topics().size());
         Executor executor =
                 ownedPool != null ? ownedPool : plan.options().executor().orElseThrow();
-        HandlerInvoker invoker = new HandlerInvoker(plan.group(), plan.interceptors(), contextPropagation, converters, plan.options().handlerTimeout().map(timeout -> new HandlerTimeout(engine::schedule, timeout)).orElse(null));
+        HandlerInvoker invoker = new HandlerInvoker(
+                plan.group(),
+                plan.interceptors(),
+                contextPropagation,
+                converters,
+                plan.options()
+                        .handlerTimeout()
+                        .map(timeout -> new HandlerTimeout(engine::schedule, timeout))
+                        .orElse(null));
         List<TopicConsumption> topics = new ArrayList<>();
         EngineSubscription subscription = new EngineSubscription(engine, plan, member, invoker, topics, ended -> {
             running.remove(ended);

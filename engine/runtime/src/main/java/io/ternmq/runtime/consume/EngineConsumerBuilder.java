@@ -27,7 +27,8 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
     private static final int CONCURRENCY = 16;
     private static final int COUNT_MAX = 1_024;
     private static final Duration INVISIBLE = Duration.ofSeconds(60);
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30); private static final Duration HANDLER_TIMEOUT_MAX = Duration.ofDays(365);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration HANDLER_TIMEOUT_MAX = Duration.ofDays(365);
 
     private final ConsumerRegistry consumers;
     private final String group;
@@ -39,7 +40,8 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
     private Retry retry = Retry.classic();
     private Duration invisible = INVISIBLE;
     private Duration closeTimeout = CLOSE_TIMEOUT;
-    private @Nullable Duration handlerTimeout; private @Nullable Executor executor;
+    private @Nullable Duration handlerTimeout;
+    private @Nullable Executor executor;
     private @Nullable String lane;
     private @Nullable StartAt start;
     private @Nullable Path offsets;
@@ -137,9 +139,14 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
         return this;
     }
 
-@Override public ConsumerBuilder handlerTimeout(Duration timeout) {
-if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(HANDLER_TIMEOUT_MAX) > 0) { throw new IllegalArgumentException("handlerTimeout: " + timeout + " (expected: 1 ms to 365 days)"); }
-handlerTimeout = timeout; return this; }
+    @Override
+    public ConsumerBuilder handlerTimeout(Duration timeout) {
+        if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(HANDLER_TIMEOUT_MAX) > 0) {
+            throw new IllegalArgumentException("handlerTimeout: " + timeout + " (expected: 1 ms to 365 days)");
+        }
+        handlerTimeout = timeout;
+        return this;
+    }
 
     @Override
     public ConsumerBuilder lane(String newLane) {
@@ -205,7 +212,8 @@ handlerTimeout = timeout; return this; }
                         Optional.ofNullable(offsets),
                         Optional.ofNullable(allocation),
                         Optional.ofNullable(membership),
-                        closeTimeout, Optional.ofNullable(handlerTimeout)),
+                        closeTimeout,
+                        Optional.ofNullable(handlerTimeout)),
                 List.copyOf(interceptors));
     }
 

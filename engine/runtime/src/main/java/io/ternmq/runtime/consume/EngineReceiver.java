@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
 final class EngineReceiver implements Receiver, OpenReceivers.Entry {
 
-private static final int COUNT_MAX = 32;
+    private static final int COUNT_MAX = 32;
 
     /** How much longer than the requested wait a response may take. */
     private static final Duration GRACE = Duration.ofSeconds(10);

@@ -1,6 +1,5 @@
 package io.ternmq.runtime.consume;
 
-import org.jspecify.annotations.Nullable;
 import io.ternmq.BatchHandler;
 import io.ternmq.ConsumeInterceptor;
 import io.ternmq.PartlyHandledException;
@@ -11,6 +10,7 @@ import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.message.EngineReceivedMessage;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Invokes handlers through the interceptors, and propagates the handled messages' context to messages they send.
@@ -21,7 +21,8 @@ final class HandlerInvoker {
     private final String group;
     private final List<ConsumeInterceptor> interceptors;
     private final ContextPropagation contextPropagation;
-    private final Converters converters; private final @Nullable HandlerTimeout timeout;
+    private final Converters converters;
+    private final @Nullable HandlerTimeout timeout;
     private final FailureMdc failureMdc = new FailureMdc();
 
     @SuppressWarnings("ThreadLocalUsage") // per subscription, so that each detects only its own handlers
@@ -31,7 +32,9 @@ final class HandlerInvoker {
             String group,
             List<ConsumeInterceptor> interceptors,
             ContextPropagation contextPropagation,
-            Converters converters, @Nullable HandlerTimeout timeout) { this.timeout = timeout;
+            Converters converters,
+            @Nullable HandlerTimeout timeout) {
+        this.timeout = timeout;
         this.group = group;
         this.interceptors = interceptors;
         this.contextPropagation = contextPropagation;
@@ -39,11 +42,15 @@ final class HandlerInvoker {
     }
 
     /** @param onTimeout see {@link HandlerTimeout#run} */
-void handle(BatchHandler handler, List<StoredMessage> stored, Runnable onTimeout) throws Exception {
-if (timeout == null) { invoke(handler, stored); } else { timeout.run(() -> invoke(handler, stored), onTimeout); }
-}
+    void handle(BatchHandler handler, List<StoredMessage> stored, Runnable onTimeout) throws Exception {
+        if (timeout == null) {
+            invoke(handler, stored);
+        } else {
+            timeout.run(() -> invoke(handler, stored), onTimeout);
+        }
+    }
 
-private void invoke(BatchHandler handler, List<StoredMessage> stored) throws Exception {
+    private void invoke(BatchHandler handler, List<StoredMessage> stored) throws Exception {
         List<ReceivedMessage> messages = new ArrayList<>(stored.size());
         for (int i = 0; i < stored.size(); i++) {
             messages.add(new EngineReceivedMessage(stored.get(i), converters));

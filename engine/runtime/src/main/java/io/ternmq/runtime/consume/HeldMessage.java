@@ -36,7 +36,8 @@ final class HeldMessage implements GroupMember.AckListener {
     private final LeasedMessage first;
     private LeasedMessage lease;
     private @Nullable CompletableFuture<LeasedMessage> renewing;
-    private boolean settled; private boolean isOverdue;
+    private boolean settled;
+    private boolean isOverdue;
 
     HeldMessage(LeasedMessage lease, HeldBatch batch) {
         this.batch = batch;
@@ -122,10 +123,14 @@ final class HeldMessage implements GroupMember.AckListener {
         CompletableFuture<Void> unused = renewal.thenAccept(this::renewed);
     }
 
-/** Ends the renewals, because the handler has timed out. */
-synchronized void setOverdue() { isOverdue = true; }
+    /** Ends the renewals, because the handler has timed out. */
+    synchronized void setOverdue() {
+        isOverdue = true;
+    }
 
-synchronized boolean isOverdue() { return isOverdue; }
+    synchronized boolean isOverdue() {
+        return isOverdue;
+    }
 
     private synchronized void renewed(LeasedMessage newLease) {
         lease = newLease;

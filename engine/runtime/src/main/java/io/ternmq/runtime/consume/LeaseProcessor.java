@@ -1,12 +1,12 @@
 package io.ternmq.runtime.consume;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import io.ternmq.RetryLaterException;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.receive.LeaseExpiry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +21,8 @@ final class LeaseProcessor {
     private final ConsumerPlan plan;
     private final TopicPlan topic;
     private final HandlerInvoker handlerInvoker;
-    private final BooleanSupplier stopping; private final AtomicInteger overdueCount = new AtomicInteger();
+    private final BooleanSupplier stopping;
+    private final AtomicInteger overdueCount = new AtomicInteger();
 
     /** @param stopping returns true once no new handler call may start */
     LeaseProcessor(ConsumerPlan plan, TopicPlan topic, HandlerInvoker handlerInvoker, BooleanSupplier stopping) {
@@ -38,7 +39,13 @@ final class LeaseProcessor {
      * @return how many were passed to the handler
      */
     int handle(List<HeldMessage> messages) {
-        int next = 0; Runnable onTimeout = plan.options().handlerTimeout().isEmpty() ? () -> {} : () -> { overdueCount.incrementAndGet(); messages.forEach(HeldMessage::setOverdue); };
+        int next = 0;
+        Runnable onTimeout = plan.options().handlerTimeout().isEmpty()
+                ? () -> {}
+                : () -> {
+                    overdueCount.incrementAndGet();
+                    messages.forEach(HeldMessage::setOverdue);
+                };
         try {
             boolean proceed = true;
             while (next < messages.size()
@@ -59,8 +66,10 @@ final class LeaseProcessor {
         }
     }
 
-/** Returns whether all handlers have timed out, and none has returned. */
-boolean areAllOverdue() { return overdueCount.get() >= plan.concurrency(); }
+    /** Returns whether all handlers have timed out, and none has returned. */
+    boolean areAllOverdue() {
+        return overdueCount.get() >= plan.concurrency();
+    }
 
     private boolean handleNow(List<HeldMessage> messages, Runnable onTimeout) {
         HeldMessage first = messages.get(0);
@@ -75,7 +84,9 @@ boolean areAllOverdue() { return overdueCount.get() >= plan.concurrency(); }
         try {
             handlerInvoker.handle(topic.handler(), stored, onTimeout);
         } catch (Throwable failure) { // any exception or error from the application nacks its messages
-if (first.isOverdue()) { overdueCount.decrementAndGet(); }
+            if (first.isOverdue()) {
+                overdueCount.decrementAndGet();
+            }
             handlerInvoker.withFailureMdc(() -> settleAfter(failure, messages));
             if (failure instanceof InterruptedException) {
                 Thread.currentThread().interrupt();

@@ -187,7 +187,8 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
                 || stopping
                 || backingOff
                 || !isolation.mayReceive(this)
-                || workers.isShutdown() || handlers.areAllOverdue()
+                || workers.isShutdown()
+                || handlers.areAllOverdue()
                 || budget.count() > dueAtCount()) {
             return;
         }

@@ -168,6 +168,22 @@ public final class EscapingEngine implements Engine {
     }
 
     @Override
+    public CompletableFuture<Optional<List<SendReceipt>>> sendAcross(
+            List<Partition> partitions, List<OutgoingMessage> messages) {
+        List<Partition> to = partitions.stream().map(Spelling::stored).toList();
+        return shown(
+                engine.sendAcross(
+                        to,
+                        messages.stream()
+                                .map(message -> addressed(to.get(0), message))
+                                .toList()),
+                partitions.get(0).topic(),
+                to.get(0).topic(),
+                (spelling, stored) -> stored.map(
+                        receipts -> receipts.stream().map(spelling::shown).toList()));
+    }
+
+    @Override
     public void sendOneWay(Partition partition, OutgoingMessage message) {
         Partition to = stored(partition);
         engine.sendOneWay(to, addressed(to, message));

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +23,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The send of a list. Each {@link ListPart} is a send of its own, which is held back, retried and redirected like any
+ * The send of a list, unless it is an {@link AtomicListSend}.
+ * Each {@link ListPart} is a send of its own, which is held back, retried and redirected like any
  * other with its key. The first attempts share one request for each partition.
  */
 final class ListSend implements SendGate.PendingRoute {
@@ -71,6 +73,10 @@ final class ListSend implements SendGate.PendingRoute {
         if (parts.size() == 1) {
             boolean unused = attempts(parts.get(0)).startAndWait(timeout);
         } else {
+            Optional<List<SendReceipt>> atomic = new AtomicListSend(gate, plan, messages, parts).sendAndWait(timeout);
+            if (atomic.isPresent()) {
+                return atomic.get();
+            }
             sendAndWait(parts, timeout);
         }
         return List.of(receipts);

@@ -384,7 +384,8 @@ class TopicLeasingTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Duration.ZERO, Optional.empty());
+                Duration.ZERO,
+                Optional.empty());
         ConsumerPlan plan = new ConsumerPlan(
                 "billing",
                 MemberOptions.Mode.LEASED,

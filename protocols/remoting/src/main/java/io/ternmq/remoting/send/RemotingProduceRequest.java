@@ -12,6 +12,7 @@ import io.ternmq.protocol.remoting.SendRequest;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceRequest;
+import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,22 @@ final class RemotingProduceRequest implements ProduceRequest {
     @Override
     public int queueId() {
         return Math.max(ANY_QUEUE, send.queueId());
+    }
+
+    @Override
+    public int @Nullable [] queueIds() {
+        String text =
+                frame == null || send.queueId() != SendRequest.SEVERAL_QUEUES ? null : frame.get(SendRequest.QUEUE_IDS);
+        try {
+            return text == null
+                    ? null
+                    : Stream.of(text.split(",", COUNT_MAX))
+                            .mapToInt(id -> Math.toIntExact(Integer.toUnsignedLong(Integer.parseUnsignedInt(id))))
+                            .toArray();
+        } catch (NumberFormatException | ArithmeticException malformed) {
+            throw new RejectedException(
+                    ErrorCode.BAD_MESSAGE, "queueIds: malformed (expected: queue numbers, separated by commas)");
+        }
     }
 
     @Override

@@ -154,8 +154,10 @@ final class AnnotatedListener {
         expressions
                 .number("concurrency", annotation.concurrency())
                 .ifPresent(count -> settings.add(consumer -> consumer.concurrency(count)));
-        expressions.duration("timeout", annotation.timeout()).ifPresent(time -> settings.add(consumer -> consumer.handlerTimeout(time)));
-expressions
+        expressions
+                .duration("timeout", annotation.timeout())
+                .ifPresent(time -> settings.add(consumer -> consumer.handlerTimeout(time)));
+        expressions
                 .duration("invisible", annotation.invisible())
                 .ifPresent(time -> settings.add(consumer -> consumer.invisible(time)));
         expressions
