@@ -211,6 +211,15 @@ public interface Admin {
     }
 
     /**
+     * Returns the backlog of the {@linkplain TernMQBuilder#outbox outbox}. Needs only its database.
+     *
+     * @return the committed messages that are due and not relayed yet; empty without an outbox
+     */
+    default Optional<Lag> outboxLag() {
+        return Optional.empty();
+    }
+
+    /**
      * Checks whether the server, database or data directory is reachable and accepts messages, and reports any
      * problems. Intended for health checks: it never throws and returns within six seconds.
      *

@@ -6,6 +6,9 @@ public enum RecallResult {
     CANCELLED,
     /** The message has already been delivered to its topic. */
     DELIVERED,
-    /** The message was not found: it never existed, or was cancelled or delivered long ago. */
+    /**
+     * The message was not found: it never existed, or was cancelled or delivered long ago. Also the result of a recall
+     * that an {@linkplain TernMQBuilder#outbox outbox} relays after the commit.
+     */
     UNKNOWN
 }

@@ -85,7 +85,7 @@ public interface TernMQ extends Producer, AutoCloseable {
      * @param connections opens a connection to the queue's database, which this method closes
      * @param work skipped if a transaction for this message has already committed
      * @return true if the work was done and committed; false if it was skipped
-     * @throws UnsupportedException if the queue is not in a database
+     * @throws UnsupportedException if the queue is not in a database, and has no outbox
      * @throws Exception from the work or the database. Do not acknowledge the message then
      */
     default boolean handleOnce(ReceivedMessage message, Callable<Connection> connections, TransactionalWork work)

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /** Configures and opens a {@link TernMQ} instance. Not thread-safe. */
 public final class TernMQBuilder {
 
+    private static final String OUTBOX_SETTINGS = "outbox.";
+
     private final Address address;
     private final List<BodyConverter> converters = new ArrayList<>();
     private final List<SendInterceptor> sendInterceptors = new ArrayList<>();
@@ -28,6 +30,7 @@ public final class TernMQBuilder {
     private @Nullable Tls tls;
     private OpenOptions.@Nullable TransactionParticipant transactions;
     private @Nullable Object resource;
+    private @Nullable Object outbox;
 
     TernMQBuilder(String address) {
         this.address = Address.parse(address);
@@ -142,6 +145,21 @@ public final class TernMQBuilder {
     }
 
     /**
+     * Lets {@link TernMQ#joining} and {@link TernMQ#once} use the application's database although the queue is elsewhere.
+     * Joined messages are stored there, and are relayed after the commit: at least once, in each key's order, and with
+     * their ids. Needs {@code ternmq-jdbc}, whose settings take the prefix {@code outbox.} here.
+     *
+     * <pre>{@code TernMQ.at("tern://mq:9876").outbox(dataSource).open()}</pre>
+     *
+     * @param database a {@code javax.sql.DataSource} that the application continues to own, or a JDBC URL
+     * @return this builder
+     */
+    public TernMQBuilder outbox(Object database) {
+        outbox = Objects.requireNonNull(database, "database");
+        return this;
+    }
+
+    /**
      * Opens the instance.
      *
      * @return the open instance
@@ -150,16 +168,38 @@ public final class TernMQBuilder {
      * @throws TernMQException if it cannot be opened
      */
     public TernMQ open() {
+        if (outbox == null) {
+            return provider(address).open(address, options(settings));
+        }
+        Map<String, String> ofQueue = new LinkedHashMap<>();
+        Map<String, String> ofOutbox = new LinkedHashMap<>();
+        settings.forEach((name, value) -> {
+            if (name.startsWith(OUTBOX_SETTINGS)) {
+                ofOutbox.put(name.substring(OUTBOX_SETTINGS.length()), value);
+            } else {
+                ofQueue.put(name, value);
+            }
+        });
+        EngineProvider database = provider(Address.parse("jdbc:"));
+        TernMQ queue = provider(address).open(address, options(ofQueue));
+        try {
+            return database.withOutbox(queue, outbox, ofOutbox);
+        } catch (RuntimeException e) {
+            queue.close();
+            throw e;
+        }
+    }
+
+    private static EngineProvider provider(Address address) {
         Optional<KnownEngine> known = KnownEngine.of(address.scheme());
         return ServiceProviders.find(EngineProvider.class)
                 .filter(engine -> engine.schemes().contains(address.scheme()))
                 .findFirst()
                 .or(() -> known.flatMap(KnownEngine::find))
-                .orElseThrow(() -> noEngine(known))
-                .open(address, options());
+                .orElseThrow(() -> noEngine(address, known));
     }
 
-    private IllegalArgumentException noEngine(Optional<KnownEngine> known) {
+    private static IllegalArgumentException noEngine(Address address, Optional<KnownEngine> known) {
         Set<String> schemes = new TreeSet<>();
         ServiceProviders.find(EngineProvider.class).forEach(engine -> schemes.addAll(engine.schemes()));
         return new IllegalArgumentException("address: '" + address + "' (expected: "
@@ -169,7 +209,7 @@ public final class TernMQBuilder {
                 + ")");
     }
 
-    private OpenOptions options() {
+    private OpenOptions options(Map<String, String> engineSettings) {
         return new OpenOptions(
                 instance,
                 Optional.ofNullable(credentials),
@@ -179,7 +219,7 @@ public final class TernMQBuilder {
                 sendInterceptors,
                 consumeInterceptors,
                 Optional.ofNullable(transactions),
-                settings,
+                engineSettings,
                 Optional.ofNullable(resource));
     }
 }

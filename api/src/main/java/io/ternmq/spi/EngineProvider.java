@@ -1,6 +1,8 @@
 package io.ternmq.spi;
 
 import io.ternmq.TernMQ;
+import io.ternmq.UnsupportedException;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -26,4 +28,16 @@ public interface EngineProvider {
      * @throws IllegalArgumentException if the address is invalid; the message says what was expected
      */
     TernMQ open(Address address, OpenOptions options);
+
+    /**
+     * Adds an {@linkplain io.ternmq.TernMQBuilder#outbox outbox} in this engine to an instance of another.
+     *
+     * @param queue just opened, and not used yet
+     * @param database where the outbox is stored
+     * @param settings the outbox's settings, by name
+     * @return the instance to use and to close in place of {@code queue}
+     */
+    default TernMQ withOutbox(TernMQ queue, Object database, Map<String, String> settings) {
+        throw new UnsupportedException("outbox (expected: ternmq-jdbc of this version of TernMQ)");
+    }
 }

@@ -38,6 +38,7 @@ import io.ternmq.jdbc.send.DelayedMessages;
 import io.ternmq.jdbc.send.JdbcRecallHandle;
 import io.ternmq.jdbc.send.OutboxRelay;
 import io.ternmq.jdbc.send.PreparedMessages;
+import io.ternmq.jdbc.send.SentRows;
 import io.ternmq.jdbc.send.WaitingMessages;
 import io.ternmq.jdbc.sql.BackgroundFailures;
 import io.ternmq.jdbc.sql.DatabaseClock;
@@ -45,7 +46,9 @@ import io.ternmq.jdbc.sql.DedicatedConnection;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.PooledConnections;
+import io.ternmq.jdbc.sql.SentId;
 import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.sql.SqlFailures;
 import io.ternmq.jdbc.state.SharedState;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
@@ -55,6 +58,8 @@ import io.ternmq.runtime.EngineTimer;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.EpochMillis;
 import io.ternmq.spi.OpenOptions;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -67,6 +72,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The engine that keeps a queue in a relational database. Thread-safe. */
@@ -337,8 +343,25 @@ public final class JdbcEngine implements Engine {
                 "validating message " + message.id(),
                 connection ->
                         log.requireNotLost(connection, origin.part(), origin.pos(), foundMs -> foundMs == storedMs)));
+        boolean isFirst = recordOnce(resource, connection -> once.add(connection, origin));
+        committedFailures.onOnce(message, isFirst, () -> transactions.isOfPlainMyBatis(resource));
+        return isFirst;
+    }
+
+    /** Like {@link #once(StoredMessage, Object)}, for a message of another queue. */
+    boolean once(SentId id, Object resource) {
+        return recordOnce(resource, connection -> {
+            try {
+                return new SentRows(once.dialect()).addIfAbsent(connection, id);
+            } catch (SQLException e) {
+                throw SqlFailures.of("recording a message as processed", e);
+            }
+        });
+    }
+
+    private boolean recordOnce(Object resource, Predicate<Connection> insert) {
         boolean isFirst = transactions.with(resource, connection -> {
-            boolean isAdded = once.add(connection, origin);
+            boolean isAdded = insert.test(connection);
             if (isAdded && !once.dialect().isMySql()) {
                 transactions.rejectAbortedCommit(resource, connection);
             }
@@ -347,7 +370,6 @@ public final class JdbcEngine implements Engine {
         if (isFirst) {
             transactions.requireRollbackOnException();
         }
-        committedFailures.onOnce(message, isFirst, () -> transactions.isOfPlainMyBatis(resource));
         return isFirst;
     }
 

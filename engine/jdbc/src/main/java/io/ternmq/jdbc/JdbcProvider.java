@@ -9,8 +9,10 @@ import io.ternmq.spi.EngineProvider;
 import io.ternmq.spi.OpenOptions;
 import java.sql.SQLException;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -34,6 +36,35 @@ public final class JdbcProvider implements EngineProvider {
     @Override
     public TernMQ open(Address address, OpenOptions options) {
         return EngineMQ.of(engine(address, options, JdbcSettings.of(options.settings())), options);
+    }
+
+    @Override
+    public TernMQ withOutbox(TernMQ queue, Object database, Map<String, String> settings) {
+        if (EngineMQ.engineOf(queue) instanceof JdbcEngine) {
+            throw new IllegalArgumentException(
+                    "outbox: for a queue in a database (expected: none, because its sends can join a transaction)");
+        }
+        Map<String, String> all = new HashMap<>(Map.of("prefix", "tern_outbox_", "poll", "50ms"));
+        all.putAll(settings);
+        String name = Objects.requireNonNullElse(all.remove("name"), "outbox");
+        JdbcSettings parsed = JdbcSettings.of(all);
+        var options = new OpenOptions(
+                "",
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                all,
+                database instanceof String ? Optional.empty() : Optional.of(database));
+        JdbcEngine engine = engine(Address.parse(database instanceof String url ? url : SCHEME + ':'), options, parsed);
+        try {
+            return EngineMQ.withOutbox(queue, target -> new JdbcOutbox(engine, name, parsed, target));
+        } catch (RuntimeException e) {
+            engine.close();
+            throw e;
+        }
     }
 
     /**

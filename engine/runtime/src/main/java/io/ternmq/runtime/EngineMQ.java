@@ -2,6 +2,7 @@ package io.ternmq.runtime;
 
 import io.ternmq.Admin;
 import io.ternmq.ConsumerBuilder;
+import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
 import io.ternmq.Producer;
 import io.ternmq.ProducerBuilder;
@@ -17,6 +18,7 @@ import io.ternmq.TransactionChecker;
 import io.ternmq.TransactionChecker.Decision;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.engine.TransactionOutbox;
 import io.ternmq.runtime.admin.TranslatedAdmin;
 import io.ternmq.runtime.consume.ConsumerRegistry;
 import io.ternmq.runtime.consume.EngineConsumerBuilder;
@@ -42,6 +44,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +57,7 @@ public final class EngineMQ implements TernMQ {
     private final Engine stored;
     private final Engine engine;
     private final SendGate sendGate;
+    private final @Nullable TransactionOutbox outbox;
     private final OpenOptions options;
     private final Converters converters;
     private final MessagePreparer messagePreparer;
@@ -63,7 +68,8 @@ public final class EngineMQ implements TernMQ {
     private final List<Runnable> closers = new CopyOnWriteArrayList<>();
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private EngineMQ(Engine stored, OpenOptions options) {
+    private EngineMQ(Engine stored, OpenOptions options, @Nullable TransactionOutbox outbox) {
+        this.outbox = outbox;
         ContextPropagation contextPropagation = new ContextPropagation();
         this.stored = stored;
         this.engine = new EscapingEngine(stored);
@@ -72,13 +78,23 @@ public final class EngineMQ implements TernMQ {
         this.converters = new Converters(options.converters());
         this.messagePreparer = new MessagePreparer(contextPropagation, converters, new MessageIds(engine.clock()));
         this.plan = SendPlan.of(options.sendInterceptors());
-        this.producer = new EngineProducer(sendGate, plan, messagePreparer, null);
+        this.producer = new EngineProducer(sendGate, plan, messagePreparer, outbox, null);
         this.consumers = new ConsumerRegistry(engine, contextPropagation, converters);
     }
 
     /** Wraps an engine. Closing the result closes the engine. */
     public static TernMQ of(Engine engine, OpenOptions options) {
-        return new EngineMQ(engine, options);
+        return new EngineMQ(engine, options, null);
+    }
+
+    /**
+     * Returns the replacement of an instance that is not used yet.
+     *
+     * @param outbox gets a view of the instance without interceptors, to relay to. It must not close that view
+     */
+    public static TernMQ withOutbox(TernMQ queue, Function<TernMQ, TransactionOutbox> outbox) {
+        EngineMQ opened = unwrap(queue);
+        return new EngineMQ(opened.stored, opened.options, outbox.apply(of(opened.stored, OpenOptions.NONE)));
     }
 
     /**
@@ -166,12 +182,13 @@ public final class EngineMQ implements TernMQ {
 
     @Override
     public ProducerBuilder producer() {
-        return new EngineProducerBuilder(plan, chosen -> new EngineProducer(sendGate, chosen, messagePreparer, null));
+        return new EngineProducerBuilder(
+                plan, chosen -> new EngineProducer(sendGate, chosen, messagePreparer, outbox, null));
     }
 
     @Override
     public Producer joining(Object resource) {
-        return new EngineProducer(sendGate, plan.withAttempts(1), messagePreparer, resource);
+        return new EngineProducer(sendGate, plan.withAttempts(1), messagePreparer, outbox, resource);
     }
 
     @Override
@@ -179,7 +196,14 @@ public final class EngineMQ implements TernMQ {
         if (!(message instanceof EngineReceivedMessage received)) {
             throw new IllegalArgumentException("message: " + message + " (expected: a message received from TernMQ)");
         }
-        return engine.once(received.stored(), resource);
+        if (outbox == null) {
+            return engine.once(received.stored(), resource);
+        }
+        if (received.group().isEmpty()) {
+            throw new InvalidRequestException(
+                    "once: a message that was read without a group (expected: one of a consumer or receiver)");
+        }
+        return outbox.once(received.group(), received.stored(), resource);
     }
 
     @Override
@@ -242,7 +266,7 @@ public final class EngineMQ implements TernMQ {
 
     @Override
     public Admin admin() {
-        return new TranslatedAdmin(engine, converters);
+        return new TranslatedAdmin(engine, converters, outbox);
     }
 
     @Override
@@ -250,7 +274,7 @@ public final class EngineMQ implements TernMQ {
         if (closed.getAndSet(true)) {
             return;
         }
-        try {
+        try (outbox) {
             closers.forEach(Runnable::run);
             consumers.close();
         } finally {

@@ -42,8 +42,8 @@ final class LossWarnings {
         if (warnsOfDefaultMode.getAndSet(false)) {
             LOG.warn(
                     "No transaction mode is set, so a message to '{}' is sent after the commit, and a crash in between"
-                            + " loses it. Set ternmq.transactions to prepared or joined, or to after-commit to accept"
-                            + " the risk. Without Spring Boot, call inTransactions or joining on the TernTemplate",
+                            + " loses it. Set ternmq.transactions to outbox, prepared or joined, or to after-commit to"
+                            + " accept the risk. Without Spring Boot, call inTransactions or joining on the TernTemplate",
                     topic);
         }
     }

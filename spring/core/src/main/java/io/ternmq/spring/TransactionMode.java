@@ -5,7 +5,8 @@ public enum TransactionMode {
 
     /**
      * The message is part of the transaction: it is stored if and only if the transaction commits. Requires a queue in
-     * the transaction's database. In a transaction on another database, the send throws. A read-only transaction
+     * the transaction's database, or an {@linkplain io.ternmq.TernMQBuilder#outbox outbox} there.
+     * In a transaction on another database, the send throws. A read-only transaction
      * has nothing to join, so its messages are sent after it.
      */
     JOINED,

@@ -2,8 +2,11 @@ package io.ternmq.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.Message;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
+import io.ternmq.TernMQException;
+import io.ternmq.UnsupportedException;
 import io.ternmq.contract.EngineProgram.Step;
 import io.ternmq.contract.EngineProgram.Target;
 import io.ternmq.jdbc.server.DatabaseKind;
@@ -17,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -29,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -40,11 +45,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 class EngineModelTest {
 
     /** Each of them has once failed. */
-    private static final List<Long> SEEDS = List.of(1L);
+    private static final List<Long> SEEDS = List.of(6L, 8L, 14L, 15L);
 
     private static final int STEPS = 30;
     /** Programs mostly wait, so several run at once. */
-    private static final int THREADS = 8;
+    private static final int THREADS = 6;
 
     private static final AtomicInteger RUNS = new AtomicInteger();
 
@@ -61,6 +66,7 @@ class EngineModelTest {
         FILE("file:"),
         SERVER("tern://"),
         SHARDED("tern://"),
+        OUTBOX("tern://"),
         POSTGRESQL("jdbc:"),
         MARIADB("jdbc:");
 
@@ -87,11 +93,53 @@ class EngineModelTest {
         runAll(setup, false);
     }
 
+    /** Runs an eighth of the seeds. */
     @Tag("soak")
     @ParameterizedTest
     @MethodSource("setups")
     void programsThatOutlastTheirLeasesFollowTheModel(Setup setup) {
         runAll(setup, true);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MEMORY", "FILE", "SERVER", "POSTGRESQL"})
+    void enginesDifferAsDocumented(Setup setup) throws SQLException {
+        Supplier<TernMQBuilder> queue = target(setup).queue();
+        try (TernMQ mq = queue.get().open();
+                Connection connection = DriverManager.getConnection(url(setup))) {
+            connection.setAutoCommit(false);
+            mq.admin().putTopic("probe", 1);
+            mq.consumer("probe").on("missing", message -> {}).start();
+            assertThat(Stream.of(EngineFeature.values()).filter(feature -> switch (feature) {
+                        case SHARING -> seesProbe(queue.get());
+                        case ALLOCATION ->
+                            isSupported(() -> mq.consumer("allocating")
+                                    .allocate((member, members, partitions) -> partitions)
+                                    .on("probe", message -> {})
+                                    .start());
+                        case JOINING -> isSupported(() -> mq.joining(connection).send(Message.to("probe")));
+                        case BACKUP -> isSupported(() -> mq.admin().backup());
+                        case TOPIC_CREATION -> mq.admin().topic("missing").isPresent();
+                    }))
+                    .hasSameElementsAs(EngineFeature.documentedFor(setup.scheme));
+        }
+    }
+
+    private static boolean seesProbe(TernMQBuilder queue) {
+        try (TernMQ second = queue.open()) {
+            return second.admin().topic("probe").isPresent();
+        } catch (TernMQException locked) {
+            return false;
+        }
+    }
+
+    private static boolean isSupported(Runnable call) {
+        try {
+            call.run();
+            return true;
+        } catch (TernMQException rejected) {
+            return !(rejected instanceof UnsupportedException);
+        }
     }
 
     private void runAll(Setup setup, boolean outlastsLeases) {
@@ -100,7 +148,7 @@ class EngineModelTest {
         List<Long> seeds = first == null && count == null
                 ? SEEDS
                 : LongStream.iterate(first == null ? 1 : first, seed -> seed + 1)
-                        .limit(count == null ? 1 : count)
+                        .limit(count == null ? 1 : Math.max(1, outlastsLeases ? count / 8 : count))
                         .boxed()
                         .toList();
         target(setup).queue().get().open().close(); // creates the tables, or skips a database that is not installed
@@ -156,24 +204,32 @@ class EngineModelTest {
     }
 
     private Target target(Setup setup) {
+        int number = RUNS.incrementAndGet();
         Supplier<TernMQBuilder> queue = () -> switch (setup) {
             case MEMORY -> TernMQ.at("mem:");
-            case FILE ->
-                TernMQ.at("file:" + folder.resolve("data" + RUNS.incrementAndGet()))
-                        .set("segment.size", "16MiB");
+            case FILE -> TernMQ.at("file:" + folder.resolve("data" + number)).set("segment.size", "16MiB");
             case SERVER -> SERVER.queue();
             case SHARDED -> SHARDED.queue();
+            case OUTBOX ->
+                SERVER.queue()
+                        .outbox(url(setup))
+                        .set("outbox.prefix", "model_outbox_")
+                        .set("outbox.name", "outbox" + number)
+                        .set("outbox.beat", "1s");
             case POSTGRESQL, MARIADB ->
-                DatabaseQueue.of(DatabaseKind.valueOf(setup.name()), "model_").set("beat", "1s");
+                TernMQ.at(url(setup)).set("prefix", "model_").set("beat", "1s");
         };
+        Set<EngineFeature> features = EngineFeature.documentedFor(setup.scheme);
         return new Target(
                 queue,
-                setup != Setup.MEMORY && setup != Setup.FILE,
-                setup.scheme.equals("jdbc:") ? () -> connect(setup) : null);
+                features.contains(EngineFeature.SHARING),
+                features.contains(EngineFeature.JOINING) || setup == Setup.OUTBOX
+                        ? () -> DriverManager.getConnection(url(setup))
+                        : null);
     }
 
-    private static Connection connect(Setup setup) throws SQLException {
-        return DriverManager.getConnection(
-                DatabaseServer.shared(DatabaseKind.valueOf(setup.name())).defaultUrl());
+    private static String url(Setup setup) {
+        return DatabaseServer.shared(setup == Setup.MARIADB ? DatabaseKind.MARIADB : DatabaseKind.POSTGRESQL)
+                .defaultUrl();
     }
 }

@@ -492,18 +492,18 @@ final class EngineProgram implements AutoCloseable {
         }
     }
 
+    /** The patience applies to each message, because a database's processes may have to take turns. */
     private void settle() {
         gate.countDown();
-        eventually(() -> assertThat(
-                        model.violations().isEmpty()
-                                ? model.owed().stream().limit(3).toList()
-                                : List.of())
-                .as(
-                        "owed from %s, %s, to %s",
-                        start,
-                        isOrdered ? "ordered" : "unordered",
-                        running.stream().map(Running::member).toList())
-                .isEmpty());
+        for (List<Item> owed = model.owed();
+                !owed.isEmpty() && model.violations().isEmpty();
+                owed = model.owed()) {
+            List<Item> before = owed;
+            eventually(() -> assertThat(model.owed().containsAll(before))
+                    .withFailMessage(() -> "owed from " + start + " to "
+                            + running.stream().map(Running::member).toList() + ": " + before.get(0))
+                    .isFalse());
+        }
         assertThat(model.violations()).isEmpty();
     }
 

@@ -123,6 +123,11 @@ public final class SentRows {
         return Optional.empty();
     }
 
+    /** Like {@link #add}, for an id without a message. Returns whether it is new. */
+    public boolean addIfAbsent(Connection connection, SentId id) throws SQLException {
+        return add(connection, id, -1, -1).isEmpty();
+    }
+
     /** Stores a delayed message's receipt in the row that {@link #add} has inserted. */
     void setReceipt(Connection connection, SentId id, long offset, String handle) throws SQLException {
         String update = "UPDATE tern_sent SET pos = ?, handle = ?" + KEY;

@@ -29,6 +29,7 @@ import io.ternmq.admin.common.BackupWait;
 import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.ProtocolAdmin;
+import io.ternmq.engine.TransactionOutbox;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.Converters;
 import java.time.Duration;
@@ -42,6 +43,7 @@ import java.util.TreeMap;
 import java.util.function.DoubleConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The public admin API of every engine. Thread-safe. */
@@ -54,11 +56,13 @@ public final class TranslatedAdmin implements Admin {
     private static final int BLOCKED_KEYS_MAX = 100;
 
     private final Engine engine;
+    private final @Nullable TransactionOutbox outbox;
     private final Converters converters;
     private final AdminCalls calls;
     private final @Nullable ProtocolAdmin protocol;
 
-    public TranslatedAdmin(Engine engine, Converters converters) {
+    public TranslatedAdmin(Engine engine, Converters converters, @Nullable TransactionOutbox outbox) {
+        this.outbox = outbox;
         this.engine = engine;
         this.converters = converters;
         this.calls = new AdminCalls(engine::serverAdmin);
@@ -243,7 +247,22 @@ public final class TranslatedAdmin implements Admin {
     }
 
     @Override
+    public Optional<Lag> outboxLag() {
+        return Optional.ofNullable(outbox).map(TransactionOutbox::lag);
+    }
+
+    @Override
     public Health health() {
+        Health own = engineHealth();
+        List<String> problems = outbox == null ? List.of() : outbox.problems();
+        return problems.isEmpty()
+                ? own
+                : new Health(
+                        own.status() == Health.Status.UP ? Health.Status.DEGRADED : own.status(),
+                        Stream.concat(own.reasons().stream(), problems.stream()).toList());
+    }
+
+    private Health engineHealth() {
         try {
             return Awaiting.get(engine.health(), HEALTH_MAX);
         } catch (TernMQException e) {

@@ -17,10 +17,10 @@ final class EngineLease implements Lease {
     private final ReceivedMessage message;
     private LeasedMessage lease;
 
-    EngineLease(GroupMember member, LeasedMessage lease, Converters converters) {
+    EngineLease(GroupMember member, LeasedMessage lease, Converters converters, String group) {
         this.member = member;
         this.lease = lease;
-        this.message = new EngineReceivedMessage(lease.message(), converters);
+        this.message = new EngineReceivedMessage(lease.message(), converters, group);
     }
 
     @Override

@@ -30,6 +30,7 @@ final class EngineReceiver implements Receiver, OpenReceivers.Entry {
     private final GroupMember member;
     private final String topic;
     private final Converters converters;
+    private final String group;
     private final OpenReceivers openReceivers;
 
     private final Set<CompletableFuture<List<LeasedMessage>>> open = ConcurrentHashMap.newKeySet();
@@ -37,11 +38,17 @@ final class EngineReceiver implements Receiver, OpenReceivers.Entry {
     private volatile boolean closed;
 
     EngineReceiver(
-            Engine engine, GroupMember member, String topic, Converters converters, OpenReceivers openReceivers) {
+            String group,
+            Engine engine,
+            GroupMember member,
+            String topic,
+            Converters converters,
+            OpenReceivers openReceivers) {
         this.engine = engine;
         this.member = member;
         this.topic = topic;
         this.converters = converters;
+        this.group = group;
         this.openReceivers = openReceivers;
     }
 
@@ -106,7 +113,7 @@ final class EngineReceiver implements Receiver, OpenReceivers.Entry {
 
     private List<Lease> toLeases(List<LeasedMessage> leases) {
         return leases.stream()
-                .<Lease>map(lease -> new EngineLease(member, lease, converters))
+                .<Lease>map(lease -> new EngineLease(member, lease, converters, group))
                 .toList();
     }
 

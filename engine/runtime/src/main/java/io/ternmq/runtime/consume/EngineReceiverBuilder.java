@@ -68,6 +68,6 @@ public final class EngineReceiverBuilder implements ReceiverBuilder {
         MemberOptions memberOptions = new MemberOptions(
                 group, MemberOptions.Mode.LEASED, Map.of(topic, filter), ordered, Optional.ofNullable(lane), start);
         GroupMember member = Awaiting.get(engine.join(memberOptions, () -> {}));
-        return openReceivers.opened(new EngineReceiver(engine, member, topic, converters, openReceivers));
+        return openReceivers.opened(new EngineReceiver(group, engine, member, topic, converters, openReceivers));
     }
 }

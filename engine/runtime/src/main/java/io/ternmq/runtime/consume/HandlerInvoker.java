@@ -53,7 +53,7 @@ final class HandlerInvoker {
     private void invoke(BatchHandler handler, List<StoredMessage> stored) throws Exception {
         List<ReceivedMessage> messages = new ArrayList<>(stored.size());
         for (int i = 0; i < stored.size(); i++) {
-            messages.add(new EngineReceivedMessage(stored.get(i), converters));
+            messages.add(new EngineReceivedMessage(stored.get(i), converters, group));
         }
         if (!interceptors.isEmpty()) {
             failureMdc.reset();

@@ -20,11 +20,22 @@ public final class EngineReceivedMessage implements ReceivedMessage {
 
     private final StoredMessage stored;
     private final Converters converters;
+    private final String group;
     private volatile @Nullable Map<String, String> textHeaders;
 
     public EngineReceivedMessage(StoredMessage stored, Converters converters) {
+        this(stored, converters, "");
+    }
+
+    public EngineReceivedMessage(StoredMessage stored, Converters converters, String group) {
+        this.group = group;
         this.stored = stored;
         this.converters = converters;
+    }
+
+    /** Returns the group of the consumer or receiver; empty for a message from elsewhere. */
+    public String group() {
+        return group;
     }
 
     public StoredMessage stored() {

@@ -11,6 +11,7 @@ import io.ternmq.engine.Engine;
 import io.ternmq.engine.HalfMessageHandle;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.engine.TransactionOutbox;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,11 +30,17 @@ public final class EngineProducer implements Producer {
     private final Engine engine;
     private final SendPlan plan;
     private final MessagePreparer messagePreparer;
+    private final @Nullable TransactionOutbox outbox;
     private final @Nullable Object resource;
     private final SendInterceptorChain interceptors;
 
     public EngineProducer(
-            SendGate sendGate, SendPlan plan, MessagePreparer messagePreparer, @Nullable Object resource) {
+            SendGate sendGate,
+            SendPlan plan,
+            MessagePreparer messagePreparer,
+            @Nullable TransactionOutbox outbox,
+            @Nullable Object resource) {
+        this.outbox = outbox;
         this.sendGate = sendGate;
         this.engine = sendGate.engine();
         this.plan = plan;
@@ -84,18 +91,9 @@ public final class EngineProducer implements Producer {
 
     /** Stores a list in its order. After a failure, the caller must roll back the messages before it. */
     private List<SendReceipt> sendInTransaction(List<OutgoingMessage> batch, Object joined) {
-        List<SendReceipt> receipts = new ArrayList<>(batch.size());
+        List<SendReceipt> receipts;
         try {
-            Message first = batch.get(0).message();
-            List<Partition> partitions = Awaiting.get(engine.writable(first.topic()), plan.timeout());
-            Partition[] targets = new Partition[batch.size()];
-            for (ListPart part : ListPart.split(batch, plan.selector())) {
-                Partition partition = plan.selector().select(part.selecting(), partitions);
-                part.indexes().forEach(index -> targets[index] = partition);
-            }
-            for (int i = 0; i < targets.length; i++) {
-                receipts.add(Awaiting.get(engine.send(targets[i], deferred(batch.get(i), partitions.size()), joined)));
-            }
+            receipts = store(batch, joined);
         } catch (RuntimeException e) { // the application's selector may throw too
             interceptors.afterSend(batch, e);
             throw e;
@@ -104,6 +102,27 @@ public final class EngineProducer implements Producer {
             interceptors.afterSend(batch.get(i).message(), receipts.get(i), null);
         }
         return List.copyOf(receipts);
+    }
+
+    private List<SendReceipt> store(List<OutgoingMessage> batch, Object joined) {
+        List<SendReceipt> receipts = new ArrayList<>(batch.size());
+        if (outbox != null) {
+            for (OutgoingMessage each : batch) {
+                receipts.add(outbox.send(each, joined));
+            }
+            return receipts;
+        }
+        Message first = batch.get(0).message();
+        List<Partition> partitions = Awaiting.get(engine.writable(first.topic()), plan.timeout());
+        Partition[] targets = new Partition[batch.size()];
+        for (ListPart part : ListPart.split(batch, plan.selector())) {
+            Partition partition = plan.selector().select(part.selecting(), partitions);
+            part.indexes().forEach(index -> targets[index] = partition);
+        }
+        for (int i = 0; i < targets.length; i++) {
+            receipts.add(Awaiting.get(engine.send(targets[i], deferred(batch.get(i), partitions.size()), joined)));
+        }
+        return receipts;
     }
 
     @Override
@@ -201,6 +220,9 @@ public final class EngineProducer implements Producer {
 
     @Override
     public RecallResult recall(String topic, String handle) {
+        if (outbox != null && (resource != null || outbox.hasIssued(handle))) {
+            return outbox.recall(topic, handle, resource);
+        }
         return Awaiting.get(resource != null ? engine.recall(topic, handle, resource) : engine.recall(topic, handle));
     }
 

@@ -33,7 +33,11 @@ final class DatabaseQueueDetector implements DependsOnDatabaseInitializationDete
                 ? "ternmq.connections." + bean.substring(0, bean.length() - NamedConnections.QUEUE_SUFFIX.length())
                 : "ternmq";
         try {
-            return environment.getProperty(prefix + ".address", "jdbc:").strip().startsWith("jdbc:");
+            return environment.getProperty(prefix + ".address", "jdbc:").strip().startsWith("jdbc:")
+                    || environment
+                            .getProperty(prefix + ".transactions", "")
+                            .strip()
+                            .equalsIgnoreCase("outbox");
             // the unresolved placeholder is reported when the queue is opened
         } catch (IllegalArgumentException unresolvedPlaceholder) {
             return true;

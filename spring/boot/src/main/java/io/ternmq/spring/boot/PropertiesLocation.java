@@ -40,25 +40,34 @@ final class PropertiesLocation implements QueueLocation {
         if (properties.tls() != null && properties.tls().enabled()) {
             builder.tls(tls(properties.tls()));
         }
+        // A queue in the application's database is its own outbox.
+        if (properties.transactions() == ConnectionProperties.Transactions.OUTBOX
+                && !address.strip().equals(OWN_DATABASE)) {
+            DataSource outbox = dataSource("transactions: outbox", properties.dataSource());
+            if (!connection.isEmpty() && !properties.settings().containsKey("outbox.name")) {
+                builder.set("outbox.name", "outbox-" + connection);
+            }
+            return new Located(builder.outbox(outbox), Optional.of(outbox));
+        }
         if (!address.strip().equals(OWN_DATABASE)) {
             return new Located(builder, Optional.empty());
         }
-        DataSource dataSource = dataSource(properties.dataSource());
+        DataSource dataSource = dataSource("address: 'jdbc:'", properties.dataSource());
         return new Located(builder.using(dataSource), Optional.of(dataSource));
     }
 
-    private DataSource dataSource(@Nullable String name) {
+    private DataSource dataSource(String setting, @Nullable String name) {
         try {
             return name == null ? beans.getBean(DataSource.class) : beans.getBean(name, DataSource.class);
         } catch (NoUniqueBeanDefinitionException e) {
             throw new IllegalStateException(
-                    "address: 'jdbc:' with " + e.getNumberOfBeansFound() + " DataSources " + e.getBeanNamesFound()
+                    setting + " with " + e.getNumberOfBeansFound() + " DataSources " + e.getBeanNamesFound()
                             + " (expected: one that is primary, or one that data-source names)",
                     e);
         } catch (NoSuchBeanDefinitionException | BeanNotOfRequiredTypeException e) {
             throw new IllegalStateException(
                     name == null
-                            ? "address: 'jdbc:' without a DataSource (expected: one, as spring-boot-starter-jdbc makes it"
+                            ? setting + " without a DataSource (expected: one, as spring-boot-starter-jdbc makes it"
                                     + " of spring.datasource.url)"
                             : "data-source: '" + name + "' (expected: the name of a bean of type DataSource)",
                     e);

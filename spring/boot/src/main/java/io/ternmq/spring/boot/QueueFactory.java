@@ -131,12 +131,19 @@ final class QueueFactory {
         TernTemplate template = new TernTemplate(queue).by(producer.open()).converting(converters());
         Object dataSource = dataSources.get(connection);
         Transactions transactions = properties.transactions();
-        if (transactions == null || (transactions == Transactions.JOINED && dataSource != null)) {
+        if (transactions == null
+                || ((transactions == Transactions.JOINED || transactions == Transactions.OUTBOX)
+                        && dataSource != null)) {
             return dataSource != null ? template.joining(dataSource) : template;
         }
         if (transactions == Transactions.JOINED) {
             throw new IllegalStateException("ternmq.transactions: joined with the address '" + properties.address()
                     + "' (expected: jdbc:, a queue in the database of the application's DataSource)");
+        }
+        if (transactions == Transactions.OUTBOX) {
+            throw new IllegalStateException(
+                    "ternmq.transactions: outbox with a TernMQ bean of the application (expected: TernMQBuilder.outbox,"
+                            + " and a TernTemplate bean that is joining its DataSource)");
         }
         return template.inTransactions(TransactionMode.valueOf(transactions.name()));
     }

@@ -46,7 +46,10 @@ final class TestQueues implements QueueLocation {
 
     @Override
     public Located find(String connection, ConnectionProperties properties) {
-        String address = Objects.requireNonNullElse(properties.address(), "").strip();
+        // An outbox joins transactions as a queue in the database does.
+        String address = properties.transactions() == ConnectionProperties.Transactions.OUTBOX
+                ? "jdbc:"
+                : Objects.requireNonNullElse(properties.address(), "").strip();
         TestQueue queue = new TestQueue();
         queues.put(connection, queue);
         clocks.add(queue.clock);

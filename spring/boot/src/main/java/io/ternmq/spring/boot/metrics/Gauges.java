@@ -4,7 +4,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
+import io.ternmq.Lag;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /** The queue and listener gauges of one registry. Gauges of removed queues and listeners are unregistered. */
@@ -26,8 +28,16 @@ final class Gauges {
     private final MultiGauge lag;
     private final MultiGauge lagAge;
     private final MultiGauge deadLetters;
+    private final MultiGauge outboxLag;
+    private final MultiGauge outboxLagAge;
 
     Gauges(MeterRegistry registry) {
+        outboxLag = gauge("ternmq.outbox.lag", "Committed messages that the outbox has not relayed")
+                .baseUnit("messages")
+                .register(registry);
+        outboxLagAge = gauge("ternmq.outbox.lag.age", "Age of the oldest message in the outbox")
+                .baseUnit("seconds")
+                .register(registry);
         up = gauge("ternmq.queue.up", "1 if the queue is up, 0 if it is down").register(registry);
         running = gauge("ternmq.listener.running", "1 while the listener consumes, 0 while it is stopped or paused")
                 .register(registry);
@@ -55,6 +65,20 @@ final class Gauges {
         update(lag, listeners, Listener::lag);
         update(lagAge, listeners, Listener::lagSeconds);
         update(deadLetters, listeners, Listener::deadLetters);
+    }
+
+    /** @param lags by queue name */
+    void updateOutboxes(Map<String, Lag> lags) {
+        update(outboxLag, lags, Lag::messages);
+        update(outboxLagAge, lags, each -> each.age().toMillis() / 1_000.0);
+    }
+
+    private static void update(MultiGauge gauge, Map<String, Lag> lags, ToDoubleFunction<Lag> value) {
+        gauge.register(
+                lags.entrySet().stream()
+                        .map(each -> Row.of(Tags.of("queue", each.getKey()), value.applyAsDouble(each.getValue())))
+                        .toList(),
+                true);
     }
 
     private static void update(MultiGauge gauge, List<Listener> listeners, ToDoubleFunction<Listener> value) {

@@ -12,6 +12,7 @@ import io.ternmq.spring.listener.TernListenerContainer;
 import io.ternmq.spring.listener.TernListenerRegistry;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +77,9 @@ final class QueueMeters implements MeterBinder, AutoCloseable {
                     .map(listener -> measured(listener, up))
                     .toList();
             gauges.forEach(each -> each.update(allQueues, allListeners));
+            Map<String, Lag> outboxes = new HashMap<>();
+            queues.forEach((name, queue) -> queue.admin().outboxLag().ifPresent(lag -> outboxes.put(name, lag)));
+            gauges.forEach(each -> each.updateOutboxes(outboxes));
         } catch (RuntimeException e) { // an exception would cancel the periodic task
             LOG.warn("Failed to collect queue and listener metrics", e);
         }

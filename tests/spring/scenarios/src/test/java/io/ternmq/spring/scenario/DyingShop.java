@@ -83,13 +83,16 @@ class DyingShop {
             JdbcTemplate database,
             PlatformTransactionManager transactions,
             TernTemplate joined,
-            @Qualifier("other") TernTemplate other) {
+            @Qualifier("other") TernTemplate other,
+            @Qualifier("relayed") TernTemplate relayed) {
         return new Sales(
                 database,
                 new TransactionTemplate(transactions),
                 Map.of(
                         "joined",
                         joined,
+                        "outbox",
+                        relayed,
                         "after-commit",
                         other,
                         "prepared",

@@ -60,7 +60,9 @@ class ManualExamplesTest {
                 Map<String, TernTemplate> templates;
                 ThreadLocal<String> TENANT;
                 org.springframework.transaction.support.TransactionTemplate transactions;
+                java.sql.Connection connection;
                 void charge(ReceivedMessage message) {}
+                void charge(ReceivedMessage message, java.sql.Connection transaction) {}
             """;
 
     @Test
@@ -91,7 +93,10 @@ class ManualExamplesTest {
                     if (code.startsWith("import ") || code.startsWith("package ")) {
                         continue;
                     }
-                    members.add(code.startsWith("@") ? code : "void block" + members.size() + "() {\n" + code + "}\n");
+                    members.add(
+                            code.startsWith("@")
+                                    ? code
+                                    : "void block" + members.size() + "() throws Exception {\n" + code + "}\n");
                 }
             }
         }

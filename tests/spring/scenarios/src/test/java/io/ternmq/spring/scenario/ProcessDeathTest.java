@@ -68,7 +68,10 @@ class ProcessDeathTest {
                         "spring.application.name=dying-shop",
                         "ternmq.address=jdbc:",
                         "ternmq.settings.prefix=dying_",
-                        "ternmq.connections.other.address=file:" + folder,
+                        "ternmq.connections.relayed.address=file:" + folder.resolve("relayed"),
+                        "ternmq.connections.relayed.transactions=outbox",
+                        "ternmq.connections.relayed.settings.outbox.beat=1s",
+                        "ternmq.connections.other.address=file:" + folder.resolve("other"),
                         "ternmq.connections.other.settings.transaction.timeout=100ms")
                 .map(setting -> "--" + setting)
                 .toList();
@@ -78,10 +81,14 @@ class ProcessDeathTest {
             assertThat(restarted.getBean(JdbcTemplate.class).queryForList("SELECT id FROM dying_sale", String.class))
                     .containsExactlyInAnyOrder(
                             "joined with commit",
+                            "outbox with commit",
                             "after-commit with commit",
                             "prepared with commit",
                             "immediate with commit");
             assertThat(sales(restarted.getBean(TernTemplate.class).queue())).containsExactly("joined with commit");
+            await().atMost(LONG)
+                    .untilAsserted(() -> assertThat(sales(restarted.getBean("relayedTernMQ", TernMQ.class)))
+                            .containsOnly("outbox with commit"));
             TernMQ other = restarted.getBean("otherTernMQ", TernMQ.class);
             await().atMost(LONG)
                     .untilAsserted(() -> assertThat(sales(other))

@@ -1,0 +1,90 @@
+package io.ternmq.jdbc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.Message;
+import io.ternmq.ReceivedMessage;
+import io.ternmq.admin.NameEscaping;
+import io.ternmq.engine.BinaryProperties;
+import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.engine.StoredMessage;
+import io.ternmq.jdbc.message.PropertiesJson;
+import io.ternmq.jdbc.topic.JdbcNames;
+import io.ternmq.protocol.message.ReservedProperties;
+import io.ternmq.runtime.message.OutgoingProperties;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The messages of a {@link JdbcOutbox}. An envelope has the id, body and delay of its message. The other fields are in one
+ * property, so that the database queue does not act on them. Its ordering key is the target topic and the routing key.
+ */
+final class OutboxEnvelopes {
+
+    private static final String TOPIC = "outbox.topic";
+    private static final String FIELDS = "outbox.fields";
+    private static final String RECALL = "outbox.recall";
+
+    private OutboxEnvelopes() {}
+
+    /** @throws InvalidRequestException if no server would accept the topic's name or a property */
+    static Message wrap(String outbox, OutgoingMessage outgoing) {
+        Message message = outgoing.message();
+        Map<String, String> fields = new LinkedHashMap<>();
+        OutgoingProperties.forEachProperty(message, fields::put);
+        Message envelope = to(outbox, message.topic(), message.routingKey())
+                .id(outgoing.id())
+                .property(FIELDS, PropertiesJson.write(fields))
+                .body(outgoing.body());
+        return message.delay()
+                .map(envelope::delay)
+                .or(() -> message.deliverAt().map(envelope::deliverAt))
+                .orElse(envelope);
+    }
+
+    /** Returns the envelope that cancels a delayed message which waits in the target. */
+    static Message wrapRecall(String outbox, String topic, String handle) {
+        return to(outbox, topic, handle).property(RECALL, handle);
+    }
+
+    private static Message to(String outbox, String topic, String key) {
+        String stored = NameEscaping.escape(topic);
+        JdbcNames.checkTopic(stored);
+        return Message.to(outbox).orderingGroup(stored + ':' + key.hashCode()).property(TOPIC, topic);
+    }
+
+    static String topic(ReceivedMessage envelope) {
+        return envelope.property(TOPIC)
+                .orElseThrow(() -> new InvalidRequestException(TOPIC + ": none (expected: a message of an outbox)"));
+    }
+
+    static Optional<String> recallHandle(ReceivedMessage envelope) {
+        return envelope.property(RECALL);
+    }
+
+    static Message unwrap(ReceivedMessage envelope) {
+        Map<String, String> fields =
+                PropertiesJson.read(envelope.property(FIELDS).orElse("{}"));
+        var headers = StoredMessage.SenderHeaders.of(fields);
+        Map<String, String> ofUser = new LinkedHashMap<>(fields);
+        ofUser.keySet().removeIf(ReservedProperties::contains);
+        Message message = Message.to(topic(envelope))
+                .id(envelope.id())
+                .body(envelope.body())
+                .priority(headers.priority())
+                .withProperties(ofUser);
+        // Binary values such as the integer 1 are stored as text, which the methods for text reject.
+        message = headers.keys().size() == 1
+                        && BinaryProperties.hasSeparator(headers.keys().get(0))
+                ? message.binaryKey(headers.keys().get(0).getBytes(UTF_8))
+                : message.keys(headers.keys());
+        if (ofUser.values().stream().anyMatch(BinaryProperties::hasSeparator)) {
+            message = message.headers(message.headers());
+        }
+        message = headers.tag().map(message::tag).orElse(message);
+        message = headers.orderingGroup().map(message::orderingGroup).orElse(message);
+        return BinaryProperties.restore(headers.lane().map(message::lane).orElse(message), fields);
+    }
+}

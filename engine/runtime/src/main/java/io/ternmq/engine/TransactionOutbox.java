@@ -1,0 +1,34 @@
+package io.ternmq.engine;
+
+import io.ternmq.Lag;
+import io.ternmq.RecallResult;
+import io.ternmq.SendReceipt;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Joins the application's transactions on behalf of an engine that cannot. Thread-safe. The methods block, and a
+ * {@code resource} is the transaction to join. Names are as the application wrote them.
+ */
+public interface TransactionOutbox extends AutoCloseable {
+
+    /** The receipt has neither a partition nor an offset. */
+    SendReceipt send(OutgoingMessage message, Object resource);
+
+    /** Returns whether a recall handle is from {@link #send}. */
+    boolean hasIssued(String handle);
+
+    /** @param resource may be null only for a handle that this outbox has issued */
+    RecallResult recall(String topic, String handle, @Nullable Object resource);
+
+    /** See {@link Engine#once}. */
+    boolean once(String group, StoredMessage message, Object resource);
+
+    Lag lag();
+
+    /** Returns what needs an operator's attention, one line each. */
+    List<String> problems();
+
+    @Override
+    void close();
+}

@@ -1,0 +1,46 @@
+package io.ternmq.contract;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The differences between engines, as the table in {@code docs/api.md} states them. */
+enum EngineFeature {
+    SHARING("several instances"),
+    ALLOCATION("`allocate`"),
+    JOINING("`joining`"),
+    BACKUP("`backup`"),
+    TOPIC_CREATION("subscribing");
+
+    private final String rowStart;
+
+    EngineFeature(String rowStart) {
+        this.rowStart = rowStart;
+    }
+
+    /** Fails if the table has a row without a constant. */
+    static Set<EngineFeature> documentedFor(String scheme) {
+        try (Stream<String> lines = Files.lines(Path.of("../../docs/api.md"))) {
+            List<List<String>> rows = lines.dropWhile(line -> !line.startsWith("| feature |"))
+                    .takeWhile(line -> line.startsWith("|"))
+                    .map(line -> List.of(line.split(" *\\| *", -1)))
+                    .toList();
+            int column = rows.get(0).indexOf('`' + scheme + '`');
+            return rows.stream()
+                    .skip(2)
+                    .filter(row -> row.get(column).equals("yes"))
+                    .map(row -> Stream.of(values())
+                            .filter(feature -> row.get(1).startsWith(feature.rowStart))
+                            .findAny()
+                            .orElseThrow())
+                    .collect(Collectors.toSet());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,186 @@
+package io.ternmq.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ternmq.Message;
+import io.ternmq.MessageSelection;
+import io.ternmq.Producer;
+import io.ternmq.RecallResult;
+import io.ternmq.ReceivedMessage;
+import io.ternmq.SendReceipt;
+import io.ternmq.TernMQ;
+import io.ternmq.TernMQBuilder;
+import io.ternmq.jdbc.server.DatabaseKind;
+import io.ternmq.jdbc.server.DatabaseServer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+@Tag("slow")
+class ServerOutboxTest {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+    @RegisterExtension
+    static final RemoteServer SERVER = new RemoteServer();
+
+    private static TernMQ open(TernMQBuilder queue, DatabaseKind kind, String name) {
+        return PatientSends.of(queue.outbox(DatabaseServer.shared(kind).defaultUrl())
+                .set("outbox.name", name)
+                .open());
+    }
+
+    private static Connection begin(DatabaseKind kind) throws SQLException {
+        Connection connection =
+                DriverManager.getConnection(DatabaseServer.shared(kind).defaultUrl());
+        connection.setAutoCommit(false);
+        return connection;
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    void sendsCommitWithoutAServerAndHaveOneEffectEachInOrder(DatabaseKind kind) throws Exception {
+        String topic = "order.placed." + kind;
+        Message order = Message.to(topic).orderingGroup("42");
+        List<String> committed = new ArrayList<>();
+        try (Socket refusing = new Socket()) {
+            refusing.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            try (TernMQ mq = open(TernMQ.at("tern://127.0.0.1:" + refusing.getLocalPort()), kind, "outage");
+                    Connection connection = begin(kind)) {
+                mq.joining(connection).send(order.body("rolled back"));
+                connection.rollback();
+                for (int i = 0; i < 40; i++) {
+                    committed.add(mq.joining(connection).send(order).id());
+                }
+                mq.joining(connection).send(order.id(committed.get(0))); // as the relay repeats it after a crash
+                committed.add(mq.joining(connection)
+                        .send(order.delay(Duration.ofSeconds(1)))
+                        .id());
+                connection.commit();
+
+                await().atMost(PATIENCE)
+                        .until(() -> mq.admin().outboxLag().orElseThrow().messages() == 42);
+                await().atMost(PATIENCE)
+                        .untilAsserted(() -> assertThat(mq.admin().health().reasons())
+                                .anyMatch(reason -> reason.startsWith("outbox: 42 messages wait")));
+            }
+        }
+
+        try (TernMQ mq = open(SERVER.queue(), kind, "outage")) {
+            for (String group : List.of("billing", "shipping")) {
+                List<String> effects = new CopyOnWriteArrayList<>();
+                mq.consumer(group + kind)
+                        .on(
+                                topic,
+                                message -> mq.handleOnce(
+                                        message, () -> begin(kind), connection -> effects.add(message.id())))
+                        .ordered()
+                        .start();
+                await().atMost(PATIENCE).untilAsserted(() -> assertThat(effects).isEqualTo(committed));
+            }
+            await().until(() -> mq.admin().outboxLag().orElseThrow().messages() == 0);
+        }
+    }
+
+    @Test
+    void aRecallJoinsTheTransactionWhereverTheMessageWaits() throws SQLException {
+        try (TernMQ mq = open(SERVER.queue(), DatabaseKind.POSTGRESQL, "recalls");
+                Connection connection = begin(DatabaseKind.POSTGRESQL)) {
+            Producer joined = mq.joining(connection);
+            Message timeout = Message.to("timeouts").orderingGroup("42");
+            SendReceipt onServer = mq.send(timeout.delay(Duration.ofHours(1)));
+            assertThat(joined.recall(joined.send(timeout.delay(Duration.ofMillis(1)))))
+                    .isEqualTo(RecallResult.CANCELLED);
+            assertThat(joined.recall(onServer)).isEqualTo(RecallResult.UNKNOWN);
+            SendReceipt kept = joined.send(timeout.delay(Duration.ofMillis(500)));
+            connection.commit();
+
+            await().untilAsserted(
+                            () -> assertThat(mq.admin().messages("timeouts").browse(MessageSelection.ALL))
+                                    .extracting(ReceivedMessage::id)
+                                    .containsOnly(kept.id()));
+            await().until(() -> mq.admin().delayed("timeouts").next(1).isEmpty());
+            assertThat(mq.recall(kept)).isNotEqualTo(RecallResult.CANCELLED);
+        }
+    }
+
+    @Test
+    void aRelayedMessageHasTheFieldsOfADirectOne() throws SQLException {
+        Message plain = Message.to("fields").body("text");
+        byte[] one = {0, 0, 0, 1};
+        try (TernMQ mq = open(SERVER.queue(), DatabaseKind.POSTGRESQL, "fields");
+                Connection connection = begin(DatabaseKind.POSTGRESQL)) {
+            for (Message message : List.of(
+                    plain.keys(List.of("a b", "订单"))
+                            .tag("paid")
+                            .lane("blue")
+                            .priority(3)
+                            .property("outbox.topic", "\"x\""),
+                    plain.binaryKey(one),
+                    plain.header("n", one),
+                    plain.binaryKey(new byte[] {-1})
+                            .header("n", one)
+                            .header("n", null)
+                            .nullBody())) {
+                String direct = mq.send(message).id();
+                String relayed = mq.joining(connection).send(message).id();
+                connection.commit();
+                assertThat(fields(mq, relayed)).isEqualTo(fields(mq, direct));
+            }
+        }
+    }
+
+    private static List<Object> fields(TernMQ mq, String id) {
+        ReceivedMessage found = await().until(
+                        () -> mq.admin().messages("fields").find(id), Optional::isPresent)
+                .orElseThrow();
+        return List.of(
+                found.text(),
+                found.isBodyNull(),
+                found.keys(),
+                found.binaryKey().map(Arrays::toString),
+                found.headers(),
+                found.tag(),
+                found.lane(),
+                found.priority());
+    }
+
+    @Test
+    void aRejectedMessageWaitsAsADeadLetterUntilItIsRetried() throws SQLException {
+        try (TernMQ mq = open(SERVER.queue(), DatabaseKind.POSTGRESQL, "rejections");
+                TernMQ outbox = DatabaseQueue.of(DatabaseKind.POSTGRESQL, "tern_outbox_")
+                        .open();
+                Connection connection = begin(DatabaseKind.POSTGRESQL)) {
+            mq.admin().putTopic("prices", 1, Map.of("cleanup.policy", "COMPACTION"));
+            Message price = Message.to("prices").orderingGroup("shop").body("1");
+            List<SendReceipt> sent = mq.joining(connection).send(List.of(price.key("a"), price, price.key("b")));
+            connection.commit();
+
+            await().until(() ->
+                    mq.admin().messages("prices").find(sent.get(2).id()).isPresent());
+            assertThat(mq.admin().health().reasons()).anyMatch(reason -> reason.startsWith("outbox: 1 rejected"));
+
+            mq.admin().deleteTopic("prices");
+            mq.admin().putTopic("prices", 1);
+            assertThat(outbox.admin().deadLetters("rejections").retryAll()).isEqualTo(1);
+            await().until(() ->
+                    mq.admin().messages("prices").find(sent.get(1).id()).isPresent());
+        }
+    }
+}
