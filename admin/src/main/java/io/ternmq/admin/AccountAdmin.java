@@ -105,7 +105,7 @@ public interface AccountAdmin {
     @Requires(Role.ADMIN)
     AccountView delete(String name);
 
-    /** Returns the tokens of a user, or of all users if null, oldest first. */
+    /** Returns the tokens of a user, or the setup token and those of all users if null, oldest first. */
     @Requires(Role.ADMIN)
     List<TokenView> tokens(@Nullable String user);
 
@@ -116,10 +116,17 @@ public interface AccountAdmin {
     @Requires(Role.ADMIN)
     NewToken createToken(String user, String label, @Nullable Instant expiresAt);
 
-    /** Returns the deleted token. */
+    /** Returns the deleted token. The id {@link TokenView#SETUP_ID} revokes the setup token for good. */
     @Audited("token delete")
     @Requires(Role.ADMIN)
     TokenView deleteToken(String id);
+
+    /** Ends the HTTP session that the caller uses, if any. */
+    @Audited("sign out")
+    @Requires(Role.APPLICATION)
+    default void endSession() {
+        throw AdminException.unsupported("sessions");
+    }
 
     record UserAcl(String user, Acl acl) {}
 

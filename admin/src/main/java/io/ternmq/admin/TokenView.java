@@ -14,4 +14,10 @@ public record TokenView(
         String user,
         String label,
         Instant createdAt,
-        @Nullable Instant expiresAt) {}
+        @Nullable Instant expiresAt) {
+    /** The id of the setup token, which is in the file {@code http-token}. It stands for those of all nodes. */
+    public static final String SETUP_ID = "setup";
+
+    /** Names the setup token in lists and in the audit log. No user can have this name. */
+    public static final String SETUP_USER = "(setup token)";
+}

@@ -8,6 +8,7 @@ import io.ternmq.admin.ClusterAdmin.UpgradeStatus;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.NodeReport;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.TokenView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -67,6 +68,9 @@ public final class Examination {
         if (versions.size() > 1) {
             findings.accept(Finding.warn("version", "the nodes run " + versions, "finish the rolling upgrade"));
         }
+        if (admin.capabilities().contains(Capability.ACCOUNTS)) {
+            setupToken();
+        }
         attempt("groups", "", this::groups);
         if (admin.capabilities().contains(Capability.KAFKA_TRANSACTIONS)) {
             attempt(
@@ -76,6 +80,20 @@ public final class Examination {
         }
         if (admin.capabilities().contains(Capability.BACKUPS)) {
             attempt("backup", "", this::backups);
+        }
+    }
+
+    private void setupToken() {
+        try {
+            if (!admin.accounts().tokens(TokenView.SETUP_USER).isEmpty()
+                    && !admin.accounts().list().isEmpty()) {
+                findings.accept(Finding.warn(
+                        "setup token",
+                        "users exist, and the token in the file http-token is still an administrator",
+                        "give scripts their own tokens, then run 'tern token delete " + TokenView.SETUP_ID + "'"));
+            }
+        } catch (AdminException rejected) {
+            findings.accept(Finding.skip("setup token", rejected.detail()));
         }
     }
 

@@ -104,7 +104,7 @@ final class TokenCommands extends HelpOption {
                 "Deletes a token; requests that use it are rejected from now on.",
                 "With --json it prints an object: token."
             },
-            footer = "  tern token delete 0123456789ab")
+            footer = {"  tern token delete 0123456789ab", "  tern token delete setup"})
     int delete(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,

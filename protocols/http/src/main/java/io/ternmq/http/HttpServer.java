@@ -138,6 +138,11 @@ public final class HttpServer implements AutoCloseable {
             HttpGate gate,
             @Nullable MqttWebSockets mqtt) {
         ServerToken serverToken = token(settings);
+        if (serverToken != null) {
+            backend.authentication()
+                    .registerSetupToken(Objects.requireNonNullElse(
+                            serverToken.createdAt(), settings.identity().started()));
+        }
         RateLimitedLog warnings = new RateLimitedLog(LOG, backend.time());
         this.tls = new TlsDetector(
                 settings.tls(),
@@ -195,10 +200,7 @@ public final class HttpServer implements AutoCloseable {
 
     private Router router(HttpSettings settings, @Nullable ServerToken serverToken) {
         SessionCookies sessionCookies = new SessionCookies(
-                serverToken,
-                backend.sessionSecret(),
-                backend.time()::time,
-                backend.authentication()::credentialFingerprint);
+                serverToken, backend.sessionSecret(), backend.time()::time, backend.authentication());
         CrossSiteFilter crossSiteFilter = new CrossSiteFilter(settings.hostNames());
         HttpAuthenticator httpAuthenticator =
                 new HttpAuthenticator(serverToken, sessionCookies, backend.authentication());

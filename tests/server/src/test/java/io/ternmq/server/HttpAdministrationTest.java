@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ternmq.server.cli.CommandRun;
 import io.ternmq.server.settings.SettingException;
 import java.io.IOException;
 import java.net.URI;
@@ -49,11 +50,61 @@ class HttpAdministrationTest {
                     .isEqualTo(401);
             JsonNode deed = items(ask(fixture, "GET", "/api/v1/audit", "", "Cookie", session))
                     .get(0);
-            assertThat(deed.get("who").asText()).isEqualTo("Li Wei");
+            assertThat(deed.get("who").asText()).isEqualTo("(setup token) Li Wei");
             assertThat(deed.get("action").asText()).isEqualTo("topic set");
             assertThat(deed.get("subject").asText()).isEqualTo("orders");
             assertThat(deed.get("details").get("from").asText()).startsWith("127.0.0.1");
         }
+    }
+
+    @Test
+    void theSetupTokenIsListedAndStaysRevokedWithItsSessions() throws IOException, InterruptedException {
+        String[] exposed = {"server.host=0.0.0.0", "server.advertise=127.0.0.1"};
+        String[] bearer;
+        try (var fixture = ServerFixture.start(folder, exposed)) {
+            String token = Files.readString(folder.resolve("http-token")).strip();
+            bearer = new String[] {"Authorization", "Bearer " + token};
+            String login = "{\"token\": \"" + token + "\"}";
+            String session = ask(fixture, "POST", "/api/v1/login", login)
+                    .headers()
+                    .firstValue("Set-Cookie")
+                    .orElseThrow()
+                    .split(";", 2)[0];
+            assertThat(ask(fixture, "DELETE", "/api/v1/tokens/setup", "", bearer)
+                            .body())
+                    .contains("users: none");
+            ask(fixture, "PUT", "/api/v1/users/ada", "{\"role\": \"admin\", \"secret\": \"lovelace\"}", bearer);
+            String asAda = " --timeout 60 --connect http://127.0.0.1:"
+                    + fixture.server().httpPorts().get(0) + " --token "
+                    + json(ask(fixture, "POST", "/api/v1/tokens", "{\"user\": \"ada\"}", bearer))
+                            .get("token")
+                            .asText();
+            assertThat(tern("token list" + asAda)).contains("(setup token)");
+            assertThat(tern("audit" + asAda)).containsPattern("\\(setup token\\).*user put");
+            assertThat(tern("doctor" + asAda)).contains("http-token");
+
+            assertThat(tern("token delete setup" + asAda)).contains("is deleted");
+
+            assertThat(tern("token list" + asAda)).contains("ada").doesNotContain("setup", "revo");
+            assertThat(ask(fixture, "GET", "/api/v1/topics", "", "Cookie", session)
+                            .statusCode())
+                    .isEqualTo(401);
+            assertThat(ask(fixture, "POST", "/api/v1/login", login).statusCode())
+                    .isEqualTo(401);
+            assertThat(ask(fixture, "POST", "/api/v1/topics/orders/messages", "x", bearer)
+                            .statusCode())
+                    .isEqualTo(401);
+        }
+        try (var fixture = ServerFixture.start(folder, exposed)) {
+            assertThat(ask(fixture, "GET", "/api/v1/topics", "", bearer).statusCode())
+                    .isEqualTo(401);
+        }
+    }
+
+    private static String tern(String commandLine) {
+        var run = new CommandRun();
+        int unused = run.run(commandLine.split(" ", -1));
+        return run.out() + run.err();
     }
 
     @Test

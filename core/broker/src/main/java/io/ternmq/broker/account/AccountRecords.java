@@ -8,11 +8,11 @@ import io.ternmq.admin.Grant;
 import io.ternmq.admin.Role;
 import io.ternmq.broker.legacy.AccountText;
 import io.ternmq.protocol.access.PasswordHashing;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.SecretKeys;
 import io.ternmq.protocol.access.SettingStore;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.protocol.state.StateType;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -95,6 +95,9 @@ public final class AccountRecords {
         String password = change.password();
         String secret = change.secret();
         SecretBox box = secret == null || secret.isEmpty() ? null : box();
+        if (password != null) {
+            keys.createIfShareable(); // it signs the sessions
+        }
         return new Prepared(
                 name,
                 change,
@@ -228,9 +231,12 @@ public final class AccountRecords {
             updated = updated.withScram(List.of());
         }
         if (before == null) {
-            requireCapacity(edit, Account.TYPE, "users");
+            requireCapacity(edit, edit.table().count(Account.TYPE), "users");
         }
         store(edit, updated);
+        if (before != null && !before.enabled() && updated.enabled()) {
+            Revocations.addAllSessions(edit, updated.name());
+        }
         if (prepared.box != null) {
             edit.put(Authentication.KEY_FINGERPRINT, prepared.box.fingerprint());
         }
@@ -310,7 +316,7 @@ public final class AccountRecords {
         if (account != null) {
             return account;
         }
-        requireCapacity(edit, Account.TYPE, "users");
+        requireCapacity(edit, edit.table().count(Account.TYPE), "users");
         return new Account(name, Role.APPLICATION, true, null, null, List.of(), edit.nowMs(), 0, null);
     }
 
@@ -386,7 +392,12 @@ public final class AccountRecords {
 
     public AccessToken putToken(SettingStore.Edit edit, AccessToken token) {
         requireExisting(edit, token.user());
-        requireCapacity(edit, AccessToken.TYPE, "tokens");
+        requireCapacity(
+                edit,
+                edit.table().keys(AccessToken.TYPE).stream()
+                        .filter(key -> !Revocations.isRevocation(key))
+                        .count(),
+                "tokens");
         edit.requireSpace();
         edit.put(AccessToken.key(token.digest()), token);
         return token;
@@ -397,9 +408,11 @@ public final class AccountRecords {
         return token;
     }
 
-    private static void requireCapacity(SettingStore.Edit edit, StateType<?> type, String what) {
+    public AccessToken endSession(SettingStore.Edit edit, String owner, Principal.SessionLogin session) {
+        return Revocations.addSession(edit, owner, session.expiresMs(), clock.time());
+    }
 
-        int count = edit.table().count(type);
+    private static void requireCapacity(SettingStore.Edit edit, long count, String what) {
         if (count >= COUNT_MAX || edit.isFull()) {
             throw new RejectedException(ErrorCode.BUSY, what + ": " + count + " (expected: at most " + COUNT_MAX + ")");
         }

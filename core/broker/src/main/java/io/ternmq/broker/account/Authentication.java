@@ -1,5 +1,6 @@
 package io.ternmq.broker.account;
 
+import io.ternmq.admin.TokenView;
 import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.protocol.access.Authenticator;
 import io.ternmq.protocol.access.PasswordHashing;
@@ -19,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -60,6 +62,7 @@ public final class Authentication implements Authenticator {
     private volatile AccessMode mode = AccessMode.AUTO;
     private volatile SecretKeys keys = SecretKeys.NONE;
     private volatile PasswordHashing hashing = PasswordHashing.NONE;
+    private volatile @Nullable Instant setupTokenCreatedAt;
 
     /** @param state supplies the committed state */
     public Authentication(Supplier<StateTable> state, EpochClock clock) {
@@ -298,9 +301,37 @@ public final class Authentication implements Authenticator {
     }
 
     @Override
-    public Principal bySession(String name, String fingerprint) {
-        Principal user = currentPrincipal(name);
-        return user.name().isEmpty() ? user : user.withSession(Secrets.digest(fingerprint));
+    public Principal bySession(String name, String fingerprint, long expiresMs) {
+        Principal owner = name.equals(TokenView.SETUP_USER) ? Principal.SETUP_TOKEN : currentPrincipal(name);
+        return owner.loginName().isEmpty()
+                ? owner
+                : owner.withSession(new Principal.SessionLogin(Secrets.digest(fingerprint), expiresMs));
+    }
+
+    @Override
+    public boolean isSignedOut(String name, long expiresMs) {
+        return Revocations.hasSession(state.get(), name, expiresMs);
+    }
+
+    private boolean isValid(String owner, Principal.SessionLogin session) {
+        return session.digest().equals(Secrets.digest(credentialFingerprint(owner)))
+                && !isSignedOut(owner, session.expiresMs());
+    }
+
+    @Override
+    public byte[] sessionKey() {
+        byte[] key = keys.find();
+        return key.length == 0 ? key : new SecretBox(key).derive("session");
+    }
+
+    @Override
+    public void registerSetupToken(Instant createdAt) {
+        setupTokenCreatedAt = createdAt;
+    }
+
+    /** Returns null unless this node accepts a setup token. */
+    public @Nullable Instant setupTokenCreatedAt() {
+        return current(Principal.SETUP_TOKEN).isAuthenticated() ? setupTokenCreatedAt : null;
     }
 
     @Override
@@ -314,6 +345,11 @@ public final class Authentication implements Authenticator {
 
     @Override
     public Principal current(Principal login) {
+        Principal.SessionLogin session = login.session();
+        if ((session != null && !isValid(login.loginName(), session))
+                || (login.isSetupToken() && isRequired() && Revocations.hasSetupToken(state.get()))) {
+            return Principal.UNAUTHENTICATED;
+        }
         if (login.name().isEmpty()) {
             return login == Principal.ANONYMOUS ? anonymous() : login;
         }
@@ -326,10 +362,7 @@ public final class Authentication implements Authenticator {
         if (secret != null && !isValid(user.account, secret)) {
             return Principal.SECRET_EXPIRED;
         }
-        String session = login.sessionDigest();
-        if (session != null && !session.equals(user.sessionDigestAt(clock.time()))) {
-            return Principal.UNAUTHENTICATED;
-        }
+
         Principal now = user.principal();
         if (now.hasSameVersion(login)) {
             return login;
@@ -437,8 +470,7 @@ public final class Authentication implements Authenticator {
         private final StateValue stored;
         private final Account account;
         private final Principal principal;
-        private final String sessionDigest;
-        private final String overlapSessionDigest;
+
         /** Empty if the user has no readable secret. */
         private final List<UserSecret> currentSecret;
         /** The current secret, and then the previous one. */
@@ -453,8 +485,7 @@ public final class Authentication implements Authenticator {
             this.stored = stored;
             this.account = stored.decode(key);
             this.principal = new Principal(name, account.createdMs(), account.role(), account.grants(), account.acls());
-            this.sessionDigest = Secrets.digest(fingerprint(account, false));
-            this.overlapSessionDigest = Secrets.digest(fingerprint(account, true));
+
             this.currentSecret = listed(reader.secret(account, account.sealedSecret()), account.secretChanges());
             this.secrets = new ArrayList<>(currentSecret);
             Account.PreviousSecret previous = account.previous();
@@ -469,10 +500,6 @@ public final class Authentication implements Authenticator {
 
         Principal principal() {
             return principal;
-        }
-
-        String sessionDigestAt(long timeMs) {
-            return account.previousAt(timeMs) == null ? sessionDigest : overlapSessionDigest;
         }
 
         boolean hasPassword(String password, PasswordHashing hashing) {
@@ -494,7 +521,9 @@ public final class Authentication implements Authenticator {
     @Override
     public String credentialFingerprint(String name) {
         Account account = state.get().get(Account.key(name));
-        return account == null ? "" : fingerprint(account, account.previousAt(clock.time()) != null);
+        long epoch = Revocations.sessionEpoch(state.get(), name);
+        return (account == null ? "" : fingerprint(account, account.previousAt(clock.time()) != null))
+                + (epoch == 0 ? "" : " " + epoch);
     }
 
     /** A session that begins during an overlap may come from the old secret, so it ends with the overlap. */
@@ -514,5 +543,9 @@ public final class Authentication implements Authenticator {
     /** Returns the fingerprint of the key that encrypted the user secrets; null while there are no secrets. */
     public static @Nullable String keyFingerprintInUse(Catalog catalog) {
         return catalog.table().get(KEY_FINGERPRINT);
+    }
+
+    public static boolean hasUsers(Catalog catalog) {
+        return catalog.table().contains(HAS_USERS);
     }
 }

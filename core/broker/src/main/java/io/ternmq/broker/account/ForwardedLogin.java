@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
  * The identity of a caller, which one node sends to another with a forwarded request. It carries no permissions: the
  * receiving node looks them up.
  *
- * @param identity the user's {@link Principal#identity}; empty unless the kind is {@code USER}
+ * @param identity the user's {@link Principal#identity}; for {@code OWNER}, not empty if it is the setup token
  * @param token the key of the token that the user presented, in its released form, or null
+ * @param tokenExpiresMs the expiry of the token or session
  * @param secretChanges see {@link Principal#secretChanges}
- * @param sessionDigest see {@link Principal#sessionDigest}
+ * @param sessionDigest see {@link Principal#session}
  */
 public record ForwardedLogin(
         Kind kind,
@@ -31,14 +32,15 @@ public record ForwardedLogin(
 
     public static ForwardedLogin of(Principal principal) {
         Principal.TokenLogin token = principal.token();
+        Principal.SessionLogin session = principal.session();
         return token == null
                 ? new ForwardedLogin(
                         kind(principal),
-                        principal.identity(),
+                        principal.isSetupToken() ? principal.loginName() : principal.identity(),
                         null,
-                        0,
+                        session == null ? 0 : session.expiresMs(),
                         principal.secretChanges(),
-                        principal.sessionDigest())
+                        session == null ? null : session.digest())
                 : new ForwardedLogin(
                         Kind.USER, principal.identity(), LegacyKeys.keyOf(token.key()), token.expiresMs(), null, null);
     }
@@ -46,7 +48,7 @@ public record ForwardedLogin(
     private static Kind kind(Principal principal) {
         if (!principal.name().isEmpty()) {
             return Kind.USER;
-        } else if (principal == Principal.OWNER) {
+        } else if (principal == Principal.OWNER || principal.isSetupToken()) {
             return Kind.OWNER;
         }
         return principal == Principal.ANONYMOUS ? Kind.ANONYMOUS : Kind.UNAUTHENTICATED;
@@ -55,7 +57,8 @@ public record ForwardedLogin(
     /** Returns the caller's current principal according to this node's users. */
     public Principal resolve(Authentication authentication) {
         return switch (kind) {
-            case OWNER -> Principal.OWNER;
+            case OWNER ->
+                identity.isEmpty() ? Principal.OWNER : authentication.current(inSession(Principal.SETUP_TOKEN));
             case ANONYMOUS -> authentication.anonymous();
             case UNAUTHENTICATED -> Principal.UNAUTHENTICATED;
             case USER -> {
@@ -64,7 +67,7 @@ public record ForwardedLogin(
                     yield authentication.current(user.withSecret(secretChanges));
                 }
                 if (sessionDigest != null && !user.name().isEmpty()) {
-                    yield authentication.current(user.withSession(sessionDigest));
+                    yield authentication.current(inSession(user));
                 }
                 yield token == null || user.name().isEmpty()
                         ? user
@@ -72,5 +75,11 @@ public record ForwardedLogin(
                                 AccessToken.key(token.key()).id(), tokenExpiresMs)));
             }
         };
+    }
+
+    private Principal inSession(Principal owner) {
+        return sessionDigest == null
+                ? owner
+                : owner.withSession(new Principal.SessionLogin(sessionDigest, tokenExpiresMs));
     }
 }

@@ -60,11 +60,15 @@ final class SecretBox {
 
     /** Returns a value that identifies the key without revealing it. */
     String fingerprint() {
+        return Base64.getEncoder().encodeToString(Arrays.copyOf(derive("fingerprint"), FINGERPRINT_BYTES));
+    }
+
+    /** Returns a key for another purpose, which does not reveal this one. */
+    byte[] derive(String purpose) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
             mac.init(new SecretKeySpec(key, "HmacSHA256"));
-            byte[] whole = mac.doFinal("fingerprint".getBytes(StandardCharsets.US_ASCII));
-            return Base64.getEncoder().encodeToString(Arrays.copyOf(whole, FINGERPRINT_BYTES));
+            return mac.doFinal(purpose.getBytes(StandardCharsets.US_ASCII));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("HmacSHA256", e);
         }

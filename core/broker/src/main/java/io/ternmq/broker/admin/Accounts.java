@@ -12,6 +12,7 @@ import io.ternmq.broker.account.Account;
 import io.ternmq.broker.account.AccountRecords;
 import io.ternmq.broker.account.AclMapping;
 import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.account.Revocations;
 import io.ternmq.broker.account.ScramKeys;
 import io.ternmq.broker.account.Secrets;
 import io.ternmq.protocol.access.MqttRights;
@@ -22,9 +23,9 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -42,11 +43,13 @@ public final class Accounts implements AccountAdmin {
             Pattern.compile("\\*|[^*\\p{Cc}]{1," + TRANSACTIONAL_ID_CHARS_MAX + "}\\*?");
 
     private final SettingStore store;
+    private final Authentication authentication;
     private final AccountRecords records;
     private final Principal caller;
 
     public Accounts(SettingStore store, Authentication authentication, Principal caller) {
         this.store = store;
+        this.authentication = authentication;
         this.records = authentication.records();
         this.caller = caller;
     }
@@ -189,10 +192,24 @@ public final class Accounts implements AccountAdmin {
     @Override
     public List<TokenView> tokens(@Nullable String user) {
         caller.requireAdmin();
-        return tokens().stream()
+        return Stream.concat(
+                        Stream.ofNullable(authentication.setupTokenCreatedAt()).map(Accounts::setupToken),
+                        tokens().stream().map(Accounts::viewOf))
                 .filter(token -> user == null || token.user().equals(user))
-                .map(Accounts::viewOf)
                 .toList();
+    }
+
+    private static TokenView setupToken(Instant createdAt) {
+        return new TokenView(
+                TokenView.SETUP_ID, TokenView.SETUP_USER, "http-token; has the role admin", createdAt, null);
+    }
+
+    @Override
+    public void endSession() {
+        Principal.SessionLogin session = caller.session();
+        if (session != null) {
+            store.change(edit -> records.endSession(edit, caller.loginName(), session));
+        }
     }
 
     @Override
@@ -208,6 +225,11 @@ public final class Accounts implements AccountAdmin {
     @Override
     public TokenView deleteToken(String id) {
         caller.requireAdmin();
+        if (id.equals(TokenView.SETUP_ID)) { // also if this node has none, because another may
+            Instant createdAt = authentication.setupTokenCreatedAt();
+            long revokedMs = store.change(Revocations::addSetupToken).createdMs();
+            return setupToken(Objects.requireNonNullElse(createdAt, Instant.ofEpochMilli(revokedMs)));
+        }
         AccessToken found = tokens().stream()
                 .filter(token -> token.id().equals(id))
                 .findFirst()
@@ -218,10 +240,11 @@ public final class Accounts implements AccountAdmin {
     }
 
     private List<AccessToken> tokens() {
-        List<AccessToken> found =
-                new ArrayList<>(store.committed().all(AccessToken.TYPE).values());
-        found.sort(Comparator.comparing(AccessToken::createdMs));
-        return found;
+        return store.committed().all(AccessToken.TYPE).entrySet().stream()
+                .filter(row -> !Revocations.isRevocation(row.getKey()))
+                .map(Map.Entry::getValue)
+                .sorted(Comparator.comparing(AccessToken::createdMs))
+                .toList();
     }
 
     private AccountView view(Account account) {

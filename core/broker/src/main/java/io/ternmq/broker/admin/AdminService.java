@@ -52,7 +52,8 @@ public final class AdminService {
             throw AdminErrors.illegal("users: not stored in this shard; send the request to " + first.brokerName()
                     + " at " + first.address() + ", which holds the users of all shards");
         });
-        return new Accounts(new LoggedSettings(shard), shard.broker().authentication(), shard.principal());
+        // Accounts authorizes each operation, and lets any user sign out.
+        return new Accounts(new LoggedSettings(shared.shard), shard.broker().authentication(), shard.principal());
     }
 
     /** Appends an audit log entry, which is durable on return. */

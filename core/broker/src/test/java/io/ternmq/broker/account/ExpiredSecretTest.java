@@ -9,6 +9,7 @@ import io.ternmq.admin.Grant;
 import io.ternmq.admin.Right;
 import io.ternmq.admin.Role;
 import io.ternmq.admin.ScramCredential;
+import io.ternmq.admin.TokenView;
 import io.ternmq.log.TurnedClock;
 import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.protocol.access.PasswordHashing;
@@ -23,6 +24,7 @@ import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import javax.crypto.Mac;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ExpiredSecretTest {
     private static final HostAddress HERE = HostAddress.of(new byte[] {10, 0, 0, 1}, 1234);
@@ -155,7 +158,7 @@ class ExpiredSecretTest {
 
     @Test
     void aSessionEndsOnTheNodeThatItsRequestWasForwardedTo() {
-        Principal login = authentication.bySession("shop", authentication.credentialFingerprint("shop"));
+        Principal login = authentication.bySession("shop", authentication.credentialFingerprint("shop"), 1);
         authentication
                 .records()
                 .grant(edit, "shop", List.of(new Grant(Grant.Kind.TOPIC, "orders", Set.of(Right.SEND))));
@@ -165,6 +168,25 @@ class ExpiredSecretTest {
         rotateAndExpire();
 
         assertThat(authentication.current(forwarded).isAuthenticated()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shop", TokenView.SETUP_USER})
+    void signedOutSessionsStayEndedOnEveryNodeInABoundedNumberOfRows(String owner) {
+        var asText = new Edit(edit.table(), 1, FeatureLevel.V0_1);
+        List<ForwardedLogin> ended = new ArrayList<>();
+        for (int i = 1; i <= 3 * Revocations.SESSIONS_OF_OWNER_MAX; i++) {
+            Principal login =
+                    authentication.bySession(owner, authentication.credentialFingerprint(owner), clock.time() + i);
+            assertThat(ForwardedLogin.of(login).resolve(authentication).loginName())
+                    .isEqualTo(owner);
+
+            authentication.records().endSession(asText, owner, login.session());
+
+            ended.add(ForwardedLogin.of(login));
+            assertThat(ended).noneMatch(each -> each.resolve(authentication).isAuthenticated());
+            assertThat(edit.table().count(AccessToken.TYPE)).isLessThanOrEqualTo(Revocations.SESSIONS_OF_OWNER_MAX + 1);
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.ternmq.protocol.access;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.request.RejectedException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.function.Consumer;
 import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
@@ -67,9 +68,19 @@ public interface Authenticator {
 
     /**
      * Returns the principal of a session whose cookie has been verified. {@link #current} ends it once the user's
-     * {@link #credentialFingerprint} differs from the given one.
+     * {@link #credentialFingerprint} differs from the given one, or the session is signed out.
+     *
+     * @param name a user's, or {@link io.ternmq.admin.TokenView#SETUP_USER}
      */
-    Principal bySession(String name, String fingerprint);
+    Principal bySession(String name, String fingerprint, long expiresMs);
+
+    boolean isSignedOut(String name, long expiresMs);
+
+    /** Returns a key for signing sessions that all nodes have; empty if there is no {@code access.key}. */
+    byte[] sessionKey();
+
+    /** Reports that this node accepts a setup token, so that it is listed. */
+    void registerSetupToken(Instant createdAt);
 
     /**
      * Returns the current principal of a previously authenticated user;
@@ -86,6 +97,6 @@ public interface Authenticator {
      */
     Principal current(Principal login);
 
-    /** Returns a value that changes with the user's password or secret; empty if the user does not exist. */
+    /** Returns a value that changes with the user's password or secret, and whenever all its sessions end. */
     String credentialFingerprint(String name);
 }

@@ -5,6 +5,7 @@ import io.ternmq.admin.AclOperation;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Right;
 import io.ternmq.admin.Role;
+import io.ternmq.admin.TokenView;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
@@ -43,6 +44,9 @@ public final class Principal {
     /** Like {@link #UNAUTHENTICATED}, for a client whose secret has expired since it logged in. */
     public static final Principal SECRET_EXPIRED = new Principal("", 0, Role.APPLICATION, List.of());
 
+    /** A client with the token from the file {@code http-token}. May do everything until that token is revoked. */
+    public static final Principal SETUP_TOKEN = new Principal("", 0, Role.ADMIN, List.of());
+
     /** Permissions are cached for up to this many names, and computed on each call beyond that. */
     private static final int CACHED_MAX = 4_096;
 
@@ -55,7 +59,7 @@ public final class Principal {
     private final String identity;
     private final @Nullable TokenLogin token;
     private final @Nullable Long secretChanges;
-    private final @Nullable String sessionDigest;
+    private final @Nullable SessionLogin session;
     private final Role role;
     private final boolean mayUseAll;
     private final List<Grant> grants;
@@ -67,6 +71,14 @@ public final class Principal {
     /** The key and the expiry of the token that a principal logged in with. */
     public record TokenLogin(StateId key, long expiresMs) {}
 
+    /**
+     * An HTTP session.
+     *
+     * @param digest that of the credentials that it began with
+     * @param expiresMs also tells it from its owner's other sessions
+     */
+    public record SessionLogin(String digest, long expiresMs) {}
+
     public Principal(String name, long createdMs, Role role, List<Grant> grants) {
         this(name, createdMs, role, grants, List.of());
     }
@@ -77,7 +89,7 @@ public final class Principal {
         this.identity = name.isEmpty() ? "" : name + IDENTITY_SEPARATOR + createdMs;
         this.token = null;
         this.secretChanges = null;
-        this.sessionDigest = null;
+        this.session = null;
         this.topicRights = new ConcurrentHashMap<>();
         this.groupRights = new ConcurrentHashMap<>();
         this.role = role;
@@ -88,12 +100,12 @@ public final class Principal {
     }
 
     private Principal(
-            Principal user, @Nullable TokenLogin token, @Nullable Long secretChanges, @Nullable String sessionDigest) {
+            Principal user, @Nullable TokenLogin token, @Nullable Long secretChanges, @Nullable SessionLogin session) {
         this.name = user.name;
         this.identity = user.identity;
         this.token = token;
         this.secretChanges = secretChanges;
-        this.sessionDigest = sessionDigest;
+        this.session = session;
         this.topicRights = user.topicRights;
         this.groupRights = user.groupRights;
         this.role = user.role;
@@ -113,14 +125,14 @@ public final class Principal {
         return new Principal(this, null, changes, null);
     }
 
-    /** Returns a principal for the same user that is valid only while the user's credentials have this digest. */
-    public Principal withSession(String digest) {
-        return new Principal(this, null, null, digest);
+    /** Returns a principal for the same user that is valid only as long as the session. */
+    public Principal withSession(SessionLogin login) {
+        return new Principal(this, null, null, login);
     }
 
-    /** Returns the digest of the credentials that an HTTP session began with; null for any other login. */
-    public @Nullable String sessionDigest() {
-        return sessionDigest;
+    /** Returns null unless this principal logged in with a session cookie. */
+    public @Nullable SessionLogin session() {
+        return session;
     }
 
     /** Returns which of the user's secrets this principal logged in with; null for any other login. */
@@ -130,6 +142,16 @@ public final class Principal {
 
     public @Nullable TokenLogin token() {
         return token;
+    }
+
+    /** Returns whether this is {@link #SETUP_TOKEN}, or a session that began with it. */
+    public boolean isSetupToken() {
+        return hasSameVersion(SETUP_TOKEN);
+    }
+
+    /** Returns the user's name, or {@link TokenView#SETUP_USER}; empty if the caller has presented no credential. */
+    public String loginName() {
+        return isSetupToken() ? TokenView.SETUP_USER : name;
     }
 
     /** Returns whether both were derived from the same version of an account. */
@@ -542,6 +564,6 @@ public final class Principal {
 
     @Override
     public String toString() {
-        return this == OWNER ? "owner" : this == ANONYMOUS ? "anonymous" : isAuthenticated() ? name : "stranger";
+        return this == OWNER ? "owner" : this == ANONYMOUS ? "anonymous" : isAuthenticated() ? loginName() : "stranger";
     }
 }

@@ -12,6 +12,9 @@ public interface SecretKeys {
     /** Generates a key, stores it durably and returns it. */
     byte[] create();
 
+    /** Creates the key if no node of the cluster has one, and all can be given it. May block on other nodes. */
+    default void createIfShareable() {}
+
     /**
      * Checks that every node of the cluster has the key, before the first secret depends on it. May block on other
      * nodes.

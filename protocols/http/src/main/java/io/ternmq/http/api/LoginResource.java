@@ -1,5 +1,6 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Capability;
 import io.ternmq.admin.EscapingAdmin;
 import io.ternmq.admin.Grant;
@@ -21,9 +22,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** REST resource for console login: exchanges a user's password or the server token for a session. */
 public final class LoginResource {
+    private static final Logger LOG = LoggerFactory.getLogger(LoginResource.class);
     private static final String PATH = HttpCall.BASE + "/login";
     private static final int NAME_CHARS_MAX = 100;
 
@@ -82,23 +86,41 @@ public final class LoginResource {
                         .responds(Session.class, this::login),
                 Operation.delete(PATH, "Ends the session of a browser.")
                         .requires(RequiredRole.NOTHING)
-                        .responds(ResponseSchema.NOTHING, call -> {
-                            cookies.end(call);
-                            call.noContent();
-                        }));
+                        .responds(ResponseSchema.NOTHING, this::signOut));
+    }
+
+    private void signOut(HttpCall call) {
+        cookies.end(call);
+        if (call.client().principal().session() == null) {
+            call.noContent();
+            return;
+        }
+        call.respondNoContent(admin -> {
+            try {
+                admin.accounts().endSession();
+            } catch (AdminException rejection) {
+                if (!rejection.code().equals("unsupported")) {
+                    throw rejection;
+                }
+                LOG.warn(
+                        "A copy of the session of '{}' stays valid, because the leader runs an older version",
+                        call.client().principal());
+            }
+        });
     }
 
     private void show(HttpCall call) {
         Principal principal = call.client().principal();
-        call.json(session(principal, call.callerName()));
+        SessionCookies.Session typed = principal.isSetupToken() ? cookies.find(call.request()) : null;
+        call.json(session(principal, typed == null ? call.callerName() : typed.name()));
     }
 
     private Session session(Principal principal, String name) {
         return new Session(
                 principal.isAuthenticated(),
                 authentication.isRequired(),
-                serverToken != null,
-                name.isEmpty() ? null : name,
+                authenticator.acceptsSetupToken(),
+                name.isEmpty() || !principal.isAuthenticated() ? null : name,
                 principal.isAuthenticated() ? principal.role() : null,
                 principal.grants().stream().map(EscapingAdmin::unescaped).toList(),
                 capabilities);
@@ -116,11 +138,11 @@ public final class LoginResource {
         }
         boolean isAuthenticated = serverToken == null
                 ? !authentication.isRequired()
-                : serverToken.matches(
+                : authenticator.isSetupToken(
                         Objects.requireNonNullElse(login.token, "").strip());
         if (!isAuthenticated) {
             throw new ProblemException(
-                    login.token == null
+                    login.token == null || (serverToken != null && !authenticator.acceptsSetupToken())
                             ? authenticator.authenticationRequired()
                             : Problem.of(
                                     401,

@@ -10,7 +10,7 @@ import io.vertx.core.http.HttpServerRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates a request by the server token (which identifies the owner), a user's API token, or a session cookie. A
+ * Authenticates a request by the server token, a user's API token, or a session cookie. A
  * request without credentials is unauthenticated if users exist or the server is reachable from other machines.
  * Thread-safe.
  */
@@ -32,7 +32,7 @@ public final class HttpAuthenticator {
     public CallerIdentity authenticate(HttpServerRequest request, HostAddress from) {
         if (hasToken(request)) {
             Principal principal = authenticateBearer(from, request.getHeader("Authorization"));
-            return new CallerIdentity(() -> authentication.current(principal), principal.name());
+            return new CallerIdentity(() -> authentication.current(principal), principal.loginName());
         }
         SessionCookies.Session session = cookies.find(request);
         if (session == null) {
@@ -40,7 +40,13 @@ public final class HttpAuthenticator {
         }
         Principal login = principalOf(session);
         return new CallerIdentity(
-                () -> cookies.hasExpired(session) ? anonymous() : authentication.current(login), session.name());
+                () -> cookies.hasExpired(session) ? anonymous() : authentication.current(login),
+                displayName(login, session.name()));
+    }
+
+    /** A typed name proves nothing, so it only follows that of the setup token. */
+    private static String displayName(Principal login, String typed) {
+        return login.isSetupToken() ? (login.loginName() + " " + typed).strip() : typed;
     }
 
     /** Other schemes, such as Basic, are ignored, because they may be meant for a proxy in front of the server. */
@@ -50,11 +56,9 @@ public final class HttpAuthenticator {
     }
 
     private Principal principalOf(SessionCookies.Session session) {
-        if (!session.isUser()) {
-            return serverToken == null ? anonymous() : Principal.OWNER;
-        }
-        return authentication.isRequired()
-                ? authentication.bySession(session.name(), session.fingerprint())
+        boolean hasCredential = session.isUser() ? authentication.isRequired() : serverToken != null;
+        return hasCredential
+                ? authentication.bySession(session.owner(), session.fingerprint(), session.expiresMs())
                 : anonymous();
     }
 
@@ -69,10 +73,20 @@ public final class HttpAuthenticator {
             return anonymous();
         }
         String presented = authorization.substring(BEARER.length()).strip();
-        if (serverToken != null && serverToken.matches(presented)) {
-            return Principal.OWNER;
+        if (isSetupToken(presented)) {
+            return Principal.SETUP_TOKEN;
         }
         return authentication.isRequired() ? authentication.byToken(from, presented) : anonymous();
+    }
+
+    /** Returns whether the server has a setup token that is not revoked. */
+    public boolean acceptsSetupToken() {
+        return serverToken != null
+                && authentication.current(Principal.SETUP_TOKEN).isAuthenticated();
+    }
+
+    public boolean isSetupToken(String presented) {
+        return serverToken != null && serverToken.matches(presented) && acceptsSetupToken();
     }
 
     private Principal anonymous() {
@@ -88,7 +102,7 @@ public final class HttpAuthenticator {
                 "Authorization: missing or invalid (expected: 'Bearer TOKEN', with "
                         + (authentication.isRequired()
                                 ? "the token of a user from 'tern token create'"
-                                        + (serverToken == null ? "" : ", or " + serverTokenHint)
+                                        + (acceptsSetupToken() ? ", or " + serverTokenHint : "")
                                 : serverTokenHint)
                         + ")");
     }

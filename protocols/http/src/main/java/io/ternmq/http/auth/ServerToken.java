@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.Base64;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The secret that remote callers must present. Stored in a file that only the server's OS user can read. Thread-safe.
@@ -17,8 +19,10 @@ public final class ServerToken {
     private static final int CHARS_MIN = 16;
 
     private final byte[] secret;
+    private final @Nullable Instant createdAt;
 
-    private ServerToken(String secret) {
+    private ServerToken(String secret, @Nullable Instant createdAt) {
+        this.createdAt = createdAt;
         this.secret = secret.getBytes(StandardCharsets.UTF_8);
     }
 
@@ -27,7 +31,7 @@ public final class ServerToken {
             throw new IllegalArgumentException(
                     "token: " + secret.length() + " characters (expected: a secret of at least " + CHARS_MIN + ")");
         }
-        return new ServerToken(secret);
+        return new ServerToken(secret, null);
     }
 
     /** Loads the token from the file, creating the file with a random token if it does not exist. */
@@ -42,11 +46,12 @@ public final class ServerToken {
                 throw new IOException(file + ": " + stored.length() + " characters (expected: a secret of at least "
                         + CHARS_MIN + ")");
             }
-            return new ServerToken(stored);
+            return new ServerToken(
+                    stored, Instant.ofEpochMilli(Files.getLastModifiedTime(file).toMillis()));
         }
         String generated = randomText();
         SecretFiles.create(file, generated + System.lineSeparator());
-        return new ServerToken(generated);
+        return loadOrCreate(file);
     }
 
     public static byte[] random() {
@@ -66,5 +71,10 @@ public final class ServerToken {
 
     public byte[] secret() {
         return secret.clone();
+    }
+
+    /** Returns null unless the token is from a file. */
+    public @Nullable Instant createdAt() {
+        return createdAt;
     }
 }

@@ -1,6 +1,8 @@
 package io.ternmq.http.auth;
 
+import io.ternmq.admin.TokenView;
 import io.ternmq.http.call.HttpCall;
+import io.ternmq.protocol.access.Authenticator;
 import io.vertx.core.http.Cookie;
 import io.vertx.core.http.CookieSameSite;
 import io.vertx.core.http.HttpServerRequest;
@@ -9,16 +11,19 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import java.util.function.UnaryOperator;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stateless login sessions in signed cookies, which contain no secret. The signature of a user's session also covers
- * the user's credentials, so changing a password invalidates the sessions. Thread-safe.
+ * Login sessions in signed cookies, which contain no secret. The signature of a user's session also covers
+ * the user's credentials, so changing a password invalidates the sessions. A session is identified by its owner and
+ * its expiry, which is therefore up to an hour short of the lifetime. Thread-safe.
  * <pre>
  *   expiry in epoch seconds . Base64("u" for a user or "t" for a token login, then the name) . Base64(HMAC-SHA256 of both)
  * </pre>
@@ -27,6 +32,7 @@ public final class SessionCookies {
     public static final String COOKIE = "tern-session";
 
     private static final Duration LIFETIME = Duration.ofDays(30);
+    private static final long SPREAD_S = 3_600;
     private static final String ALGORITHM = "HmacSHA256";
     private static final int PARTS = 3;
     private static final char USER = 'u';
@@ -35,14 +41,24 @@ public final class SessionCookies {
     private final SecretKeySpec userKey;
     private final SecretKeySpec tokenKey;
     private final LongSupplier clockMs;
-    private final UnaryOperator<String> credentialFingerprints;
+    private final boolean hasSharedSecret;
+    private final Authenticator authentication;
+
+    /** Keeps apart the sessions that different nodes begin in the same second. */
+    private final long shorteningS = ThreadLocalRandom.current().nextLong(SPREAD_S / 10, SPREAD_S);
+
+    private final AtomicLong lastExpiryS = new AtomicLong();
 
     /**
      * @param isUser true for a user; false for a login with the server token or with a name only
      * @param name the user name, or a self-declared name that may be empty
-     * @param fingerprint that of the user's credentials; empty unless this is a user
+     * @param fingerprint that of the owner's credentials
      */
     public record Session(boolean isUser, String name, String fingerprint, long expiresMs) {
+        String owner() {
+            return isUser ? name : TokenView.SETUP_USER;
+        }
+
         /** Omits the fingerprint. */
         @Override
         public String toString() {
@@ -53,30 +69,38 @@ public final class SessionCookies {
     /**
      * @param serverToken signs the sessions opened with it, so that they end when it changes; null if only local
      *     clients can connect
-     * @param sharedSecret signs all other logins; null to use the server token, or else a random secret
+     * @param sharedSecret signs all other logins; null to use the nodes' session key, the server token or a random
+     *     secret, whichever exists first
      * @param clockMs epoch milliseconds
-     * @param credentialFingerprints maps a user name to a value that changes with the user's password
      */
     public SessionCookies(
             @Nullable ServerToken serverToken,
             @Nullable String sharedSecret,
             LongSupplier clockMs,
-            UnaryOperator<String> credentialFingerprints) {
+            Authenticator authentication) {
         byte[] own = serverToken == null ? ServerToken.random() : serverToken.secret();
         this.userKey = new SecretKeySpec(
                 sharedSecret == null ? own : sharedSecret.getBytes(StandardCharsets.UTF_8), ALGORITHM);
         this.tokenKey = serverToken == null ? userKey : new SecretKeySpec(own, ALGORITHM);
         this.clockMs = clockMs;
-        this.credentialFingerprints = credentialFingerprints;
+        this.hasSharedSecret = sharedSecret != null;
+        this.authentication = authentication;
     }
 
     /** Call before checking the password, so that a change during the check ends the session too. */
     public Session newSession(boolean isUser, String name) {
-        return session(isUser, name, clockMs.getAsLong() + LIFETIME.toMillis());
+        long latestS = (clockMs.getAsLong() + LIFETIME.toMillis()) / 1_000;
+        long expiryS = lastExpiryS.updateAndGet(last -> Math.min(latestS, Math.max(last + 1, latestS - shorteningS)));
+        Session session = session(isUser, name, expiryS * 1_000);
+        while (authentication.isSignedOut(session.owner(), session.expiresMs)) {
+            session = session(isUser, name, session.expiresMs - 1_000);
+        }
+        return session;
     }
 
     private Session session(boolean isUser, String name, long expiresMs) {
-        return new Session(isUser, name, isUser ? credentialFingerprints.apply(name) : "", expiresMs);
+        return new Session(
+                isUser, name, authentication.credentialFingerprint(isUser ? name : TokenView.SETUP_USER), expiresMs);
     }
 
     boolean hasExpired(Session session) {
@@ -87,7 +111,7 @@ public final class SessionCookies {
         long endS = session.expiresMs / 1_000;
         String subject = (session.isUser ? USER : TOKEN) + session.name;
         String text = endS + "." + encode(subject.getBytes(StandardCharsets.UTF_8));
-        set(text + "." + encode(sign(text, session)), LIFETIME.toSeconds(), call);
+        set(text + "." + encode(sign(text, session, keys(session).get(0))), LIFETIME.toSeconds(), call);
     }
 
     public void end(HttpCall call) {
@@ -125,18 +149,28 @@ public final class SessionCookies {
             Session session =
                     session(subject.charAt(0) == USER, subject.substring(1), Long.parseLong(parts[0]) * 1_000);
             byte[] signature = Base64.getUrlDecoder().decode(parts[2]);
-            boolean isAuthentic = MessageDigest.isEqual(signature, sign(parts[0] + "." + parts[1], session));
+            boolean isAuthentic = keys(session).stream()
+                    .anyMatch(key -> MessageDigest.isEqual(signature, sign(parts[0] + "." + parts[1], session, key)));
             return isAuthentic && !hasExpired(session) ? session : null;
         } catch (IllegalArgumentException malformed) {
             return null;
         }
     }
 
-    private byte[] sign(String text, Session session) {
-        String signed = session.isUser ? text + "." + session.fingerprint : text;
+    /** The first key signs. The second verifies sessions from before the first existed. */
+    private List<SecretKeySpec> keys(Session session) {
+        if (!session.isUser) {
+            return List.of(tokenKey);
+        }
+        byte[] ofAllNodes = hasSharedSecret ? new byte[0] : authentication.sessionKey();
+        return ofAllNodes.length == 0 ? List.of(userKey) : List.of(new SecretKeySpec(ofAllNodes, ALGORITHM), userKey);
+    }
+
+    private static byte[] sign(String text, Session session, SecretKeySpec key) {
+        String signed = text + (session.isUser ? "." : "") + session.fingerprint;
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(session.isUser ? userKey : tokenKey);
+            mac.init(key);
             return mac.doFinal(signed.getBytes(StandardCharsets.UTF_8));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(ALGORITHM + " must be available in every JVM", e);

@@ -80,6 +80,28 @@ public final class ClusterKeys implements SecretKeys, AutoCloseable {
     }
 
     @Override
+    public void createIfShareable() {
+        List<NodeAddress> others = nodes.others();
+        if (!isEncrypted
+                || others == null
+                || file.find().length > 0
+                || !nodes.isMetadataLeader()
+                || Authentication.keyFingerprintInUse(nodes.catalog()) != null) {
+            return;
+        }
+        try {
+            for (NodeAddress node : others) {
+                if (!NO_KEY.equals(nodes.request(node, COMPARE))) {
+                    return;
+                }
+            }
+            peerProblem = checkOthers(file.create());
+        } catch (IOException e) {
+            LOG.debug("Cannot create the key while a node is unreachable, retrying later", e);
+        }
+    }
+
+    @Override
     public void requireOnAllNodes() {
         List<NodeAddress> others = nodes.others();
         if (others == null) {
@@ -141,10 +163,15 @@ public final class ClusterKeys implements SecretKeys, AutoCloseable {
 
     private void check() {
         try {
+            if (Authentication.hasUsers(nodes.catalog())) {
+                createIfShareable();
+            }
             byte[] key = file.reload();
             String inUse = Authentication.keyFingerprintInUse(nodes.catalog());
             boolean isValid = key.length > 0
-                    && (inUse == null ? nodes.isMetadataLeader() : inUse.equals(Authentication.keyFingerprint(key)));
+                    && (inUse == null
+                            ? isEncrypted || nodes.isMetadataLeader()
+                            : inUse.equals(Authentication.keyFingerprint(key)));
             if (inUse != null && !isValid && !isEncrypted && !loggedOwnProblem) {
                 LOG.error(
                         "{} is missing or is not the cluster's key: logins fail while this node is the leader. "

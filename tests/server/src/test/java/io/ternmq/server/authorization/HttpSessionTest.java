@@ -108,6 +108,45 @@ class HttpSessionTest {
         }
     }
 
+    @Test
+    void signingOutEndsEveryCopyOfThatSessionAndNoOther() throws Exception {
+        try (Scene scene = operator()) {
+            server.admin("PUT", scene.userPath(), "{'role': 'reader'}");
+            String cookie = logIn(scene);
+            String other = logIn(scene);
+            var events = events(scene, "Cookie", cookie);
+
+            assertThat(status("DELETE", "/login", cookie)).isEqualTo(204);
+            scene.publish(Scene.PAYLOAD);
+
+            assertThat(status("GET", "/topics", cookie)).isEqualTo(401);
+            assertThat(status("GET", "/topics", other)).isEqualTo(200);
+            assertThat(status("GET", "/topics", logIn(scene))).isEqualTo(200);
+            assertRejected(events);
+        }
+    }
+
+    @Test
+    void enablingAUserAgainRevivesNoSession() throws Exception {
+        try (Scene scene = operator()) {
+            for (int round = 0; round < 2; round++) {
+                String cookie = logIn(scene);
+                assertThat(status("GET", "/topics", cookie)).isEqualTo(200);
+
+                server.admin("PUT", scene.userPath(), "{'enabled': false}");
+                server.admin("PUT", scene.userPath(), "{'enabled': true}");
+
+                assertThat(status("GET", "/topics", cookie)).isEqualTo(401);
+            }
+        }
+    }
+
+    private static int status(String method, String path, String cookie) throws Exception {
+        return server.userHttp
+                .send(server.request(method, path, "").header("Cookie", cookie).build(), BodyHandlers.discarding())
+                .statusCode();
+    }
+
     private static Scene operator() {
         var scene = new Scene(server, Scene.Right.GRANTED);
         server.admin("PUT", scene.userPath(), "{'role': 'operator'}");
