@@ -61,8 +61,11 @@ public interface AccountAdmin {
     @Requires(Role.ADMIN)
     AccountView revoke(String name, Grant.Resource resource);
 
-    /** Returns the users' grants as Kafka's ACLs, sorted by user. Roles and MQTT grants are left out. */
-    @Requires(Role.ADMIN)
+    /**
+     * Returns the users' grants as Kafka's ACLs, sorted by user. Roles and MQTT grants are left out. The caller needs the
+     * admin role, or the ACL {@code DESCRIBE} on the cluster.
+     */
+    @Requires(Role.APPLICATION)
     default List<UserAcl> acls() {
         throw AdminException.unsupported("Kafka's ACLs");
     }

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param grants permissions in addition to the role
  * @param previousSecretUntil when the rotated secret expires; null if no such secret is valid
  * @param hasScram whether the user can log in to Kafka with a SCRAM credential, which needs no password or secret
+ * @param aclRights what Kafka's ACLs allow beyond the grants: {@code cluster=describe}, or such as
+ *     {@code topic:orders=delete}
  */
 public record AccountView(
         String name,
@@ -21,7 +23,21 @@ public record AccountView(
         List<Grant> grants,
         Instant createdAt,
         @Nullable Instant previousSecretUntil,
-        boolean hasScram) {
+        boolean hasScram,
+        List<String> aclRights) {
+    public AccountView(
+            String name,
+            Role role,
+            boolean enabled,
+            boolean hasPassword,
+            boolean hasSecret,
+            List<Grant> grants,
+            Instant createdAt,
+            @Nullable Instant previousSecretUntil,
+            boolean hasScram) {
+        this(name, role, enabled, hasPassword, hasSecret, grants, createdAt, previousSecretUntil, hasScram, List.of());
+    }
+
     public AccountView(
             String name,
             Role role,

@@ -33,7 +33,8 @@ public interface MonitorAdmin {
      */
     List<Point> history(HistoryMetric metric, @Name String topic, @Name(Name.Of.GROUP) String group, Duration span);
 
-    /** Returns one snapshot for each reachable shard. */
+    /** Returns one snapshot for each reachable shard. The caller must be able to view every topic and group. */
+    @Requires(Role.APPLICATION)
     List<MetricsSnapshot> metrics();
 
     /**

@@ -1,6 +1,5 @@
 package io.ternmq.cli.security;
 
-import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AccountView;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Right;
@@ -15,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,9 +37,9 @@ final class GrantCommands extends HelpOption {
     @Command(
             name = "add",
             description = {
-                "Grants permissions to a user. Replaces earlier permissions on exactly the same name.",
+                "Grants permissions to a user. Replaces earlier permissions on exactly the same name, unless --keep is given.",
                 "To consume, a user needs the topic (--receive) and the group (--group).",
-                "With --json it prints an object: " + FIELDS
+                "With --json it prints an object: removed, " + FIELDS
             },
             footer = {
                 "  tern grant add shop --send orders",
@@ -120,7 +118,8 @@ final class GrantCommands extends HelpOption {
                             split = ",",
                             description = "allow seeing these groups and their offsets")
                     @Nullable
-                    List<String> viewGroups) {
+                    List<String> viewGroups,
+            @Option(names = "--keep", description = "add to the earlier permissions on these names") boolean keeps) {
         Map<Grant.Resource, Set<Right>> rights = new LinkedHashMap<>();
         put(rights, Grant.Kind.TOPIC, send, Right.SEND);
         put(rights, Grant.Kind.TOPIC, receive, Right.RECEIVE);
@@ -138,9 +137,48 @@ final class GrantCommands extends HelpOption {
                     "no rights (expected: --send, --receive, --group, --manage, --manage-group, --publish, "
                             + "--subscribe, --transactional-id, --create, --view or --view-group)");
         }
-        List<Grant> grants = new ArrayList<>();
-        rights.forEach((resource, set) -> grants.add(new Grant(resource.kind(), resource.pattern(), set)));
-        return change(server, common, name, grants, (accounts, grant) -> accounts.grant(name, grant));
+        return server.administer(context, admin -> {
+            AccountView before = admin.accounts().get(name);
+            AccountView after = before;
+            for (Map.Entry<Grant.Resource, Set<Right>> each : rights.entrySet()) {
+                Grant.Resource resource = each.getKey();
+                if (keeps) {
+                    each.getValue().addAll(rightsOn(after, resource));
+                }
+                after = admin.accounts().grant(name, new Grant(resource.kind(), resource.pattern(), each.getValue()));
+            }
+            List<String> removed = removed(before, after);
+            Map<String, Object> fields = UserCommands.fields(after);
+            fields.put("removed", removed);
+            return context.print(
+                    common,
+                    fields,
+                    describe(after)
+                            + (removed.isEmpty()
+                                    ? ""
+                                    : System.lineSeparator() + "removed " + String.join(" ", removed)
+                                            + "; --keep adds rights instead of replacing them"));
+        });
+    }
+
+    private static List<Right> rightsOn(AccountView user, Grant.Resource resource) {
+        return user.grants().stream()
+                .filter(grant -> grant.resource().equals(resource))
+                .flatMap(grant -> grant.rights().stream())
+                .toList();
+    }
+
+    private static List<String> removed(AccountView before, AccountView after) {
+        List<String> removed = new ArrayList<>(before.aclRights());
+        removed.removeAll(after.aclRights());
+        for (Grant grant : before.grants()) {
+            Set<Right> lost = EnumSet.copyOf(grant.rights());
+            rightsOn(after, grant.resource()).forEach(lost::remove);
+            if (!lost.isEmpty()) {
+                removed.add(new Grant(grant.kind(), grant.pattern(), lost).toString());
+            }
+        }
+        return removed;
     }
 
     private static void put(
@@ -201,7 +239,13 @@ final class GrantCommands extends HelpOption {
         if (requests.isEmpty()) {
             throw new UsageException("choose the rights to revoke with --topic, --group, --mqtt or --transactional-id");
         }
-        return change(server, common, name, requests, (accounts, resource) -> accounts.revoke(name, resource));
+        return server.administer(context, admin -> {
+            List<AccountView> results = requests.stream()
+                    .map(resource -> admin.accounts().revoke(name, resource))
+                    .toList();
+            AccountView user = results.get(results.size() - 1);
+            return context.print(common, UserCommands.fields(user), describe(user));
+        });
     }
 
     private static List<Grant.Resource> resources(Grant.Kind kind, @Nullable List<String> patterns) {
@@ -212,23 +256,8 @@ final class GrantCommands extends HelpOption {
                         .toList();
     }
 
-    /** @param steps the grants or revocations to apply in order; must not be empty */
-    private <T> int change(
-            ServerOptions server,
-            CommonOptions common,
-            String name,
-            List<T> steps,
-            BiFunction<AccountAdmin, T, AccountView> apply) {
-        return server.administer(context, admin -> {
-            List<AccountView> results = steps.stream()
-                    .map(step -> apply.apply(admin.accounts(), step))
-                    .toList();
-            AccountView user = results.get(results.size() - 1);
-            String grants = String.join(" ", UserCommands.grants(user));
-            return context.print(
-                    common,
-                    UserCommands.fields(user),
-                    "user " + name + " has " + (grants.isEmpty() ? "no grants" : grants));
-        });
+    private static String describe(AccountView user) {
+        String grants = String.join(" ", UserCommands.grants(user));
+        return "user " + user.name() + " has " + (grants.isEmpty() ? "no grants" : grants);
     }
 }

@@ -28,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -307,7 +308,8 @@ final class UserCommands extends HelpOption {
     }
 
     static List<String> grants(AccountView user) {
-        return user.grants().stream().map(Grant::toString).toList();
+        return Stream.concat(user.grants().stream().map(Grant::toString), user.aclRights().stream())
+                .toList();
     }
 
     /**

@@ -118,7 +118,7 @@ public final class CoordinatedGroups {
     /** Deletes offsets, except in topics that members subscribe to. The result has the outcome for each. */
     public void deleteOffsets(
             Caller caller, String group, List<GroupOffset> partitions, Consumer<GroupReply<List<GroupError>>> result) {
-        if (!caller.principal().mayManageGroup(group)) {
+        if (!caller.principal().mayDeleteGroup(group)) {
             result.accept(GroupReply.failed(GroupError.GROUP_AUTHORIZATION_FAILED, "no right to manage the group"));
             return;
         }

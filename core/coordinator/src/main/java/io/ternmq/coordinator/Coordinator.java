@@ -101,7 +101,8 @@ public final class Coordinator implements AutoCloseable {
         Map<String, GroupState> all = new TreeMap<>();
         for (GroupConfig group : catalog.groups()) {
             GroupState row = catalog.table().get(CoordinatedMembers.GROUP_STATE.key(group.name()));
-            if (principal.mayViewGroup(group.name()) && (row != null || !Names.isSystemGroup(group.name()))) {
+            if ((principal.mayViewGroup(group.name()) || principal.mayDescribeCluster())
+                    && (row != null || !Names.isSystemGroup(group.name()))) {
                 all.put(group.name(), row == null ? GroupState.UNUSED : row);
             }
         }

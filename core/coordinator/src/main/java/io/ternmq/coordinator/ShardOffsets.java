@@ -35,7 +35,7 @@ sealed interface ShardOffsets {
      * idempotent: a repeat could overwrite a later commit.
      *
      * @param offsets at most one for each partition
-     * @param isManaging whether the client acts with its right to manage the group, instead of as a consumer
+     * @param isManaging whether the client acts with its right to delete offsets, instead of as a consumer
      */
     record StoreGroupOffsets(String group, List<QueueOffset> offsets, boolean isManaging)
             implements ShardOffsets, ShardRequest<List<GroupError>> {
@@ -44,7 +44,7 @@ sealed interface ShardOffsets {
         public void execute(LocalShard shard, Client client, Callback<List<GroupError>> callback) {
             Principal principal = client.principal();
             if (isManaging) {
-                principal.requireManageGroup(group);
+                principal.requireDeleteGroup(group);
             } else {
                 principal.requireReceive(group);
             }

@@ -107,6 +107,19 @@ class HttpAccessTest {
     }
 
     @Test
+    void metricsNeedNoRightToReadMessages() throws IOException, InterruptedException {
+        make("""
+                {"grants": [{"kind": "topic", "pattern": "*", "rights": ["view"]},
+                            {"kind": "group", "pattern": "*", "rights": ["view"]}]}""", "prometheus");
+        String token = "Bearer " + token("prometheus");
+
+        assertThat(send("GET", "/metrics", "", "Authorization", token).body()).contains("ternmq_writable");
+        assertThat(send("GET", "/api/v1/topics/orders/messages", "", "Authorization", token)
+                        .statusCode())
+                .isEqualTo(403);
+    }
+
+    @Test
     void anApplicationDoesWhatItWasGranted() throws IOException, InterruptedException {
         String orders = "/api/v1/topics/orders/messages";
         String token = "Bearer " + token("shop");

@@ -14,6 +14,7 @@ import static io.ternmq.admin.AclOperation.WRITE;
 import io.ternmq.admin.Acl;
 import io.ternmq.admin.AclOperation;
 import io.ternmq.admin.Grant;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.Right;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -50,13 +51,47 @@ public final class AclMapping {
         return List.copyOf(acls.values());
     }
 
-    /** Replaces the grants, and forgets the ACLs of those that change. */
+    /** Returns what the ACLs allow although no right says so, such as {@code topic:orders=delete}. */
+    public static List<String> rightsBeyondGrants(Account account) {
+        return account.acls().stream()
+                .filter(AclMapping::exceedsGrant)
+                .map(acl -> {
+                    Grant.Resource resource = acl.resource();
+                    return resource == null
+                            ? "cluster=describe"
+                            : NameEscaping.unescape(resource.toString()) + "=delete";
+                })
+                .toList();
+    }
+
+    private static boolean exceedsGrant(Acl acl) {
+        Grant.Resource resource = acl.resource();
+        return resource == null
+                ? acl.operations().contains(DESCRIBE)
+                : acl.operations().contains(DELETE)
+                        && !rights(resource.kind(), acl).contains(Right.MANAGE);
+    }
+
+    /** Replaces the grants, and forgets the ACLs of those that change. A grant that only grows keeps its DELETE. */
     static Account withGrants(Account account, List<Grant> grants) {
-        return account.withGrants(
-                grants,
-                account.acls().stream()
-                        .filter(acl -> on(acl.resource(), grants).equals(on(acl.resource(), account.grants())))
-                        .toList());
+        List<Acl> kept = new ArrayList<>();
+        for (Acl acl : account.acls()) {
+            List<Grant> before = on(acl.resource(), account.grants());
+            List<Grant> after = on(acl.resource(), grants);
+            if (after.equals(before)) {
+                kept.add(acl);
+            } else if (exceedsGrant(acl)
+                    && after.size() == 1
+                    && before.stream().allMatch(old -> after.get(0).rights().containsAll(old.rights()))) {
+                Set<AclOperation> operations = new HashSet<>(acl.operations());
+                after.get(0)
+                        .rights()
+                        .forEach(right ->
+                                operations.addAll(operations(after.get(0).kind(), right)));
+                kept.add(new Acl(acl.resource(), operations));
+            }
+        }
+        return account.withGrants(grants, kept);
     }
 
     private static List<Grant> on(Grant.@Nullable Resource resource, List<Grant> grants) {
@@ -83,8 +118,10 @@ public final class AclMapping {
             acls.add(acl);
             if (resource != null) {
                 grants.add(new Grant(resource.kind(), resource.pattern(), rights(resource.kind(), acl)));
-            } else if (!operations.equals(Set.of(IDEMPOTENT_WRITE))) {
-                throw rejected(acl, "IDEMPOTENT_WRITE; for rights on the cluster, use 'tern user set --role'");
+            } else if (!Set.of(DESCRIBE, IDEMPOTENT_WRITE).containsAll(operations)) {
+                throw rejected(
+                        acl,
+                        "DESCRIBE or IDEMPOTENT_WRITE; for other rights on the cluster, use 'tern user set --role'");
             }
         }
         if (grants.size() > Account.GRANTS_MAX) {
@@ -103,7 +140,7 @@ public final class AclMapping {
         rights.removeIf(right -> !allowed.containsAll(operations(kind, right)));
         if (rights.contains(Right.MANAGE)) {
             rights.remove(Right.CREATE);
-        } else if (!Collections.disjoint(allowed, Set.of(DELETE, ALTER, ALTER_CONFIGS))) {
+        } else if (!Collections.disjoint(allowed, Set.of(ALTER, ALTER_CONFIGS))) {
             throw rejected(
                     acl,
                     "ALL, or " + operations(kind, Right.MANAGE)

@@ -56,11 +56,11 @@ public final class Accounts implements AccountAdmin {
 
     @Override
     public List<AccountView> list() {
+        caller.requireAdmin();
         return all().map(this::view).toList();
     }
 
     private Stream<Account> all() {
-        caller.requireAdmin();
         return store.committed().all(Account.TYPE).values().stream().sorted(Comparator.comparing(Account::name));
     }
 
@@ -144,6 +144,9 @@ public final class Accounts implements AccountAdmin {
 
     @Override
     public List<UserAcl> acls() {
+        if (!caller.mayDescribeCluster()) {
+            caller.requireAdmin();
+        }
         return all().flatMap(user -> AclMapping.aclsOf(user).stream().map(acl -> new UserAcl(user.name(), acl)))
                 .toList();
     }
@@ -166,6 +169,7 @@ public final class Accounts implements AccountAdmin {
 
     @Override
     public List<ScramView> scramCredentials() {
+        caller.requireAdmin();
         return all().flatMap(Accounts::scramViews).toList();
     }
 
@@ -257,7 +261,8 @@ public final class Accounts implements AccountAdmin {
                 account.grants(),
                 Instant.ofEpochMilli(account.createdMs()),
                 records.overlapEnd(account),
-                !account.scram().isEmpty());
+                !account.scram().isEmpty(),
+                AclMapping.rightsBeyondGrants(account));
     }
 
     private static TokenView viewOf(AccessToken token) {

@@ -62,6 +62,12 @@ public final class AdminService {
                 .append(action, subject, AuditText.line(shard.timeMs(), principal, action, subject, details));
     }
 
+    /** Checks that the caller may see the metrics, and returns a service that can collect them. */
+    public AdminService forMonitoring() {
+        shard.principal().requireMonitor();
+        return new AdminService(Principal.OWNER, shared);
+    }
+
     public Topics topics() {
         return new Topics(shard, shared.backlog, members());
     }

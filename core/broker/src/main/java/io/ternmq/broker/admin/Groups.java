@@ -219,7 +219,7 @@ public final class Groups implements GroupAdmin {
         var tombstones = new Tombstones(shard);
         return tombstones.areNeeded()
                 ? tombstones.delete(withOffsets ? Deletion.Kind.GROUP_WITH_OFFSETS : Deletion.Kind.GROUP, name)
-                : shard.changeGroup(name, outcome -> StateCommands.deleteGroup(name, withOffsets, outcome));
+                : shard.deleteGroup(name, outcome -> StateCommands.deleteGroup(name, withOffsets, outcome));
     }
 
     /** @param elsewhere the topics that groups consume in other shards */

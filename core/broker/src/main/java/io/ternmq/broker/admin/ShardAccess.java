@@ -227,6 +227,17 @@ public final class ShardAccess {
         return execute(command, true);
     }
 
+    /** Executes a command that deletes the topic or its messages. */
+    <T> T deleteInTopic(String name, Function<Outcome<T>, Command> command) {
+        principal.requireDeleteTopic(name);
+        return execute(command, true);
+    }
+
+    <T> T deleteGroup(String name, Function<Outcome<T>, Command> command) {
+        principal.requireDeleteGroup(name);
+        return execute(command, true);
+    }
+
     /** Executes a command that creates the topic, and changes no existing one. */
     <T> T createTopic(String name, Function<Outcome<T>, Command> command) {
         principal.requireCreateTopic(name);

@@ -46,9 +46,9 @@ public final class Tombstones {
     /** Deletes a topic or group and stores its tombstone. Returns whether it existed in this shard. */
     boolean delete(Deletion.Kind kind, String name) {
         if (kind == Deletion.Kind.TOPIC) {
-            shard.principal().requireManageTopic(name);
+            shard.principal().requireDeleteTopic(name);
         } else {
-            shard.principal().requireManageGroup(name);
+            shard.principal().requireDeleteGroup(name);
         }
         ShardAccess owner = shard.of(Principal.OWNER);
         new Tombstones(owner).keepVersionsIncreasing();

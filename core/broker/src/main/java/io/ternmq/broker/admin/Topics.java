@@ -365,7 +365,7 @@ public final class Topics implements TopicAdmin {
         if (Names.isShardedTopic(name) && tombstones.areNeeded()) {
             return tombstones.delete(Deletion.Kind.TOPIC, name);
         }
-        return shard.changeTopic(
+        return shard.deleteInTopic(
                 name,
                 outcome -> StateCommand.write(outcome, decision -> {
                     StateCommands.requireDeletable(name);
@@ -380,7 +380,7 @@ public final class Topics implements TopicAdmin {
     @Override
     public long purge(String name) {
         String known = shard.topic(name).name();
-        return shard.changeTopic(known, outcome -> Purge.of(known, shard.queues(), outcome));
+        return shard.deleteInTopic(known, outcome -> Purge.of(known, shard.queues(), outcome));
     }
 
     @Override
@@ -392,7 +392,7 @@ public final class Topics implements TopicAdmin {
     public List<Long> purgePartitions(String name, List<Integer> queueIds, List<Long> offsets) {
         List<Integer> ids = List.copyOf(queueIds);
         List<Long> ends = List.copyOf(offsets);
-        return shard.changeTopic(name, outcome -> Purge.before(name, ids, ends, shard.queues(), outcome));
+        return shard.deleteInTopic(name, outcome -> Purge.before(name, ids, ends, shard.queues(), outcome));
     }
 
     /** Returns the disk usage by category. Requires the reader role. */

@@ -25,11 +25,13 @@ public final class NodeStorage {
     record MeasureQueues(@Nullable Set<String> topics) implements ShardRequest<Map<String, List<Long>>> {
         @Override
         public void execute(LocalShard shard, Client client, Callback<Map<String, List<Long>>> callback) {
-            client.principal().requireRead();
+            client.principal().requireMonitor();
             shard.adminExecutor()
                     .submit(
                             client,
-                            admin -> admin.topics().queueBytes(name -> topics == null || topics.contains(name)),
+                            admin -> admin.forMonitoring()
+                                    .topics()
+                                    .queueBytes(name -> topics == null || topics.contains(name)),
                             callback);
         }
 

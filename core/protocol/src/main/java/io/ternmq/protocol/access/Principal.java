@@ -417,6 +417,28 @@ public final class Principal {
         return mayUseAll || has(Right.MANAGE, topicRights(topic));
     }
 
+    /** Requires permission to delete the topic or its messages. */
+    public void requireDeleteTopic(String topic) {
+        if (!mayDeleteTopic(topic)) {
+            requireManageTopic(topic);
+        }
+    }
+
+    public boolean mayDeleteTopic(String topic) {
+        return mayManageTopic(topic) || hasDeleteAcl(Grant.Kind.TOPIC, topic);
+    }
+
+    /** Requires permission to delete the group or its offsets. */
+    public void requireDeleteGroup(String group) {
+        if (!mayDeleteGroup(group)) {
+            requireManageGroup(group);
+        }
+    }
+
+    public boolean mayDeleteGroup(String group) {
+        return mayManageGroup(group) || hasDeleteAcl(Grant.Kind.GROUP, group);
+    }
+
     public void requireCreateTopic(String topic) {
         if (!has(Right.CREATE, topicRights(topic))) {
             requireManageTopic(topic);
@@ -459,6 +481,25 @@ public final class Principal {
         return grants.stream().filter(grant -> grant.kind() == kind && grant.matches(resource));
     }
 
+    private boolean hasDeleteAcl(Grant.Kind kind, String resource) {
+        return grantsOn(kind, resource)
+                .filter(grant -> kind == Grant.Kind.GROUP
+                        || isOrdinary(resource)
+                        || grant.pattern().equals(resource))
+                .anyMatch(grant -> hasAcl(grant.resource(), AclOperation.DELETE));
+    }
+
+    /** Returns whether the caller has the ACL {@code DESCRIBE} on the cluster. */
+    public boolean mayDescribeCluster() {
+        return hasAcl(null, AclOperation.DESCRIBE);
+    }
+
+    private boolean hasAcl(Grant.@Nullable Resource resource, AclOperation operation) {
+        return acls.stream()
+                .anyMatch(acl -> Objects.equals(acl.resource(), resource)
+                        && acl.operations().contains(operation));
+    }
+
     private boolean aclsAllow(Grant grant, AclOperation operation) {
         return grant.rights().contains(Right.MANAGE)
                 || acls.stream()
@@ -477,6 +518,19 @@ public final class Principal {
     /** Returns whether the role allows reading everything. */
     public boolean mayRead() {
         return role.includes(Role.READER);
+    }
+
+    /** Returns whether the caller may see the metrics, which name every topic and group but hold no messages. */
+    public boolean mayMonitor() {
+        return mayRead() || mayDescribeCluster() || (topicRights(EVERY_NAME) != 0 && groupRights(EVERY_NAME) != 0);
+    }
+
+    public void requireMonitor() {
+        if (!mayMonitor()) {
+            throw denied(
+                    "view the whole server (expected: the role reader, or grants on the topic * and the group *)",
+                    null);
+        }
     }
 
     /** Requires the reader role. */

@@ -4,6 +4,7 @@ import io.ternmq.admin.MonitorAdmin.Stats;
 import io.ternmq.admin.StorageUse;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.metrics.Metrics;
 import io.vertx.core.internal.buffer.BufferInternal;
@@ -39,6 +40,7 @@ public final class ServerResource {
                         .perShard(),
                 stats(HttpCall.BASE + "/stats", "Returns the server's throughput and backlog."),
                 Operation.get("/metrics", "Returns metrics for Prometheus, in the text or OpenMetrics format.")
+                        .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.text("text/plain", "application/openmetrics-text"), this::scrape)
                         .perShard());
     }
@@ -50,6 +52,7 @@ public final class ServerResource {
     }
 
     private void scrape(HttpCall call) {
+        call.client().principal().requireMonitor();
         String accept = call.request().getHeader("Accept");
         String acceptEncoding = call.request().getHeader("Accept-Encoding");
         call.execute(

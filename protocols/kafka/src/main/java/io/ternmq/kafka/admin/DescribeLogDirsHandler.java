@@ -29,7 +29,7 @@ record DescribeLogDirsHandler(KafkaTopics topics, KafkaBrokers brokers, NodeStor
     @Override
     public void handle(Request request, KafkaExchange<Response> exchange) {
         KafkaConnection client = exchange.connection();
-        if (!client.principal().mayRead()) {
+        if (!client.principal().mayRead() && !client.principal().mayDescribeCluster()) {
             exchange.respond(new Response(0, KafkaError.CLUSTER_AUTHORIZATION_FAILED, List.of()));
             return;
         }

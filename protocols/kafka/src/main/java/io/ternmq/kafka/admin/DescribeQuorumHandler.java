@@ -28,7 +28,7 @@ record DescribeQuorumHandler(KafkaBrokers brokers, EpochClock clock) implements 
     public void handle(Request request, KafkaExchange<Response> exchange) {
         KafkaConnection client = exchange.connection();
         Quorum quorum = brokers.quorum();
-        if (!client.principal().mayRead()) {
+        if (!client.principal().mayRead() && !client.principal().mayDescribeCluster()) {
             exchange.respond(new Response(KafkaError.CLUSTER_AUTHORIZATION_FAILED, List.of()));
         } else if (!request.topics().equals(METADATA_PARTITION)) {
             exchange.respond(new Response(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, List.of()));

@@ -169,7 +169,7 @@ final class GroupAdminHandlers {
     }
 
     private void delete(KafkaConnection client, String group, Consumer<KafkaError> result) {
-        if (!client.principal().mayManageGroup(group)) {
+        if (!client.principal().mayDeleteGroup(group)) {
             result.accept(KafkaError.GROUP_AUTHORIZATION_FAILED);
             return;
         }

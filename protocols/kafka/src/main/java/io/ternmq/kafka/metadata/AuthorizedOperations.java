@@ -27,14 +27,16 @@ public final class AuthorizedOperations {
                 | bits(user.mayReceiveWithoutGroup(topic), READ)
                 | bits(user.maySend(topic), WRITE)
                 | bits(user.mayCreateTopic(topic), CREATE)
-                | bits(user.mayManageTopic(topic), DELETE, ALTER, ALTER_CONFIGS);
+                | bits(user.mayDeleteTopic(topic), DELETE)
+                | bits(user.mayManageTopic(topic), ALTER, ALTER_CONFIGS);
     }
 
     public static int ofGroup(Principal user, String group) {
         return bits(user.mayViewGroup(group), DESCRIBE)
                 | bits(user.mayDescribeConfigs(Grant.Kind.GROUP, group), DESCRIBE_CONFIGS)
                 | bits(user.mayReceive(group), READ)
-                | bits(user.mayManageGroup(group), DELETE, ALTER_CONFIGS);
+                | bits(user.mayDeleteGroup(group), DELETE)
+                | bits(user.mayManageGroup(group), ALTER_CONFIGS);
     }
 
     public static int ofCluster(Principal user, boolean isWanted) {
@@ -42,6 +44,7 @@ public final class AuthorizedOperations {
             return MetadataApi.OPERATIONS_OMITTED;
         }
         return bits(user.maySendAnywhere(), IDEMPOTENT_WRITE)
+                | bits(user.mayDescribeCluster(), DESCRIBE)
                 | bits(user.mayRead(), DESCRIBE, DESCRIBE_CONFIGS)
                 | bits(user.mayUseAll(), CREATE, ALTER_CONFIGS)
                 | bits(user.role().includes(Role.ADMIN), ALTER);

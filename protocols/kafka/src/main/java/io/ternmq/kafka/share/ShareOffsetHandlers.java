@@ -95,7 +95,7 @@ final class ShareOffsetHandlers {
             DeleteShareGroupOffsetsApi.Request request, KafkaExchange<DeleteShareGroupOffsetsApi.Response> exchange) {
         KafkaConnection client = exchange.connection();
         String group = NameEscaping.escapeGroup(request.groupId());
-        if (client.principal().mayManageGroup(group) && members.isActive(group)) {
+        if (client.principal().mayDeleteGroup(group) && members.isActive(group)) {
             exchange.respond(
                     new DeleteShareGroupOffsetsApi.Response(0, KafkaError.NON_EMPTY_GROUP, NOT_EMPTY, List.of()));
             return;

@@ -59,6 +59,7 @@ final class DatabaseCallerAdmin extends SingleShardAdmin {
 
     private @Nullable Object execute(AdminCall call) {
         if (call.operation().name().equals("monitor.metrics")) {
+            caller.principal().requireMonitor();
             return database.monitor().metrics().stream()
                     .map(each -> new MetricsSnapshot(
                             each.broker(), each.process(), each.families(), services.processMetrics.get()))

@@ -39,7 +39,9 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
@@ -238,6 +240,55 @@ class KafkaAclTest {
     }
 
     @Test
+    void deleteAndDescribeOnTheClusterNeedNoOtherOperation() throws Exception {
+        alter(password("team", SCRAM_SHA_256, 4_096, SECRET)).get();
+        List<AclBinding> written = new ArrayList<>(acls("team", "TOPIC PREFIXED team.", READ, WRITE, CREATE, DELETE));
+        written.addAll(acls("team", "GROUP PREFIXED team.", READ, DELETE));
+        written.addAll(acls("team", "CLUSTER LITERAL kafka-cluster", DESCRIBE));
+        root.createAcls(written).all().get();
+        var partition = new TopicPartition("team.a", 1);
+        try (Admin team = admin("team")) {
+            assertThat(team.describeAcls(ofUser("team")).values().get()).containsExactlyInAnyOrderElementsOf(written);
+            assertThat(tern("grant add team --keep --view team.*"))
+                    .contains("topic:team.*=delete", "cluster=describe")
+                    .doesNotContain("removed");
+            team.createTopics(List.of(topic("team.a"))).all().get();
+            assertThat(operations(team, "team.a")).containsExactlyInAnyOrder(READ, WRITE, CREATE, DELETE, DESCRIBE);
+            assertThat(clusterOperations(team)).containsExactlyInAnyOrder(DESCRIBE, IDEMPOTENT_WRITE);
+            assertThat(team.describeLogDirs(List.of(
+                                    team.describeCluster().controller().get().id()))
+                            .allDescriptions()
+                            .get())
+                    .hasSize(1);
+            assertFail(
+                    TopicAuthorizationException.class,
+                    team.createPartitions(Map.of("team.a", NewPartitions.increaseTo(4)))
+                            .all(),
+                    team.deleteTopics(List.of("orders")).all());
+            assertFail(
+                    ClusterAuthorizationException.class,
+                    team.deleteAcls(List.of(ofUser("team"))).all());
+
+            team.alterConsumerGroupOffsets(
+                            "team.g",
+                            Map.of(
+                                    partition,
+                                    new OffsetAndMetadata(0),
+                                    new TopicPartition("team.a", 0),
+                                    new OffsetAndMetadata(0)))
+                    .all()
+                    .get();
+            team.deleteConsumerGroupOffsets("team.g", Set.of(partition)).all().get();
+            team.deleteConsumerGroups(List.of("team.g")).all().get();
+            team.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(0)))
+                    .all()
+                    .get();
+            team.deleteTopics(List.of("team.a")).all().get();
+        }
+        assertThat(tern("grant add team --receive team.*")).contains("removed topic:team.*=delete");
+    }
+
+    @Test
     void aGroupIsDescribedWithWhatItsAclsAllow() throws Exception {
         alter(password("monitor", SCRAM_SHA_256, 4_096, SECRET)).get();
         allow("monitor", "GROUP LITERAL billing", DESCRIBE);
@@ -311,7 +362,10 @@ class KafkaAclTest {
         assertThat(listed("both")).hasSize(3).containsAll(acls("both", "TRANSACTIONAL_ID PREFIXED pay-", WRITE));
 
         tern("grant remove both --transactional-id pay-*");
-        tern("grant add both --manage orders");
+        assertThat(tern("grant add both --keep --send orders"))
+                .contains("topic:orders=send,receive")
+                .doesNotContain("removed");
+        assertThat(tern("grant add both --manage orders")).contains("removed topic:orders=send,receive");
         var manage = acls("both", "TOPIC LITERAL orders", CREATE, DELETE, ALTER, ALTER_CONFIGS);
         assertThatThrownBy(root.deleteAcls(List.of(manage.get(1).toFilter())).all()::get)
                 .hasMessageContaining("one right, manage");
@@ -332,7 +386,7 @@ class KafkaAclTest {
         "User:no, *, TOPIC PREFIXED *, READ, resource name",
         "User:no, *, GROUP PREFIXED a%, READ, resource name",
         "User:no, *, TOPIC LITERAL a b, READ, a b",
-        "User:no, *, TOPIC LITERAL a, DELETE, one right",
+        "User:no, *, TOPIC LITERAL a, ALTER, one right",
         "User:no, *, GROUP LITERAL a, WRITE, some of",
         "User:no, *, CLUSTER LITERAL kafka-cluster, ALTER, --role",
         "User:no, *, DELEGATION_TOKEN LITERAL a, DESCRIBE, of type 6"

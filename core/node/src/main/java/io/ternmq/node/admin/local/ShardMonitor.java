@@ -107,7 +107,7 @@ final class ShardMonitor implements MonitorAdmin {
                 shard.identity().brokerName(),
                 process,
                 Merges.concat(
-                        new BrokerSeries(shard.broker()).read(service),
+                        new BrokerSeries(shard.broker()).read(service.forMonitoring()),
                         Merges.concat(services.backups().apply(shard).metrics(), mqttMetrics())),
                 settings.processMetrics().get()));
     }
