@@ -5,6 +5,7 @@ import io.ternmq.node.Caller;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.PerShard;
+import io.ternmq.node.admin.AdminThreads;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.MqttRecords;
 import io.ternmq.protocol.limit.MemoryAccount;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PubSub implements AutoCloseable {
     private final PubSubContext context;
+    private final AdminThreads logins = AdminThreads.forLogins("tern-mqtt-login");
     private final StateStore state;
     private final TopicDirectory topics;
     private final TopicMapping mapping;
@@ -165,8 +167,14 @@ public final class PubSub implements AutoCloseable {
         context.broker().readers().offload(() -> context.callerLoop().execute(work.get()));
     }
 
+    /** Like {@link #offload}, for a password hash, which would hold up the reader threads. */
+    public void offloadLogin(Supplier<Runnable> work) {
+        var unused = logins.submit(work).thenAccept(context.callerLoop()::execute);
+    }
+
     @Override
     public void close() {
+        logins.close();
         context.close();
     }
 }

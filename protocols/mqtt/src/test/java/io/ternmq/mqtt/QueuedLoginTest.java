@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -29,19 +30,20 @@ class QueuedLoginTest {
     @Test
     void aDeviceThatGivesUpCostsNoHashAndOneThatWaitsDoesNotTimeOut(@TempDir Path data) throws Exception {
         try (var server = new MqttFixture(data)) {
-            for (String name : List.of("first", "second", "patient", "impatient")) {
+            List<Socket> busy = new ArrayList<>();
+            for (String name : List.of("busy", "patient", "impatient")) {
                 var account = new Account(name, Role.OPERATOR, true, name, null, List.of(), 1, 0, null);
                 server.<Account>commit(outcome -> StateCommands.put(Account.key(name), account, outcome));
             }
             server.broker().authentication().configure(AccessMode.REQUIRED, SecretKeys.NONE, new PausedHashing());
-            try (Socket first = open(server);
-                    Socket second = open(server);
-                    Socket silent = open(server);
+            try (Socket silent = open(server);
                     Socket patient = open(server);
                     Socket impatient = open(server)) {
-                logIn(first, "first");
-                logIn(second, "second");
-                await().until(() -> hashed.size() == 2);
+                for (int i = 0; i < PasswordHashing.PARALLEL_MAX; i++) {
+                    busy.add(open(server));
+                    logIn(busy.get(i), "busy");
+                }
+                await().until(() -> hashed.size() == busy.size());
                 logIn(patient, "patient");
                 logIn(impatient, "impatient");
 
@@ -52,9 +54,12 @@ class QueuedLoginTest {
                 hashesMayEnd.complete(true);
 
                 assertThat(patient.getInputStream().readNBytes(4)).containsExactly(0x20, 2, 0, 0);
-                assertThat(hashed).containsExactlyInAnyOrder("first", "second", "patient");
+                assertThat(hashed).hasSize(busy.size() + 1).containsOnly("busy", "patient");
             } finally {
                 hashesMayEnd.complete(true);
+                for (Socket socket : busy) {
+                    socket.close();
+                }
             }
         }
     }

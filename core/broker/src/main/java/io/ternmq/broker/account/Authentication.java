@@ -57,6 +57,7 @@ public final class Authentication implements Authenticator {
     private final Supplier<StateTable> state;
     private final EpochClock clock;
     private final LoginThrottle loginThrottle;
+    private final VerifiedPasswords verifiedPasswords;
     private final Authorizer authorizer = new Authorizer(this);
     private final Map<String, CachedUser> cache = new ConcurrentHashMap<>();
     private volatile AccessMode mode = AccessMode.AUTO;
@@ -69,6 +70,11 @@ public final class Authentication implements Authenticator {
         this.state = state;
         this.clock = clock;
         this.loginThrottle = new LoginThrottle(clock);
+        this.verifiedPasswords = new VerifiedPasswords(state);
+    }
+
+    public VerifiedPasswords verifiedPasswords() {
+        return verifiedPasswords;
     }
 
     public Authorizer authorizer() {
@@ -98,6 +104,15 @@ public final class Authentication implements Authenticator {
         }
         return "key file: " + (key.length == 0 ? "missing" : "a different key")
                 + " (expected: the one that users' secrets were encrypted with, which all nodes of a cluster need)";
+    }
+
+    /** Returns the key that encrypts the users' secrets. Throws if there are none, or if this node lacks it. */
+    public byte[] keyInUse() {
+        String problem = state.get().contains(KEY_FINGERPRINT) ? keyProblem() : "key file: no secret depends on it";
+        if (problem != null) {
+            throw new RejectedException(ErrorCode.ILLEGAL, problem);
+        }
+        return keys.find();
     }
 
     /** Returns why logins would fail after a failover; null if no problem is known. */
@@ -179,7 +194,8 @@ public final class Authentication implements Authenticator {
                 return secret.principal();
             }
         }
-        if (user != null && user.hasPassword(password, hashing)) {
+        String hash = user == null ? null : user.account.passwordHash();
+        if (user != null && hash != null && verifiedPasswords.matches(password, hash, hashing)) {
             loginThrottle.succeeded(from, name);
             return user.principal();
         }
@@ -211,11 +227,7 @@ public final class Authentication implements Authenticator {
     /** Returns whether a login with the user's right password would take the slow hash. Does not block. */
     public boolean needsPasswordHash(String name) {
         Account account = isRequired() ? state.get().get(Account.key(name)) : null;
-        if (account == null || account.passwordHash() == null) {
-            return false;
-        }
-        CachedUser user = cache.get(name);
-        return user == null || !user.account.equals(account) || user.verifiedDigest.length == 0;
+        return account != null && account.passwordHash() != null && !verifiedPasswords.contains(account.passwordHash());
     }
 
     @Override
@@ -475,10 +487,6 @@ public final class Authentication implements Authenticator {
         private final List<UserSecret> currentSecret;
         /** The current secret, and then the previous one. */
         private final List<UserSecret> secrets;
-        /**
-         * Digest of the last verified password, so that clients that send it with every request skip the slow hash.
-         */
-        private volatile byte[] verifiedDigest = new byte[0];
 
         CachedUser(String name, StateValue stored, SecretReader reader) {
             this.key = Account.key(name);
@@ -500,21 +508,6 @@ public final class Authentication implements Authenticator {
 
         Principal principal() {
             return principal;
-        }
-
-        boolean hasPassword(String password, PasswordHashing hashing) {
-            if (account.passwordHash() == null) {
-                return false;
-            }
-            byte[] digest = Secrets.sha256(credentials(account) + password); // the hash contains the salt
-            if (Secrets.areEqual(digest, verifiedDigest)) {
-                return true;
-            }
-            boolean matches = hashing.matches(password, account.passwordHash());
-            if (matches) {
-                verifiedDigest = digest;
-            }
-            return matches;
         }
     }
 

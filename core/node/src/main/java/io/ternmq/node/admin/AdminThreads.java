@@ -2,6 +2,7 @@ package io.ternmq.node.admin;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.protocol.access.PasswordHashing;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.request.RejectedException;
 import java.util.concurrent.CompletableFuture;
@@ -22,13 +23,17 @@ public final class AdminThreads implements AutoCloseable {
     private final ThreadPoolExecutor threads;
 
     public AdminThreads(String name) {
+        this(name, THREADS);
+    }
+
+    /** Returns enough threads for {@link PasswordHashing#PARALLEL_MAX} hashes. */
+    public static AdminThreads forLogins(String name) {
+        return new AdminThreads(name, Math.max(THREADS, PasswordHashing.PARALLEL_MAX));
+    }
+
+    private AdminThreads(String name, int count) {
         this.threads = new ThreadPoolExecutor(
-                THREADS,
-                THREADS,
-                IDLE_S,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(AdminExecutor.WAITING_MAX),
-                work -> {
+                count, count, IDLE_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(AdminExecutor.WAITING_MAX), work -> {
                     Thread thread = new Thread(work, name);
                     thread.setDaemon(true);
                     return thread;

@@ -36,7 +36,7 @@ public final class SaslHandler {
     private static final byte[] NO_TOKEN = new byte[0];
 
     private final Authenticator authenticator;
-    private final AdminThreads threads = new AdminThreads("tern-kafka-login");
+    private final AdminThreads threads = AdminThreads.forLogins("tern-kafka-login");
 
     private SaslHandler(Authenticator authenticator) {
         this.authenticator = authenticator;

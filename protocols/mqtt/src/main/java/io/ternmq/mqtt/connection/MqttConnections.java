@@ -63,7 +63,7 @@ public final class MqttConnections {
         this.memory = pubSub.memory();
         this.requests = memory.newCharge(MemoryUse.REQUESTS);
         this.warnings = new RateLimitedLog(LOG, pubSub::nowMs);
-        this.passwords = new PasswordQueue<>(pubSub::offload);
+        this.passwords = new PasswordQueue<>(pubSub::offloadLogin);
         this.sys = new SysTopics(this, pubSub, traffic);
         this.wills = new Wills(this, pubSub);
         wills.restore(limits.willGraceMs());

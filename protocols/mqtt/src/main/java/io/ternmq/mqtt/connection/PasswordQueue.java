@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.connection;
 
+import io.ternmq.protocol.access.PasswordHashing;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -8,14 +9,12 @@ import java.util.function.Supplier;
 
 /**
  * The logins that wait for a password hash, in the order of their arrival. They wait here rather than in the queue of
- * the reader threads, where they would hold up reads and could not be withdrawn. The connection limit bounds their
+ * the login threads, where they could not be withdrawn. The connection limit bounds their
  * number. Event loop only.
  *
  * @param <C> a connection
  */
 final class PasswordQueue<C> {
-    /** As many as there are reader threads, so a read waits for at most one hash. */
-    static final int RUNNING_MAX = 2;
 
     private final Consumer<Supplier<Runnable>> offload;
     private final Map<C, Supplier<Runnable>> waiting = new LinkedHashMap<>();
@@ -42,7 +41,7 @@ final class PasswordQueue<C> {
 
     private void startNext() {
         Iterator<Supplier<Runnable>> oldest = waiting.values().iterator();
-        if (runningCount == RUNNING_MAX || !oldest.hasNext()) {
+        if (runningCount == PasswordHashing.PARALLEL_MAX || !oldest.hasNext()) {
             return;
         }
         Supplier<Runnable> login = oldest.next();

@@ -1,6 +1,7 @@
 package io.ternmq.server.wiring.cluster;
 
 import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.account.VerifiedPasswords;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.peer.PeerPoller;
 import io.ternmq.protocol.access.SecretKeys;
@@ -9,6 +10,7 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.web.SecretKeyFile;
 import java.io.IOException;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -21,13 +23,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the key that encrypts user secrets identical on all nodes. With mutual TLS between nodes, a node that has the
  * key sends it to nodes without one. Without TLS the key never crosses the network: nodes compare fingerprints and
- * report which file the operator must copy. Thread-safe.
+ * report which file the operator must copy. Nodes that have the key also exchange their {@link VerifiedPasswords}.
+ * Thread-safe.
  */
 public final class ClusterKeys implements SecretKeys, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterKeys.class);
     private static final long CHECK_MS = 5_000;
     private static final String COMPARE = "compare";
     private static final String STORE = "store ";
+    private static final String PASSWORDS = "passwords ";
     private static final String NO_KEY = "none";
 
     private final SecretKeyFile file;
@@ -35,6 +39,7 @@ public final class ClusterKeys implements SecretKeys, AutoCloseable {
     private final Nodes nodes;
     private final PeerPoller rounds = new PeerPoller("tern-key-check", null, CHECK_MS);
     private volatile @Nullable String peerProblem;
+    private volatile @Nullable VerifiedPasswords passwords;
     private boolean loggedOwnProblem;
 
     /** The cluster as this node sees it. */
@@ -65,7 +70,8 @@ public final class ClusterKeys implements SecretKeys, AutoCloseable {
     }
 
     /** Checks periodically from now on, since nodes are added and replaced. */
-    void start() {
+    void start(VerifiedPasswords verified) {
+        passwords = verified;
         rounds.start(this::check, CHECK_MS);
     }
 
@@ -138,7 +144,7 @@ public final class ClusterKeys implements SecretKeys, AutoCloseable {
      * given key. Returns null if that node now has the given key, or else a description of the problem.
      */
     private @Nullable String share(byte[] key, NodeAddress node) throws IOException {
-        String remoteFingerprint = nodes.request(node, COMPARE);
+        String remoteFingerprint = compare(key, node);
         if (NO_KEY.equals(remoteFingerprint) && isEncrypted) {
             remoteFingerprint = nodes.request(node, STORE + Base64.getEncoder().encodeToString(key));
         }
@@ -154,6 +160,13 @@ public final class ClusterKeys implements SecretKeys, AutoCloseable {
     /** Stores an offered key if this node has none, and returns the fingerprint of this node's key. */
     String respond(String request) {
         byte[] key = file.reload();
+        VerifiedPasswords own = passwords;
+        if (own != null
+                && key.length > 0
+                && request.startsWith(PASSWORDS)
+                && !request.equals(PASSWORDS + own.summary())) {
+            return PASSWORDS + own.export(key);
+        }
         if (key.length == 0 && isEncrypted && request.startsWith(STORE)) {
             byte[] offered = Base64.getDecoder().decode(request.substring(STORE.length()));
             key = offered.length == KEY_BYTES ? file.storeIfAbsent(offered) : key;
@@ -180,8 +193,29 @@ public final class ClusterKeys implements SecretKeys, AutoCloseable {
             }
             loggedOwnProblem = inUse != null && !isValid;
             peerProblem = isValid ? checkOthers(key) : null;
+            if (!isValid && key.length > 0 && inUse == null) {
+                String unused = checkOthers(key); // only for the passwords; the leader reports problems
+            }
         } catch (RuntimeException e) {
             LOG.warn("The key file could not be checked: {}", e.getMessage());
+        }
+    }
+
+    /**
+     * Returns the fingerprint of another node's key. A node that knows other passwords responds with those instead, and
+     * decrypting them proves that it has this key.
+     */
+    private @Nullable String compare(byte[] key, NodeAddress node) throws IOException {
+        VerifiedPasswords own = passwords;
+        String response = nodes.request(node, own == null ? COMPARE : PASSWORDS + own.summary());
+        if (own == null || response == null || !response.startsWith(PASSWORDS)) {
+            return response;
+        }
+        try {
+            own.merge(response.substring(PASSWORDS.length()), key);
+            return Authentication.keyFingerprint(key);
+        } catch (GeneralSecurityException otherKey) {
+            return nodes.request(node, COMPARE);
         }
     }
 

@@ -137,7 +137,7 @@ public final class NodeShard implements ShardHost, MetadataShardView, AutoClosea
             }
             ports.start();
             if (number() == 0) {
-                keys.start();
+                keys.start(runtime.node().authentication().verifiedPasswords());
             }
             joined = true;
         } catch (DifferentSettingsException different) {
