@@ -137,6 +137,7 @@ public final class LogFetcher {
         if (local != Local.COMPLETE) {
             replace(transfer, source, local);
         }
+        ShardFiles.delete(ShardFiles.staging(directory));
         if (target.index() > appliedIndexTracker.flushed().index()) {
             members.skipTo(target, transfer.configuration(target.index()));
         }
@@ -207,7 +208,6 @@ public final class LogFetcher {
             ShardFiles.deleteLog(directory); // first, because the disk may be too small for both logs
         }
         Path staging = ShardFiles.staging(directory);
-        ShardFiles.delete(staging);
         try {
             transfer.copyTo(staging);
             if (Files.exists(directory)) {
@@ -222,8 +222,11 @@ public final class LogFetcher {
                 }
             }
             ShardFiles.move(staging, directory);
-        } finally {
-            ShardFiles.delete(staging);
+        } catch (IOException e) {
+            if (!(e instanceof UnusableSourceException) && !stopped.getAsBoolean()) {
+                ShardFiles.delete(staging); // the disk may be full
+            }
+            throw e;
         }
         String problem = verifyCopy(source);
         if (problem != null) {

@@ -65,13 +65,18 @@ final class LogTransfer {
         return status;
     }
 
-    /** Writes the source's latest checkpoint and all its entries into a new directory, and returns after fsync. */
+    /**
+     * Writes the source's latest checkpoint and all its entries into a directory, and returns after fsync. Keeps the
+     * complete segments of an earlier copy of the same log.
+     */
     void copyTo(Path directory) throws IOException {
+        var earlier = new PartialCopy(directory);
         try (var files = new LogAssembler(DiskDirectory.open(directory), Long.MAX_VALUE)) {
             copyCheckpoint(files);
             NodeStatus status = status(); // after the checkpoint, so that the copied entries reach the checkpoint
             long end = status.end().position();
-            long position = status.startPosition();
+            long position = resumePosition(earlier, status.startPosition(), end);
+            earlier.deleteOutside(status.startPosition(), position);
             while (position < end) {
                 ByteBuffer response = logBytes(position);
                 boolean beginsSegment = response.getLong() == position;
@@ -82,6 +87,21 @@ final class LogTransfer {
             }
             files.finish(status.logId());
         }
+    }
+
+    private long resumePosition(PartialCopy earlier, long start, long end) throws IOException {
+        long position = earlier.completeUntil(start, end);
+        ByteBuffer ours = position == start ? ByteBuffer.allocate(0) : earlier.bytesBefore(position, COMPARED_BYTES);
+        while (ours.hasRemaining()) {
+            ByteBuffer theirs = logBytes(position - ours.remaining());
+            long unusedBegin = theirs.getLong();
+            while (ours.hasRemaining() && theirs.hasRemaining()) {
+                if (ours.get() != theirs.get()) {
+                    return start;
+                }
+            }
+        }
+        return position;
     }
 
     private void copyCheckpoint(LogAssembler files) throws IOException {

@@ -99,11 +99,11 @@ public final class NodeStartup implements AutoCloseable {
     }
 
     /**
-     * Removes leftover files. They remain if this node's replica was reassigned, if a copy of the log was interrupted,
+     * Removes leftover files. They remain if this node's replica was reassigned, if a deletion was interrupted,
      * or if a join was interrupted before this node got a Raft id.
      */
     public static void deleteLeftovers(ClusterSettings settings, @Nullable NodeMembership known) throws IOException {
-        ShardFiles.delete(ShardFiles.staging(settings.shardDirectory()));
+        ShardFiles.delete(ShardFiles.deleted(settings.shardDirectory()));
         if (known == null) {
             new RaftStorageFiles(settings.directory()).setAside();
             Files.deleteIfExists(settings.directory().resolve("applied"));
@@ -120,6 +120,9 @@ public final class NodeStartup implements AutoCloseable {
     public boolean run() throws IOException {
         NodeMembership known = membership.find();
         boolean hasReplica = known == null ? bootstrapOrJoin() : resume(known);
+        if (hasReplica) { // the log is complete, so nothing will resume a copy
+            ShardFiles.delete(ShardFiles.staging(settings.shardDirectory()));
+        }
         leaderTracker.start();
         hasRun = !hasReplica || startReplication();
         return hasRun;

@@ -18,7 +18,7 @@ public final class ShardFiles {
 
     private ShardFiles() {}
 
-    /** Returns the directory in which a copy of the log is assembled. Its content is never used after a restart. */
+    /** Returns the directory in which a copy of the log is assembled. An interrupted copy resumes from it. */
     public static Path staging(Path shardDirectory) {
         return shardDirectory.resolveSibling(shardDirectory.getFileName() + ".tmp");
     }
@@ -56,17 +56,23 @@ public final class ShardFiles {
 
     /** Deletes a log, if it exists. An interruption leaves either all of it or nothing. */
     public static void deleteLog(Path shardDirectory) throws IOException {
-        Path staging = staging(shardDirectory);
-        delete(staging);
+        Path deleted = deleted(shardDirectory);
+        delete(deleted);
         if (Files.exists(shardDirectory)) {
-            move(shardDirectory, staging);
-            delete(staging);
+            move(shardDirectory, deleted);
+            delete(deleted);
         }
+    }
+
+    /** Returns where a log is while {@link #deleteLog} runs. */
+    public static Path deleted(Path shardDirectory) {
+        return shardDirectory.resolveSibling(shardDirectory.getFileName() + ".deleted");
     }
 
     /** Deletes a replica that has moved to other nodes. The membership file is kept. */
     public static void delete(ClusterSettings settings) throws IOException {
         deleteLog(settings.shardDirectory());
+        delete(staging(settings.shardDirectory()));
         delete(settings.directory().resolve(RaftStorageFiles.DIRECTORY));
         Files.deleteIfExists(settings.directory().resolve("applied"));
     }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -85,6 +86,31 @@ class LogFetcherTest {
             assertThat(isFitToVote(restarted)).isTrue();
             assertThat(restarted.end()).isEqualTo(log.end());
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, true", "b, false"})
+    void aStoppedCopyResumesUnlessTheSourceHasAnotherHistory(String history, boolean resumes) throws IOException {
+        StoredReplica own = node();
+        StoredReplica first = node().apply(60, "a");
+        List<Path> segments = first.segments();
+        Path staged = ShardFiles.staging(own.shard()).resolve("log");
+        BooleanSupplier isStopped =
+                () -> Files.exists(staged.resolve(segments.get(1).getFileName()));
+        var fetcher = new LogFetcher(own, own.shard(), own.tracker(), (index, members) -> {}, isStopped);
+        List<LogSource> sources = List.of(serve(first));
+        assertThatThrownBy(() -> fetcher.run(sources)).hasMessageContaining("stopped while copying");
+        Path copied = Files.createLink(
+                directory.resolve("link"), staged.resolve(segments.get(0).getFileName()));
+        StoredReplica next = node().apply(70, history).checkpoint();
+        CommitLog log = open(next);
+
+        restore(own, next.serve(log, () -> {}));
+
+        assertThat(Files.isSameFile(copied, own.segments().get(0))).isEqualTo(resumes);
+        assertThat(own.end()).isEqualTo(log.end());
+        assertThat(isFitToVote(own)).isTrue();
+        assertThat(ShardFiles.staging(own.shard())).doesNotExist();
     }
 
     private StoredReplica damaged(Fault fault) throws IOException {
