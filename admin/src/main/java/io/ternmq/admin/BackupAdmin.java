@@ -42,6 +42,19 @@ public interface BackupAdmin {
     @Requires(Role.ADMIN)
     PinnedLog pin();
 
+    /**
+     * Returns the key that encrypts users' secrets, for an encrypted backup. Throws if no secret depends on it.
+     *
+     * @param publicKey an RSA key in X.509 form, with which the result is encrypted by OAEP
+     */
+    @Audited(
+            value = "backup read key",
+            parameters = {})
+    @Requires(Role.ADMIN)
+    default byte[] wrappedAccessKey(byte[] publicKey) {
+        throw AdminException.unsupported("a backup of access.key");
+    }
+
     /** Returns the checksum of the pinned entry at the position, or {@link #NO_ENTRY}. */
     @Requires(Role.ADMIN)
     long checksum(long pin, long position);
@@ -85,7 +98,7 @@ public interface BackupAdmin {
      * @param earliest the earliest point in time that it can restore
      * @param bytes its size, including what it shares with other backups
      * @param copiedBytes the bytes that it does not share with earlier backups
-     * @param needsKey whether it holds secrets that are encrypted with the server's key, which no backup includes
+     * @param needsKey whether it holds secrets that are encrypted with the server's key, and lacks that key
      * @param history whose backup it is: the cluster id, the timeline number and, after a restore or a rescue, a random
      *     suffix; null if that is unknown
      * @param damaged whether one of its files is known to be missing or corrupt

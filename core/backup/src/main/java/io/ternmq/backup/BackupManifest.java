@@ -243,7 +243,7 @@ record BackupManifest(
                 pieces().mapToLong(BackupPiece::bytes).sum(),
                 copiedBytes,
                 shards.stream().anyMatch(ShardImage::isCorrupt),
-                !keyFingerprint.isEmpty(),
+                !keyFingerprint.isEmpty() && AccessKeyCopy.read(store, keyFingerprint).length == 0,
                 history().name(),
                 isDamaged);
     }

@@ -57,6 +57,10 @@ public interface BackupStore {
     /** Returns the destination for display, with any secrets removed. */
     String location();
 
+    default boolean isEncrypted() {
+        return false;
+    }
+
     /**
      * Excludes other writers until the result is closed or this process ends. Creates a missing directory.
      *

@@ -136,6 +136,7 @@ public final class BackupWriter {
             if (lost.isPresent()) {
                 throw new IOException(lost.get().name() + " was deleted during the backup");
             }
+            AccessKeyCopy.write(source.backups(), store, manifest.keyFingerprint());
             manifest.write(store);
             return finish(manifest, keep, warnings);
         }

@@ -66,6 +66,11 @@ final class EncryptedStore implements BackupStore {
     }
 
     @Override
+    public boolean isEncrypted() {
+        return keyFile != null;
+    }
+
+    @Override
     public String location() {
         return files.location();
     }

@@ -4,7 +4,10 @@ import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.BackupAdmin.BackupSummary;
 import io.ternmq.backup.BackupManifest.ShardImage;
 import io.ternmq.backup.BackupManifest.StoredBase;
+import io.ternmq.broker.account.AccessToken;
+import io.ternmq.broker.account.Account;
 import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.account.Revocations;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.DataFormat;
 import io.ternmq.log.LogSettings;
@@ -18,6 +21,7 @@ import io.ternmq.log.storage.OpenMode;
 import io.ternmq.log.storage.StorageFile;
 import io.ternmq.protocol.BufferAccess;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.state.StateTable;
 import io.ternmq.shard.PartitionEpochs;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
@@ -37,13 +41,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
@@ -174,6 +181,39 @@ public final class Restore {
     /** Returns the directory of a restored shard, which has the layout of a data directory with one shard. */
     public static Path shardDirectory(Path data, int number) {
         return number == 0 ? data : data.resolve(SHARDS).resolve(Integer.toString(number));
+    }
+
+    /** Returns the key for secrets that an encrypted backup includes; empty if it has none. */
+    public byte[] includedKey() {
+        return AccessKeyCopy.read(store, manifest.keyFingerprint());
+    }
+
+    /** Describes each restored user with its credentials, sorted by name. Call after {@link #into}. */
+    public List<String> users() {
+        StateTable table = catalogs.get(0).table();
+        Map<String, List<String>> tokens = new HashMap<>();
+        table.all(AccessToken.TYPE).forEach((key, token) -> {
+            if (!Revocations.isRevocation(key)) {
+                tokens.computeIfAbsent(token.user(), user -> new ArrayList<>()).add("token " + token.id());
+            }
+        });
+        return table.all(Account.TYPE).values().stream()
+                .sorted(Comparator.comparing(Account::name))
+                .map(user -> describe(user, tokens.getOrDefault(user.name(), List.of())))
+                .toList();
+    }
+
+    private static String describe(Account user, List<String> tokens) {
+        Stream<String> own = Stream.of(
+                user.role().label(),
+                user.enabled() ? "" : "disabled",
+                user.passwordHash() == null ? "" : "password",
+                user.sealedSecret() == null ? "" : "secret",
+                user.scram().isEmpty() ? "" : "SCRAM");
+        return user.name()
+                + Stream.concat(own, tokens.stream().sorted())
+                        .filter(part -> !part.isEmpty())
+                        .collect(Collectors.joining(", ", " (", ")"));
     }
 
     /** Returns true if the backup's secrets were encrypted with this key, or if the backup has no secrets. */

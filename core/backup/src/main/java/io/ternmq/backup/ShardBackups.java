@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,6 +62,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
     private final LogPins pins;
     private final BackupAttempts attempts;
     private final Semaphore listings = new Semaphore(LISTINGS_MAX);
+    private final AtomicBoolean hasWarnedOfKey = new AtomicBoolean();
 
     private @Nullable Run run;
     private volatile BackupProgress progress = new BackupProgress(1, 1, 0, 0);
@@ -220,6 +222,10 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
                     backup.destination(),
                     backup.copiedBytes(),
                     backup.bytes());
+            if (backup.needsKey() && !hasWarnedOfKey.getAndSet(true)) {
+                LOG.warn(
+                        "The backup lacks access.key, which users' secrets need. Keep a copy of it, or encrypt the backups");
+            }
             problem = result.warning() == null ? null : "backup " + backup.id() + " exists, but " + result.warning();
             // Set the pause before storing the backup time, which may fail. Without the pause, backups would repeat
             // rapidly and the older ones would be pruned.
@@ -260,6 +266,11 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
     @Override
     public PinnedLog pin() {
         return pins.pin();
+    }
+
+    @Override
+    public byte[] wrappedAccessKey(byte[] publicKey) {
+        return AccessKeyCopy.wrap(shard.node().authentication().keyInUse(), publicKey);
     }
 
     @Override

@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
                     + " of a new cluster or an embedded queue can use it. Never overwrites data; repeat the command"
                     + " after an interruption. Needs no server.",
             "With --topic, it instead appends that topic's messages to the running server at --connect, except those that it still has.",
-            "With --json it prints an object: backup, history, until, shards, corruption, warnings; for --data also newHistory, retentionHeldUntil, alertsSilenced; for --topic also topic, messages, missing."
+            "With --json it prints an object: backup, history, until, shards, corruption, warnings; for --data also newHistory, retentionHeldUntil, alertsSilenced, users; for --topic also topic, messages, missing."
         },
         footer = {
             "  tern restore /mnt/backups/tern --data restored",
@@ -104,7 +104,8 @@ final class RestoreCommand extends QueueCommand {
     @Option(
             names = "--key",
             paramLabel = "FILE",
-            description = "the old server's access.key, which is checked and copied; needed if it had users")
+            description =
+                    "the old server's access.key, which is checked and copied; needed if it had users, unless the backup is encrypted")
     private @Nullable Path keyFile;
 
     @Option(names = "--without-key", description = "restore although the key is lost or is provided later")
@@ -240,7 +241,7 @@ final class RestoreCommand extends QueueCommand {
                 throw new UsageException("--key: missing (expected: the old server's access.key, which encrypts the"
                         + " secrets of users and alert channels; or --without-key)");
             }
-            return new byte[0];
+            return restore.includedKey();
         }
         byte[] key;
         try {
@@ -260,6 +261,7 @@ final class RestoreCommand extends QueueCommand {
         PrintWriter out = context.out();
         if (common.json()) {
             Map<String, Object> fields = fields(restore, time, missing);
+            fields.put("users", restore.users());
             fields.put("newHistory", restore.newHistory());
             fields.put("alertsSilenced", restore.hasSilencedAlerts());
             fields.put("retentionHeldUntil", Instant.ofEpochMilli(holdUntilMs).toString());
@@ -274,6 +276,12 @@ final class RestoreCommand extends QueueCommand {
                 + "; then the new server's retention settings apply");
         if (backup.needsKey() && keyFile == null) {
             out.println("Without the old access.key, users' secrets and alert channels cannot be decrypted");
+        }
+        List<String> users = restore.users();
+        if (!users.isEmpty()) {
+            out.println(
+                    "These users are back, with the credentials and rights of that time. Repeat any later revocation:");
+            users.forEach(user -> out.println("  " + user));
         }
         if (restore.hasSilencedAlerts()) {
             out.println("Alerts are silenced. Once this server replaces the old one, run: tern alert delete silence "

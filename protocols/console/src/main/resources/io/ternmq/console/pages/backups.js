@@ -27,7 +27,7 @@ export const Backups = defineComponent(() => {
           [t('Destination of the server'), destination ? mono(destination) : t('none')],
           [t('Time between backups'), intervalSeconds > 0 && duration(intervalSeconds)],
           [t('Backups to keep'), destination && keep > 0 && number(keep)],
-          [t('Encryption key'), last?.needsKey && t('No backup includes access.key. Keep a copy of that file in another place.')],
+          [t('Encryption key'), last?.needsKey && t('This backup lacks access.key. Keep a copy of that file in another place.')],
         ]),
         running && progress((running.shard - 1 + running.copiedBytes / (running.totalBytes || 1)) / running.shards, t('running')),
       ])),

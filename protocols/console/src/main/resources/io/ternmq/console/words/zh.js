@@ -245,7 +245,7 @@ export default {
   'Destination of the server': '服务器的备份位置',
   'Time between backups': '备份间隔',
   'Backups to keep': '保留的备份数',
-  'No backup includes access.key. Keep a copy of that file in another place.': '备份不包含 access.key，请在别处另存该文件。',
+  'This backup lacks access.key. Keep a copy of that file in another place.': '备份不包含 access.key，请在别处另存该文件。',
   'Damaged files': '文件已损坏',
   'Backup history': '所属历史',
   'Restores from': '可恢复的最早时间',

@@ -64,9 +64,17 @@ class BackupCommandsTest {
             tern.succeed("topic delete orders" + asAdmin);
             tern.succeed("backup " + backups + " --keep 1" + asAdmin);
             assertThat(tern.out()).contains("Deleted 2", "does not include the server's access.key");
+            tern.succeed("backup " + encryptedDestination() + asAdmin);
+            assertThat(tern.out()).doesNotContain("access.key");
             tern.succeed("audit" + asAdmin);
             assertThat(tern.out()).contains("root  backup read", "root  backup complete");
         }
+
+        assertThat(run("restore " + encryptedDestination() + " --data " + folder.resolve("whole")))
+                .as(alone.err())
+                .isZero();
+        assertThat(alone.out()).contains("  root (admin, secret)");
+        assertThat(folder.resolve("whole/access.key")).hasSameTextualContentAs(folder.resolve("old/access.key"));
 
         Path data = folder.resolve("new");
         String restore = "restore " + backups + " --data " + data + " --until " + until;
@@ -245,5 +253,10 @@ class BackupCommandsTest {
 
     private static String[] with(String[] settings, String... more) {
         return Stream.concat(Stream.of(settings), Stream.of(more)).toArray(String[]::new);
+    }
+
+    private String encryptedDestination() throws IOException {
+        return folder.resolve("encrypted") + "?encryption-key="
+                + Files.writeString(folder.resolve("backup.key"), "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=");
     }
 }

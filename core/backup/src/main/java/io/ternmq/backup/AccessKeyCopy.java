@@ -1,0 +1,81 @@
+package io.ternmq.backup;
+
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.BackupAdmin;
+import io.ternmq.broker.account.Authentication;
+import io.ternmq.protocol.access.SecretKeys;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.Key;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.spec.X509EncodedKeySpec;
+import java.util.HexFormat;
+import javax.crypto.Cipher;
+
+/**
+ * The copy of {@code access.key} in an encrypted destination, which all its backups share. The server sends the key
+ * wrapped for the writer, because their connection may lack TLS.
+ */
+final class AccessKeyCopy {
+    private static final String WRAPPING = "RSA/ECB/OAEPWithSHA-256AndMGF1Padding";
+    private static final int WRAPPING_BITS = 2_048;
+
+    private AccessKeyCopy() {}
+
+    /** Returns the key; empty if the store has no intact copy. */
+    static byte[] read(BackupStore store, String fingerprint) {
+        if (!store.isEncrypted() || fingerprint.isEmpty()) {
+            return new byte[0];
+        }
+        try {
+            byte[] key = store.get(name(fingerprint), SecretKeys.KEY_BYTES);
+            return key.length == SecretKeys.KEY_BYTES
+                            && Authentication.keyFingerprint(key).equals(fingerprint)
+                    ? key
+                    : new byte[0];
+        } catch (IOException missing) {
+            return new byte[0];
+        }
+    }
+
+    /** Stores the key if the store is encrypted and lacks it. Needs the lock. */
+    static void write(BackupAdmin source, BackupStore store, String fingerprint) throws IOException {
+        if (!store.isEncrypted() || fingerprint.isEmpty() || read(store, fingerprint).length > 0) {
+            return;
+        }
+        try {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+            generator.initialize(WRAPPING_BITS);
+            KeyPair pair = generator.generateKeyPair();
+            byte[] wrapped = source.wrappedAccessKey(pair.getPublic().getEncoded());
+            byte[] key = cipher(Cipher.DECRYPT_MODE, pair.getPrivate()).doFinal(wrapped);
+            store.put(name(fingerprint), key, key.length);
+        } catch (AdminException olderOrWithoutKey) {
+            // The log is worth saving anyway. The backup's summary reports that it needs the key.
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot copy access.key: " + e.getMessage(), e);
+        }
+    }
+
+    static byte[] wrap(byte[] key, byte[] publicKey) {
+        try {
+            Key recipient = KeyFactory.getInstance("RSA").generatePublic(new X509EncodedKeySpec(publicKey));
+            return cipher(Cipher.ENCRYPT_MODE, recipient).doFinal(key);
+        } catch (GeneralSecurityException e) {
+            throw AdminException.invalid("public key: " + e.getMessage() + " (expected: RSA in X.509 form)");
+        }
+    }
+
+    private static Cipher cipher(int mode, Key key) throws GeneralSecurityException {
+        Cipher cipher = Cipher.getInstance(WRAPPING);
+        cipher.init(mode, key);
+        return cipher;
+    }
+
+    private static String name(String fingerprint) {
+        return "access-" + HexFormat.of().formatHex(fingerprint.getBytes(StandardCharsets.UTF_8)) + ".key";
+    }
+}
