@@ -62,7 +62,6 @@ spec:
       containers:
       - name: ternmq
         image: ternmq
-        imagePullPolicy: IfNotPresent
         args:
         - --cluster=ternmq-0.$(NODES):10911,ternmq-1.$(NODES):10911,ternmq-2.$(NODES):10911
         - --advertise=$(POD).$(NODES)
@@ -97,13 +96,14 @@ spec:
           periodSeconds: 5
           timeoutSeconds: 3
         livenessProbe:
-          tcpSocket: {port: nodes}
+          httpGet: {path: /health/live, port: http}
           periodSeconds: 10
           timeoutSeconds: 5
           failureThreshold: 6
         startupProbe: # recovery after a crash takes a while
-          tcpSocket: {port: nodes}
+          httpGet: {path: /health/live, port: http}
           periodSeconds: 5
+          timeoutSeconds: 3
           failureThreshold: 120
         securityContext:
           allowPrivilegeEscalation: false

@@ -1,8 +1,8 @@
 # Where you have pushed the image that the Dockerfile builds.
 image:
   repository: ternmq
-  tag: latest
-  pullPolicy: IfNotPresent
+  tag: "" # the chart's appVersion
+  pullPolicy: "" # Always for the tag latest, otherwise IfNotPresent
 imagePullSecrets: []
 
 # 1 is a single server; 3 or more are a cluster. Before you lower it, remove the last nodes with 'tern cluster remove'.
@@ -61,7 +61,7 @@ networkPolicy:
 # For the Prometheus Operator.
 serviceMonitor:
   enabled: false
-  tokenSecret: "" # a secret whose entry token is a reader's token, from 'tern token create'
+  tokenSecret: "" # a secret whose entry token may read the metrics; see docs/monitoring.md
   interval: 30s
   tlsConfig: {} # required with the setting tls.required
   labels: {}

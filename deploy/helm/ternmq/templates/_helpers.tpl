@@ -171,8 +171,8 @@ imagePullSecrets: {{ toJson . }}
 {{- end -}}
 
 {{- define "ternmq.container" -}}
-image: {{ printf "%s:%s" .Values.image.repository .Values.image.tag | quote }}
-imagePullPolicy: {{ .Values.image.pullPolicy }}
+image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy | default (eq .Values.image.tag "latest" | ternary "Always" "IfNotPresent") }}
 securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true

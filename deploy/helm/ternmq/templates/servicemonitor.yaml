@@ -23,8 +23,5 @@ spec:
       credentials:
         name: {{ required "serviceMonitor.tokenSecret: '' (expected: the name of a secret with the entry token)" .tokenSecret | quote }}
         key: token
-    # Every node reports the whole cluster; without these labels each message is counted once.
-    metricRelabelings:
-    - {action: labeldrop, regex: instance|pod}
 {{- end }}
 {{- end }}

@@ -80,18 +80,17 @@ spec:
         - {name: nodes, containerPort: 10912}
         {{- end }}
         {{- /* A node that waits for a quorum or catches up is alive, but not ready. */}}
-        {{- $alive := $isCluster | empty | ternary (dict "httpGet" (dict "path" "/health/live" "port" "http" "scheme" $scheme)) (dict "tcpSocket" (dict "port" "nodes")) | toYaml }}
         readinessProbe:
           httpGet: {path: /health/ready, port: http, scheme: {{ $scheme }}}
           periodSeconds: 5
           timeoutSeconds: 3
         livenessProbe:
-          {{- $alive | nindent 10 }}
+          httpGet: {path: /health/live, port: http, scheme: {{ $scheme }}}
           periodSeconds: 10
           timeoutSeconds: 5
           failureThreshold: 6
         startupProbe: # recovery after a crash takes a while
-          {{- $alive | nindent 10 }}
+          httpGet: {path: /health/live, port: http, scheme: {{ $scheme }}}
           periodSeconds: 5
           timeoutSeconds: 3
           failureThreshold: 120

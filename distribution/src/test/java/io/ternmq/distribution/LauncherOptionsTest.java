@@ -36,6 +36,8 @@ class LauncherOptionsTest {
              8 |   16g | JDK_JAVA_OPTIONS=-XX:+UseSerialGC   | Serial   | 1024 |  32 |  512
              8 |   16g | JAVA_TOOL_OPTIONS=-XX:+UseParallelGC| Parallel | 1024 | 256 |  512
              2 |   24g | TERN_JAVA_OPTS=-XX:+UseG1GC         | G1       | 1024 |  32 |   96
+             2 |    4g | TERN_JAVA_OPTS=-XX:MaxRAMPercentage=75      | Serial | 3072 |  32 |  96
+             8 |    8g | JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=62.5 | G1     | 5120 | 256 | 512
             """)
     void aServersOptionsFollowTheMachine(
             int cores, String memory, String variable, String collector, long heapMib, long youngMib, long directMib)

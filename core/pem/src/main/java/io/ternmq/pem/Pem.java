@@ -88,7 +88,7 @@ public final class Pem {
         Matcher key = KEY.matcher(text);
         if (!key.find()) {
             Matcher other = OTHER_KEY.matcher(text);
-            throw new InvalidKeySpecException(file + " has no private key in PKCS#8 without a password"
+            throw new InvalidKeySpecException(file + " has no private key in PKCS#8, PKCS#1 or SEC 1 without a password"
                     + (other.find()
                             ? ". It has '" + other.group(1)
                                     + "'; convert it with: openssl pkcs8 -topk8 -nocrypt -in FILE"
@@ -123,7 +123,7 @@ public final class Pem {
             }
             begin = next;
         }
-        return text;
+        return Pkcs8.convert(text);
     }
 
     private static byte[] bytes(Path file) throws IOException {

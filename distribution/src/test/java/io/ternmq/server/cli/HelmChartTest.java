@@ -144,6 +144,10 @@ class HelmChartTest {
                 .anyMatch(argument -> argument.contains("=" + settings.get(ServerSetting.ADVERTISE) + ":10911,"));
         assertThat(servers.at(CONTAINER + "/resources/limits/memory").asText()).isEqualTo("896Mi");
         assertThat(objects).containsKeys("PodDisruptionBudget/mq-ternmq", "ServiceMonitor/mq-ternmq");
+        assertThat(objects.get("ServiceMonitor/mq-ternmq").toString()).doesNotContain("labeldrop");
+        assertThat(servers.at(CONTAINER).findValuesAsText("path"))
+                .containsExactly("/health/ready", "/health/live", "/health/live");
+        assertThat(servers.at(CONTAINER + "/image").asText()).matches(".*:\\d+\\.\\d+.*");
 
         Path secret = Path.of(settings.get(ServerSetting.CLUSTER_SECRET_FILE));
         assertThat(servers.findValuesAsText("secretName")).contains("nodes");

@@ -34,7 +34,7 @@ record RegistryTls(
     /**
      * @param authorities the file of trusted certificates, or {@link #JAVA}; empty for plain text
      * @param certificate the client certificate file; may be empty
-     * @param key its private key file, in unencrypted PKCS#8
+     * @param key its private key file, unencrypted
      * @return null for plain text
      * @throws IllegalArgumentException if a file is unusable or its counterpart is missing
      */

@@ -91,7 +91,7 @@ class RegistryTlsTest {
     void aFileWithoutAnUnencryptedPkcs8KeyIsNamed() throws IOException {
         for (String file : List.of(
                 write("empty.key", ""),
-                write("pkcs1.key", pem("RSA PRIVATE KEY", key.getEncoded())),
+                write("dsa.key", pem("DSA PRIVATE KEY", key.getEncoded())),
                 write("encrypted.key", pem("ENCRYPTED PRIVATE KEY", key.getEncoded())),
                 certificateFile)) {
             assertRejected(RegistryTls.JAVA, certificateFile, file, file + " has no private key in PKCS#8");

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * The PEM files of the TLS configuration.
  *
  * @param certificates the server's certificate, followed by its issuers
- * @param key the private key, in PKCS#8 without a password
+ * @param key the private key, without a password
  * @param clientAuthorities the CAs accepted for client certificates; empty if clients need none
  */
 public record TlsFiles(Path certificates, Path key, Optional<Path> clientAuthorities) {
@@ -34,7 +34,7 @@ public record TlsFiles(Path certificates, Path key, Optional<Path> clientAuthori
                             + clientAuthorities
                                     .map(file -> ", client authorities " + file)
                                     .orElse("")
-                            + " (expected: matching PEM files, the key in PKCS#8 without a password): "
+                            + " (expected: matching PEM files, the key without a password): "
                             + e.getMessage(),
                     e);
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.pem.PemIdentity;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,6 +94,28 @@ class ServerTlsTest {
                 .hasMessageContaining(truncated + " is truncated");
         assertThatThrownBy(() -> new PemFiles(files.certificate(), other).tls(false))
                 .hasMessageContaining("has 'EC PRIVATE KEY'; convert it");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rsa:2048", "ec -pkeyopt ec_paramgen_curve:P-256", "ec -pkeyopt ec_paramgen_curve:P-521"})
+    void aKeyInTheTraditionalFormatOfOpenSslIsRead(String type) throws Exception {
+        openssl("req -x509 -nodes -subj /CN=mq -out mq.pem -keyout pkcs8.key -newkey " + type);
+        openssl("pkey -traditional -in pkcs8.key -out mq.key");
+        assertThat(folder.resolve("mq.key")).content().containsPattern("BEGIN (RSA|EC) PRIVATE KEY");
+
+        assertThat(PemIdentity.read(folder.resolve("mq.pem"), folder.resolve("mq.key")))
+                .hasToString("CN=mq");
+    }
+
+    private void openssl(String arguments) throws InterruptedException {
+        var command = new ProcessBuilder(("openssl " + arguments).split(" ", -1))
+                .directory(folder.toFile())
+                .redirectError(ProcessBuilder.Redirect.DISCARD);
+        try {
+            assertThat(command.start().waitFor()).isZero();
+        } catch (IOException missing) {
+            Assumptions.abort("openssl is not installed");
+        }
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  */
 public final class JvmErgonomics {
     private static final long MIB = 1024 * 1024;
+    private static final String SHARE = "MaxRAMPercentage";
     private static final List<String> OTHER_COLLECTORS =
             List.of("UseG1GC", "UseParallelGC", "UseZGC", "UseShenandoahGC", "UseEpsilonGC");
 
@@ -43,8 +44,9 @@ public final class JvmErgonomics {
         this.user = user;
         cores = user.number("ActiveProcessorCount", machineCores);
         long memoryMib = user.number("MaxRAM", machineBytes) / MIB;
-        long percent = Math.min(HEAP_PERCENT, user.number("MaxRAMPercentage", HEAP_PERCENT));
-        heapMib = user.number("MaxHeapSize", Math.min(DEFAULT_HEAP_MIB_MAX, memoryMib * percent / 100) * MIB) / MIB;
+        long shareMib = memoryMib * user.number(SHARE, HEAP_PERCENT) / 100;
+        long defaultMib = user.isSet(SHARE) ? shareMib : Math.min(DEFAULT_HEAP_MIB_MAX, shareMib);
+        heapMib = user.number("MaxHeapSize", defaultMib * MIB) / MIB;
         spareMib = memoryMib - heapMib - OFF_HEAP_MIB;
     }
 
@@ -86,6 +88,11 @@ public final class JvmErgonomics {
         if (isLarge && !user.isSet("MaxDirectMemorySize")) {
             long wantedMib = Math.min(DIRECT_MIB_MAX, cores * DIRECT_MIB_PER_CORE);
             options.add("-XX:MaxDirectMemorySize=" + Math.min(wantedMib, DIRECT_MIB_MIN + spareMib / 2) + "m");
+        }
+        if (isServer && user.isSet(SHARE)) {
+            // heap.options would cap the share, and override one from the variables that precede it.
+            options.add("-XX:ErgoHeapSizeLimit=" + user.number("ErgoHeapSizeLimit", 0));
+            options.add("-XX:" + SHARE + "=" + user.text(SHARE));
         }
         return options;
     }

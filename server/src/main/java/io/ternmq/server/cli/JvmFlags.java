@@ -58,6 +58,10 @@ final class JvmFlags {
         return values.containsKey(flag);
     }
 
+    String text(String flag) {
+        return values.getOrDefault(flag, "");
+    }
+
     boolean isOn(String flag) {
         return "+".equals(values.get(flag));
     }

@@ -116,7 +116,7 @@ public final class ServerSetting {
             "grpc.tls-key",
             Text.file().orEmpty(),
             "",
-            "File with the private key of grpc.tls-certificate, in PEM (PKCS#8), without a password.");
+            "File with the private key of grpc.tls-certificate, in PEM, without a password.");
 
     public static final Setting<AccessMode> ACCESS = define(
             "access",
@@ -143,7 +143,7 @@ public final class ServerSetting {
             "tls.key",
             Text.file().orEmpty(),
             "",
-            "File with the private key of tls.certificate, in PEM (PKCS#8), without a password.");
+            "File with the private key of tls.certificate, in PEM, without a password.");
 
     public static final Setting<Boolean> TLS_REQUIRED = define(
             "tls.required",
@@ -537,7 +537,7 @@ public final class ServerSetting {
             "cluster.tls-key",
             Text.file().orEmpty(),
             "",
-            "File with the private key of cluster.tls-certificate, in PEM (PKCS#8), without a password.");
+            "File with the private key of cluster.tls-certificate, in PEM, without a password.");
 
     public static final Setting<String> CLUSTER_TLS_AUTHORITIES = define(
             "cluster.tls-authorities",
@@ -584,7 +584,7 @@ public final class ServerSetting {
             "registry.tls-key",
             Text.file().orEmpty(),
             "",
-            "File with the private key of registry.tls-certificate, in PEM (PKCS#8), without a password.");
+            "File with the private key of registry.tls-certificate, in PEM, without a password.");
 
     public static final Setting<LogLevel> LOGGING_LEVEL = define(
             "logging.level",

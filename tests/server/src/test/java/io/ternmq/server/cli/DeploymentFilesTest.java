@@ -31,12 +31,18 @@ class DeploymentFilesTest {
     void composeFiles() throws IOException {
         for (String file : List.of("compose.yaml", "compose-cluster.yaml")) {
             Map<?, ?> services = map(documents(FOLDER.resolve(file)).get(0), "services");
-            assertThat(services).isNotEmpty();
+            assertThat(services.values())
+                    .filteredOn(service -> map(service).containsKey("build"))
+                    .hasSize(1);
             for (Object service : services.values()) {
                 if (map(service).containsKey("entrypoint")) {
                     continue; // not a server
                 }
                 ServerConfig serverConfig = settings(list(service, "command"));
+                int kafka = serverConfig.get(ServerSetting.KAFKA_PORT).ports().get(0);
+                assertThat(list(service, "ports"))
+                        .contains("127.0.0.1:" + kafka + ":" + kafka)
+                        .anyMatch(port -> port.endsWith(":1883"));
                 assertThat(portsForClients(serverConfig))
                         .as(file)
                         .containsAll(list(service, "ports").stream()
@@ -64,6 +70,9 @@ class DeploymentFilesTest {
         assertThat(ports(ingress.get(1), "port")).isEqualTo(forClients);
         assertThat(text(map(map(container, "resources"), "limits"), "memory")).isEqualTo("640Mi");
         assertThat(list(container, "env")).anyMatch(variable -> variable.contains("TERN_HEAP, value=256m"));
+        assertThat(List.of("livenessProbe", "startupProbe"))
+                .map(probe -> text(map(map(container, probe), "httpGet"), "path"))
+                .containsOnly("/health/live");
         String path = text(map(map(container, "readinessProbe"), "httpGet"), "path");
         assertThat(ROOT.resolve("Dockerfile")).content().contains("GET " + path + " ");
     }
