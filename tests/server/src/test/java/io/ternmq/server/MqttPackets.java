@@ -12,7 +12,7 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 
 /** A connection that sends any MQTT packet at any time, as no client library would. */
-final class MqttPackets implements AutoCloseable {
+public final class MqttPackets implements AutoCloseable {
     static final int CONNECT = 0x10;
     static final int CONNACK = 0x20;
     static final int PUBLISH = 0x30;
@@ -24,14 +24,14 @@ final class MqttPackets implements AutoCloseable {
     private final Socket socket;
     private final DataInputStream answers;
 
-    MqttPackets(int port, int timeoutMs) throws IOException {
+    public MqttPackets(int port, int timeoutMs) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(timeoutMs);
         answers = new DataInputStream(socket.getInputStream());
     }
 
     /** @param fields texts with their length before them, numbers as one byte each */
-    static byte[] packet(int first, Object... fields) {
+    public static byte[] packet(int first, Object... fields) {
         var body = new ByteArrayOutputStream();
         var out = new DataOutputStream(body);
         try {
@@ -60,13 +60,13 @@ final class MqttPackets implements AutoCloseable {
      * @param type 0 when the server has closed the connection instead
      * @param code the reason
      */
-    record Answer(int type, int code) {}
+    public record Answer(int type, int code) {}
 
-    void send(byte[] packet) throws IOException {
+    public void send(byte[] packet) throws IOException {
         socket.getOutputStream().write(packet);
     }
 
-    Answer answer() throws IOException {
+    public Answer answer() throws IOException {
         try {
             int type = answers.readUnsignedByte();
             byte[] body = new byte[answers.readUnsignedByte()];

@@ -40,7 +40,7 @@ public final class Offsets {
 
     /** Commits an offset. A member's commit has no effect while other members consume the queue by lease. */
     public void commit(Client client, CommittedOffset offset, Callback<CommittedOffset> callback) {
-        client.principal().requireReceive(offset.group());
+        client.principal().requireReceive(offset.topic(), offset.group());
         Connection member = client.member();
         Outcome<CommittedOffset> outcome = new LoopCallback<>(client, callback);
         client.submit(

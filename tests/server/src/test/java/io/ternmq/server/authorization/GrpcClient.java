@@ -7,7 +7,9 @@ import apache.rocketmq.v2.HeartbeatResponse;
 import apache.rocketmq.v2.MessagingServiceGrpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.ternmq.Credentials;
@@ -52,6 +54,17 @@ final class GrpcClient implements AutoCloseable {
         return MessagingServiceGrpc.newStub(channel)
                 .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
                 .withDeadlineAfter(SecuredServer.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /** Sends one request to a method of any kind, and returns the responses. */
+    <Q, R> String call(MethodDescriptor<Q, R> method, Q request) {
+        var responses = new Responses<R>();
+        ClientCalls.asyncServerStreamingCall(
+                stub().getChannel().newCall(method, stub().getCallOptions()), request, responses);
+        return responses
+                .end
+                .exceptionally(failure -> responses.text() + failure)
+                .join();
     }
 
     /** Returns once the server has dispatched all earlier calls. */
