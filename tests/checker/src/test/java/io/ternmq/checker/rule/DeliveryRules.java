@@ -22,6 +22,11 @@ final class DeliveryRules {
 
     private static final long CLOCK_SAMPLE_MICROS = 3 * SECOND_MICROS;
 
+    /** A cluster stores the deadlines of leases that are half a second old, once a second. */
+    private static final long PROVISIONAL_MICROS = 3 * SECOND_MICROS / 2;
+
+    private static final long FAILOVER_GRACE_MICROS = 2 * SECOND_MICROS;
+
     private DeliveryRules() {}
 
     static Stream<Violation> atLeastOnce(History history) {
@@ -100,16 +105,27 @@ final class DeliveryRules {
                 .anyMatch(failover -> failover.overlaps(first.startMicros(), again.endMicros()));
     }
 
-    /** A server's leases survive its crash. Responses can overtake each other, so either lease may be the first. */
+    /** Responses can overtake each other, so either lease may be the first. */
     private static Stream<Violation> duringLease(History history, Operation lease, long leaseMicros) {
         return redeliveries(history, lease)
                 .filter(again -> again.endMicros() > lease.endMicros())
                 .filter(again ->
                         isEarly(history, lease, again, leaseMicros) && isEarly(history, again, lease, leaseMicros))
                 .filter(again -> !areCommitsLost(history, lease, again))
-                .filter(again -> !Impact.isInDatabase(history)
-                        || !new Impact(history, lease.shard(), lease.startMicros(), again.endMicros()).isImpaired())
+                .filter(again -> !mayBeForgotten(history, lease, again))
                 .map(again -> Violation.of("a leased message was delivered again", lease, again));
+    }
+
+    /** A standalone server's leases survive its crash. A cluster ends the newest ones soon after a failover. */
+    private static boolean mayBeForgotten(History history, Operation lease, Operation again) {
+        var untilAgain = new Impact(history, lease.shard(), lease.startMicros(), again.endMicros());
+        if (Impact.isInDatabase(history)) {
+            return untilAgain.isImpaired();
+        }
+        return untilAgain.hasElection()
+                && again.endMicros() - lease.startMicros() > FAILOVER_GRACE_MICROS
+                && new Impact(history, lease.shard(), lease.startMicros(), lease.endMicros() + PROVISIONAL_MICROS)
+                        .isImpaired();
     }
 
     private static boolean isEarly(History history, Operation lease, Operation next, long leaseMicros) {

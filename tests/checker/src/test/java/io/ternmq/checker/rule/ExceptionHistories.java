@@ -172,6 +172,15 @@ final class ExceptionHistories {
                                 .deliver("a", OK),
                         s -> leased(s, UNKNOWN).crash(LEADER).deliver("a", OK)),
                 row(
+                        Rule.LEASES,
+                        "a failover ends an older lease",
+                        s -> leased(s, UNKNOWN).add(Type.ELECTION, OK).pass(3).deliver("a", OK),
+                        s -> leased(s, UNKNOWN)
+                                .pass(3)
+                                .add(Type.ELECTION, OK)
+                                .pass(3)
+                                .deliver("a", OK)),
+                row(
                         Rule.ATTEMPT_LIMIT,
                         "another application crashes",
                         s -> s.subscribeHandler()

@@ -56,11 +56,13 @@ final class Impact {
                 .filter(event -> event.overlaps(fromMicros, toMicros) && leaders.contains(event.actor()));
     }
 
+    boolean hasElection() {
+        return ofShard(Type.ELECTION).findAny().isPresent();
+    }
+
     /** Returns whether the shard's leader stopped or changed, and so lost what it had only in memory. */
     boolean hasNewLeader() {
-        return Stream.concat(ofShard(Type.ELECTION), ofLeaders(Type.DOWNTIME))
-                .findAny()
-                .isPresent();
+        return hasElection() || ofLeaders(Type.DOWNTIME).findAny().isPresent();
     }
 
     /** Returns the periods in which a leader's clock was wrong. */
@@ -91,9 +93,7 @@ final class Impact {
                 .filter(machine -> isNode(machine) && !leaders.contains(machine))
                 .distinct()
                 .count();
-        return followers >= FOLLOWERS_OF_QUORUM
-                || outages.stream().anyMatch(involved::containsAll)
-                || ofShard(Type.ELECTION).findAny().isPresent();
+        return followers >= FOLLOWERS_OF_QUORUM || outages.stream().anyMatch(involved::containsAll) || hasElection();
     }
 
     /** Returns whether a fault may have kept the shard's changes from the node. */
