@@ -163,7 +163,7 @@ final class ShardLoop {
         this.housekeeping = new Housekeeping(
                 settings,
                 log,
-                new ProducerExpiry(state.producers()),
+                new ProducerExpiry(state, opened.memory()),
                 progress,
                 leases,
                 retentionTask,

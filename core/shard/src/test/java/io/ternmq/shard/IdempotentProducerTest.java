@@ -9,6 +9,7 @@ import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.send.BatchLink;
 import io.ternmq.protocol.send.ProducerSequence;
+import io.ternmq.protocol.send.ProducerTransaction;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
@@ -17,15 +18,19 @@ import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.dedup.ProducerBatchRule;
 import io.ternmq.shard.dedup.ProducerSequences;
+import io.ternmq.shard.participant.Participant;
 import io.ternmq.shard.record.ProducerBatchStored;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class IdempotentProducerTest {
@@ -178,6 +183,73 @@ class IdempotentProducerTest {
 
         assertThat(results).startsWith(0L).endsWith(ErrorCode.BUSY);
         assertThat(memory.availableBytes(MemoryUse.TRANSACTIONS)).isGreaterThan(10_000);
+    }
+
+    @Test
+    void aSinkWithNewProducersForEachCheckpointHarmsNoOtherProducer() {
+        runSink(Duration.ofMinutes(15));
+    }
+
+    @Test
+    @Tag("soak")
+    void aSinkRunsForAWeek() {
+        runSink(Duration.ofDays(7));
+    }
+
+    /** Eight writers commit to 48 partitions every ten seconds, with the memory that a heap of 128 MB has for that. */
+    private void runSink(Duration duration) {
+        shard.close();
+        shard = new ShardFixture(
+                new FaultyDisk(1)::root,
+                LogSettings.defaults()
+                        .withSizes(1 << 22, 262_144, 65_536)
+                        .withSpace(new LogSettings.RetentionPolicy(600_000, 1L << 40), 0));
+        shard.topic(TOPIC, 1);
+        Topic sink = shard.topic("sink", 48);
+        MemoryAccount memory = shard.shard().memory();
+        memory.charge(MemoryUse.TRANSACTIONS, memory.availableBytes(MemoryUse.TRANSACTIONS) - 28_000_000);
+        long producerId = 1;
+        shard.<Boolean>ask(outcome -> StateCommand.write(outcome, decision -> {
+            Participant.begin(decision, new ProducerTransaction("open", 0, 0, 1, 0));
+            return true;
+        }));
+        for (int period = 0; period < duration.toMinutes() / 15; period++) {
+            List<Object> offsets = sendQuietly(period);
+            for (int checkpoint = 0; checkpoint < 90; checkpoint++) {
+                for (int writer = 0; writer < 8; writer++) {
+                    commit(++producerId, sink);
+                }
+                shard.advance(10_000);
+                shard.work();
+                assertThat(memory.availableBytes(MemoryUse.TRANSACTIONS)).isGreaterThan(18_000_000);
+            }
+            shard.run(1);
+            assertThat(send(++producerId, 0, 0, "new")).isInstanceOf(Long.class);
+            if (period + 1 == duration.toMinutes() / 15) {
+                shard.restart();
+            }
+            assertThat(sendQuietly(period)).as("repeated").isEqualTo(offsets).hasOnlyElementsOfType(Long.class);
+        }
+    }
+
+    /** Sends five batches each by a producer with an open transaction, and by a plain one. */
+    private List<Object> sendQuietly(int period) {
+        return IntStream.range(0, 10)
+                .mapToObj(i -> send(i % 2, 0, 5 * period + i / 2, "quiet"))
+                .toList();
+    }
+
+    /** Stores a transaction's producer state, without its messages. */
+    private void commit(long producerId, Topic topic) {
+        shard.<Boolean>ask(outcome -> StateCommand.write(outcome, decision -> {
+            Participant.begin(decision, new ProducerTransaction("sink", producerId, 0, 1, 0));
+            for (int queueNo : topic.queueNos()) {
+                decision.append(new ProducerBatchStored(
+                        topic.name(), queueNo, new ProducerSequence(producerId, 0, 0), 1, 0, decision.nowMs()));
+            }
+            return true;
+        }));
+        shard.<Boolean>ask(outcome -> StateCommand.write(outcome, d -> Participant.end(d, producerId, 1, true, 0)));
     }
 
     @Test

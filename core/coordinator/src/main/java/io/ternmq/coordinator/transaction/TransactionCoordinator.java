@@ -39,8 +39,10 @@ public final class TransactionCoordinator implements AutoCloseable {
         this.topics = topics;
         this.limits = limits;
         this.rollForward = new RollForward(shard.node());
-        this.store = new TransactionStore(shard, rollForward);
-        this.sweeper = new TransactionSweeper(shard, store, limits.idRetentionMs());
+        var retention =
+                new IdRetention(limits.idRetentionMs(), shard.memory().budget().sizeBytes());
+        this.store = new TransactionStore(shard, rollForward, retention);
+        this.sweeper = new TransactionSweeper(shard, store, retention);
         sweeper.start();
     }
 

@@ -1,7 +1,5 @@
 package io.ternmq.coordinator.transaction;
 
-import java.util.concurrent.TimeUnit;
-
 /**
  * The limits of Kafka's transactions.
  *
@@ -13,12 +11,6 @@ public record TransactionLimits(long timeoutMsMax, long idRetentionMs) {
 
     /** Includes the transactions that are decided, but have not ended in every shard. */
     public static final int OPEN_MAX = 10_000;
-
-    /** Beyond this many ids, those unused for the longest expire early. Flink takes new ids for each checkpoint. */
-    static final int RETAINED_IDS_MAX = 40_000;
-
-    /** No id expires early unless it has been unused for this long. */
-    static final long EARLY_EXPIRY_MS_MIN = TimeUnit.HOURS.toMillis(1);
 
     static final int ID_CHARS_MAX = 512;
     static final int PARTITIONS_MAX = 10_000;

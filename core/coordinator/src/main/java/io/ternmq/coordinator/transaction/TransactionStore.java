@@ -36,6 +36,7 @@ final class TransactionStore {
 
     private final LocalShard shard;
     private final RollForward rollForward;
+    private final IdRetention retention;
     private final Set<String> openIds = ConcurrentHashMap.newKeySet();
     private boolean isLoaded; // shard thread only
 
@@ -44,9 +45,10 @@ final class TransactionStore {
         TransactionalId apply(TransactionMachine machine);
     }
 
-    TransactionStore(LocalShard shard, RollForward rollForward) {
+    TransactionStore(LocalShard shard, RollForward rollForward, IdRetention retention) {
         this.shard = shard;
         this.rollForward = rollForward;
+        this.retention = retention;
     }
 
     CompletableFuture<TransactionalId> change(String id, Step step) {
@@ -82,7 +84,7 @@ final class TransactionStore {
                     stored == null ? null : rollForward.current(id, stored),
                     decision.nowMs(),
                     CoordinatedTransactions::newProducerId));
-            requireRoom(decision, stored, next);
+            requireRoom(decision, id, stored, next);
         } catch (TransactionRejection rejection) {
             LeaderBarrier.append(shard, decision);
             return TransactionReply.failed(rejection);
@@ -98,13 +100,13 @@ final class TransactionStore {
         return TransactionReply.of(next);
     }
 
-    private void requireRoom(Decision decision, @Nullable TransactionalId stored, TransactionalId next) {
+    private void requireRoom(Decision decision, String id, @Nullable TransactionalId stored, TransactionalId next) {
         if (stored == null) {
             TransactionLimits.requireAtMost(
                     TransactionError.POLICY_VIOLATION,
                     "transactional ids",
                     decision.state().table().count(TransactionalId.STORED) + 1L,
-                    TransactionLimits.IDS_MAX);
+                    retention.countMax(id));
         } else if (stored.open() == null && next.open() != null) {
             TransactionLimits.requireAtMost(
                     TransactionError.COORDINATOR_NOT_AVAILABLE,

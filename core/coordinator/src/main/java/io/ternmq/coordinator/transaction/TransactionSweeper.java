@@ -11,7 +11,6 @@ import io.ternmq.protocol.state.StateKey;
 import io.ternmq.shard.command.Decision;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -35,20 +34,20 @@ final class TransactionSweeper {
     private final LocalShard shard;
     private final Node node;
     private final TransactionStore store;
-    private final long retentionMs;
+    private final IdRetention retention;
     private volatile boolean isStopped;
 
-    TransactionSweeper(LocalShard shard, TransactionStore store, long retentionMs) {
+    TransactionSweeper(LocalShard shard, TransactionStore store, IdRetention retention) {
         this.shard = shard;
         this.node = shard.node();
         this.store = store;
-        this.retentionMs = retentionMs;
+        this.retention = retention;
     }
 
     void start() {
         repeat(0, TIMEOUT_PERIOD_MS, () -> store.read(true).thenCompose(this::advance));
         repeat(0, ORPHAN_PERIOD_MS, () -> all(node.router().shards().stream().map(this::abortOrphans)));
-        long expiryPeriodMs = Math.min(EXPIRY_PERIOD_MS_MAX, retentionMs);
+        long expiryPeriodMs = Math.min(EXPIRY_PERIOD_MS_MAX, retention.retentionMs());
         repeat(expiryPeriodMs, expiryPeriodMs, () -> store.read(false).thenCompose(this::expireIds));
     }
 
@@ -126,24 +125,12 @@ final class TransactionSweeper {
     }
 
     private CompletableFuture<Boolean> expireIds(Map<String, TransactionalId> ids) {
-        List<Map.Entry<String, TransactionalId>> idle = ids.entrySet().stream()
-                .filter(each -> each.getValue().open() == null)
-                .sorted(Comparator.comparingLong(each -> each.getValue().updatedMs()))
-                .toList();
-        int count = 0;
-        while (count < idle.size() && isExpired(idle.get(count).getValue(), ids.size() - count)) {
-            count++;
-        }
-        int due = count;
+        List<Map.Entry<String, TransactionalId>> idle =
+                retention.expired(ids, shard.broker().shard()::retentionAgeMs);
+        int due = idle.size();
         return all(IntStream.iterate(0, from -> from < due, from -> from + DELETIONS_PER_COMMAND)
                 .mapToObj(from -> idle.subList(from, Math.min(due, from + DELETIONS_PER_COMMAND)))
                 .map(part -> FutureOutcome.write(shard, decision -> deleteUnchanged(decision, part))));
-    }
-
-    private boolean isExpired(TransactionalId state, int idCount) {
-        long idleMs = shard.broker().shard().retentionAgeMs(state.updatedMs());
-        return idleMs >= retentionMs
-                || (idCount > TransactionLimits.RETAINED_IDS_MAX && idleMs >= TransactionLimits.EARLY_EXPIRY_MS_MIN);
     }
 
     private static boolean deleteUnchanged(Decision decision, List<Map.Entry<String, TransactionalId>> ids) {

@@ -1,8 +1,10 @@
 package io.ternmq.shard.dedup;
 
+import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.state.ProducerTable;
+import io.ternmq.shard.state.ShardState;
 import java.util.function.Consumer;
 
 /**
@@ -15,16 +17,24 @@ public final class ProducerExpiry {
     private static final int TICKS_PER_ROUND = 6;
 
     private final ProducerTable producers;
+    private final ProducerEviction eviction;
     private long nextTickMs;
     private long tickCount;
     private long lastRoundMs;
+    private long previousRoundMs;
 
-    public ProducerExpiry(ProducerTable producers) {
-        this.producers = producers;
+    public ProducerExpiry(ShardState state, MemoryAccount memory) {
+        this.producers = state.producers();
+        this.eviction = new ProducerEviction(state, memory);
     }
 
-    /** Submits a command if a round is due, and returns the number of commands. */
+    /** Submits the commands that are due, and returns their count. */
     public int decide(long nowMs, Consumer<Command> executor) {
+        return runRound(nowMs, executor)
+                + eviction.decide(nowMs, previousRoundMs - ProducerSequences.IDLE_MS_MIN, executor);
+    }
+
+    private int runRound(long nowMs, Consumer<Command> executor) {
         if (nowMs < nextTickMs) {
             return 0;
         }
@@ -33,6 +43,7 @@ public final class ProducerExpiry {
             return 0;
         }
         long atMs = lastRoundMs;
+        previousRoundMs = atMs;
         lastRoundMs = nowMs;
         if (!producers.hasIdle(atMs - ProducerSequences.IDLE_MS_MIN)) {
             return 0;

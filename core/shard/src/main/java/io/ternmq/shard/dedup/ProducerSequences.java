@@ -110,7 +110,7 @@ public final class ProducerSequences {
     }
 
     /** Returns the memory that producers must leave to deduplication and transactions, which share their budget. */
-    private static long spareBytes(ProducerTable producers) {
+    static long spareBytes(ProducerTable producers) {
         return producers.heapBytes() / 3;
     }
 }

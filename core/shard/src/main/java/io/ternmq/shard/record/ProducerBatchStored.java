@@ -3,7 +3,8 @@ package io.ternmq.shard.record;
 import io.ternmq.protocol.send.ProducerSequence;
 
 /**
- * Records an idempotent producer's batch, whose messages are in the same log entry.
+ * Records an idempotent producer's batch, whose messages are in the same log entry. A repetition of the record with
+ * a later time renews the producer's state.
  *
  * @param baseOffset the offset in the response to this batch, and to any retry of it
  */
@@ -11,6 +12,10 @@ public record ProducerBatchStored(
         String topic, int queueNo, ProducerSequence sequence, int count, long baseOffset, long timeMs)
         implements ProducerChange {
     static final int KIND = 31;
+
+    public ProducerBatchStored at(long otherTimeMs) {
+        return new ProducerBatchStored(topic, queueNo, sequence, count, baseOffset, otherTimeMs);
+    }
 
     @Override
     public int kind() {

@@ -3,6 +3,7 @@ package io.ternmq.shard.state;
 import io.ternmq.protocol.send.ProducerSequence;
 import io.ternmq.shard.record.ProducerBatchStored;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,25 @@ public final class ProducerState {
 
     /** Oldest first; all of one epoch. */
     private final ArrayDeque<ProducerBatchStored> batches = new ArrayDeque<>(BATCHES_MAX);
+
+    // Neither is stored. After a checkpoint, the state counts as that of a plain producer that wrote at its last
+    // renewal.
+    private boolean isTransactional;
+    private long writtenMs;
+
+    public boolean isTransactional() {
+        return isTransactional;
+    }
+
+    /** Returns when the producer last wrote. The time of its {@link #last} batch is later if it has been renewed. */
+    public long writtenMs() {
+        return writtenMs;
+    }
+
+    /** Returns its batches, oldest first. */
+    public List<ProducerBatchStored> batches() {
+        return List.copyOf(batches);
+    }
 
     public int epoch() {
         return last().sequence().epoch();
@@ -32,11 +52,15 @@ public final class ProducerState {
         return null;
     }
 
-    ProducerBatchStored last() {
+    public ProducerBatchStored last() {
         return batches.getLast();
     }
 
-    void add(ProducerBatchStored batch) {
+    void add(ProducerBatchStored batch, boolean isInTransaction) {
+        if (find(batch.sequence(), batch.count()) == null) {
+            isTransactional = isInTransaction;
+            writtenMs = batch.timeMs();
+        }
         if (!batches.isEmpty() && epoch() != batch.sequence().epoch()) {
             batches.clear();
         } else if (batches.size() == BATCHES_MAX) {

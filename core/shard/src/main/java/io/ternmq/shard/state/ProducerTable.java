@@ -44,7 +44,7 @@ public final class ProducerTable {
     /** Returns each producer's latest batch in each of the topic's queues. */
     public List<ProducerBatchStored> lastBatches(String topic) {
         return buckets.get(StateBuckets.of(topic)).values().stream()
-                .map(ProducerState::last)
+                .map(producer -> producer.last().at(producer.writtenMs()))
                 .filter(batch -> batch.topic().equals(topic))
                 .toList();
     }
@@ -64,20 +64,27 @@ public final class ProducerTable {
         return false;
     }
 
+    /** Returns the states that {@link ProducersExpired} would drop with this time. */
+    public Stream<ProducerState> idle(long beforeMs) {
+        return buckets.stream()
+                .flatMap(producers -> producers.values().stream()
+                        .takeWhile(producer -> producer.last().timeMs() < beforeMs));
+    }
+
     public long heapBytes() {
         return heapBytes;
     }
 
     /** @param isUnapplied tests whether a state bucket lacks this change */
-    void apply(ProducerChange change, IntPredicate isUnapplied) {
+    void apply(ProducerChange change, ProducerTransactions transactions, IntPredicate isUnapplied) {
         if (change instanceof ProducerBatchStored batch && isUnapplied.test(StateBuckets.of(batch.topic()))) {
-            add(batch);
+            add(batch, transactions.get(batch.sequence().producerId()) != null);
         } else if (change instanceof ProducersExpired expired) {
             IntStream.range(0, StateBuckets.COUNT).filter(isUnapplied).forEach(i -> expire(i, expired.beforeMs()));
         }
     }
 
-    void add(ProducerBatchStored batch) {
+    void add(ProducerBatchStored batch, boolean isInTransaction) {
         Map<Key, ProducerState> producers = buckets.get(StateBuckets.of(batch.topic()));
         Key key = new Key(batch.queueNo(), batch.sequence().producerId());
         ProducerState producer = producers.remove(key);
@@ -85,7 +92,7 @@ public final class ProducerTable {
             producer = new ProducerState();
             heapBytes += HeapBytes.ofProducer(batch.topic());
         }
-        producer.add(batch);
+        producer.add(batch, isInTransaction);
         producers.put(key, producer);
     }
 

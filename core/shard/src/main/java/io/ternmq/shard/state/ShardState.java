@@ -246,7 +246,7 @@ public final class ShardState {
                 apply(trimmed);
             }
         } else if (record instanceof ProducerChange change) {
-            producers.apply(change, bucket -> position >= stamps[TOPIC_SLICES + bucket]);
+            producers.apply(change, producerTransactions, bucket -> position >= stamps[TOPIC_SLICES + bucket]);
         } else if (record instanceof TransactionChange change) {
             if (position >= stamps[CURSOR_SLICE]) {
                 producerTransactions.apply(change, position);
@@ -365,7 +365,7 @@ public final class ShardState {
                 deduplication.restore(in, this::deduplicationMs);
             }
             while (in.trySkip(ProducerTable.CHECKPOINT_MARKER)) {
-                producers.add(ProducerBatchStored.decode(in));
+                producers.add(ProducerBatchStored.decode(in), false);
             }
             while (!in.isAtEnd()) {
                 apply(QueuesTrimmed.decode(in));

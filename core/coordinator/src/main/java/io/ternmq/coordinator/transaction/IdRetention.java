@@ -1,0 +1,87 @@
+package io.ternmq.coordinator.transaction;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
+import java.util.regex.Pattern;
+
+/**
+ * Limits the transactional ids by their count and their memory, because Flink takes new ones for each checkpoint.
+ *
+ * @param budgetBytes the size of the node's memory budget
+ */
+record IdRetention(long retentionMs, long budgetBytes) {
+
+    /** The estimated heap size of an id's row, without the id. */
+    private static final int ROW_BYTES = 1_100;
+
+    private static final int BYTES_PER_CHAR = 4;
+    private static final int PERCENT = 100;
+    private static final int BUDGET_PERCENT_MAX = 25;
+
+    /** What differs between the ids of one application: counters and UUIDs. */
+    private static final Pattern SERIAL = Pattern.compile("[0-9a-f]+");
+
+    private static final List<Stage> STAGES = List.of(
+            new Stage(40_000, 10, TimeUnit.HOURS.toMillis(1), Long.MAX_VALUE),
+            new Stage(45_000, 15, TimeUnit.MINUTES.toMillis(5), 1));
+
+    /** Beyond a count or a part of the budget, ids expire if they are idle and have had few enough transactions. */
+    private record Stage(int count, int budgetPercent, long idleMs, long transactionsMax) {}
+
+    /** Returns how many ids of this one's size there may be. */
+    long countMax(String id) {
+        return Math.min(TransactionLimits.IDS_MAX, budgetBytes / PERCENT * BUDGET_PERCENT_MAX / heapBytes(id));
+    }
+
+    private static long heapBytes(String id) {
+        return ROW_BYTES + (long) BYTES_PER_CHAR * id.getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    /** @param ageMs maps a time to its age */
+    List<Map.Entry<String, TransactionalId>> expired(Map<String, TransactionalId> ids, LongUnaryOperator ageMs) {
+        List<Stage> stages = new ArrayList<>(STAGES);
+        stages.add(0, new Stage(0, 0, retentionMs, Long.MAX_VALUE));
+        List<Map.Entry<String, TransactionalId>> candidates = inExpiryOrder(ids);
+        Map<String, TransactionalId> expired = new LinkedHashMap<>();
+        long bytes = ids.keySet().stream().mapToLong(IdRetention::heapBytes).sum();
+        for (Stage stage : stages) {
+            // Only the excess is examined. If its ids are too young, those of other applications must not go instead.
+            long excessBytes = bytes - budgetBytes / PERCENT * stage.budgetPercent;
+            int excessCount = ids.size() - expired.size() - stage.count;
+            for (int i = 0; i < candidates.size() && (excessBytes > 0 || excessCount > 0); i++) {
+                String id = candidates.get(i).getKey();
+                TransactionalId state = candidates.get(i).getValue();
+                excessBytes -= heapBytes(id);
+                excessCount--;
+                if (state.number() <= stage.transactionsMax && ageMs.applyAsLong(state.updatedMs()) >= stage.idleMs) {
+                    expired.put(id, state);
+                    bytes -= heapBytes(id);
+                }
+            }
+            candidates.removeIf(each -> expired.containsKey(each.getKey()));
+        }
+        return List.copyOf(expired.entrySet());
+    }
+
+    /** Orders the ids without an open transaction: first those whose application has the most newer ones. */
+    private static List<Map.Entry<String, TransactionalId>> inExpiryOrder(Map<String, TransactionalId> ids) {
+        List<Map.Entry<String, TransactionalId>> idle = new ArrayList<>(ids.entrySet());
+        idle.removeIf(each -> each.getValue().open() != null);
+        idle.sort(Comparator.comparingLong(each -> each.getValue().updatedMs()));
+        Map<String, Integer> counts = new HashMap<>();
+        Map<String, Integer> ranks = new HashMap<>();
+        for (int i = idle.size() - 1; i >= 0; i--) {
+            String id = idle.get(i).getKey();
+            ranks.put(id, counts.merge(SERIAL.matcher(id).replaceAll(""), 1, Integer::sum));
+        }
+        idle.sort(Comparator.comparingInt(each -> -ranks.getOrDefault(each.getKey(), 0)));
+        return idle;
+    }
+}

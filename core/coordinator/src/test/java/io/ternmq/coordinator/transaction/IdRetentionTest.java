@@ -1,0 +1,67 @@
+package io.ternmq.coordinator.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class IdRetentionTest {
+
+    /** With the budget of a heap of 128 MB. */
+    private final IdRetention retention = new IdRetention(Duration.ofDays(7).toMillis(), 77_000_000);
+
+    private final Map<String, TransactionalId> ids = new HashMap<>();
+    private long nowMs;
+
+    private void commit(String id) {
+        ids.put(
+                id,
+                new TransactionalId(
+                        new ProducerEpoch(1, 0),
+                        null,
+                        TransactionalId.Phase.COMPLETE_COMMIT,
+                        1,
+                        1,
+                        nowMs,
+                        nowMs,
+                        null));
+    }
+
+    private void sweep() {
+        retention.expired(ids, timeMs -> nowMs - timeMs).forEach(each -> ids.remove(each.getKey()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10000, 6", "1000, 2"})
+    void aSinkDisplacesOnlyItsOwnOldestIds(long intervalMs, int hours) {
+        commit("nightly-report");
+        commit("stopped-job-0-17");
+        int checkpoint = 0;
+        for (; nowMs < Duration.ofHours(hours).toMillis(); nowMs += intervalMs) {
+            checkpoint++;
+            for (int writer = 0; writer < 8; writer++) {
+                commit("orders-" + writer + "-" + checkpoint);
+            }
+            if (checkpoint % 500 == 0) {
+                assertThat((long) ids.size()).isLessThan(retention.countMax("orders-0-" + checkpoint));
+                sweep();
+            }
+        }
+        assertThat(ids).containsKeys("nightly-report", "stopped-job-0-17", "orders-0-" + (checkpoint - 500));
+
+        nowMs += retention.retentionMs();
+        sweep();
+        assertThat(ids).isEmpty();
+    }
+
+    @Test
+    @Tag("soak")
+    void aSinkRunsForAWeek() {
+        aSinkDisplacesOnlyItsOwnOldestIds(10_000, 7 * 24);
+    }
+}
