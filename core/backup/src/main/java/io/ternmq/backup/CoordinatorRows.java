@@ -22,7 +22,19 @@ final class CoordinatorRows {
 
     static final String PREPARE_COMMIT = "PREPARE_COMMIT";
 
-    record TransactionalId(String phase, @Nullable Open open) {}
+    static final String COMPLETE_COMMIT = "COMPLETE_COMMIT";
+
+    record TransactionalId(
+            Producer producer,
+            @Nullable Producer previous,
+            String phase,
+            int timeoutMs,
+            long number,
+            long startMs,
+            long updatedMs,
+            @Nullable Open open) {}
+
+    record Producer(long id, int epoch) {}
 
     record Open(ProducerTransaction transaction, long decisionPosition) {}
 

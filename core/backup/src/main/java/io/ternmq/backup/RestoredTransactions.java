@@ -2,6 +2,7 @@ package io.ternmq.backup;
 
 import io.ternmq.backup.CoordinatorRows.OffsetMetadata;
 import io.ternmq.backup.CoordinatorRows.Pending;
+import io.ternmq.backup.CoordinatorRows.TransactionalId;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.shard.OfflineSettings;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 
 /** Ends the Kafka transactions in a restored log, so that its readers need no coordinator. */
 final class RestoredTransactions {
@@ -55,8 +57,38 @@ final class RestoredTransactions {
                 .sorted(Comparator.comparingLong(TransactionEnded::decisionPosition))
                 .forEach(commit -> OfflineSettings.appendAll(opened.log(), offsets(opened, commit)));
         OfflineSettings.deleteAll(opened, StateKind.PENDING_OFFSET);
+        OfflineSettings.appendAll(
+                opened.log(),
+                opened.table().all(CoordinatorRows.IDS).entrySet().stream()
+                        .map(id -> fence(opened, id.getKey(), id.getValue()))
+                        .toList());
+    }
+
+    /**
+     * Deletes an id, or leaves only the right to repeat its commit, as Flink does when it resumes. Without an epoch for
+     * each transaction, that request looks like the commit of a later, lost transaction. So such an id is kept only after
+     * its first transaction, which is Flink's only one.
+     */
+    private static ControlRecord fence(ShardLog opened, StateKey<TransactionalId> key, TransactionalId id) {
+        boolean isCommit =
+                id.phase().equals(CoordinatorRows.PREPARE_COMMIT) || id.phase().equals(CoordinatorRows.COMPLETE_COMMIT);
+        if (!isCommit || (id.previous() == null && id.number() > 1)) {
+            return new StateChanged(key.id(), null);
+        }
         // A higher epoch would not fence a producer that reached it after the restore point. A new producer id does.
-        OfflineSettings.deleteAll(opened, StateKind.TRANSACTIONAL_ID);
+        var successor = new CoordinatorRows.Producer(UUID.randomUUID().getLeastSignificantBits() & Long.MAX_VALUE, 0);
+        return row(
+                opened,
+                key,
+                new TransactionalId(
+                        successor,
+                        Objects.requireNonNullElse(id.previous(), id.producer()),
+                        CoordinatorRows.COMPLETE_COMMIT,
+                        id.timeoutMs(),
+                        id.number(),
+                        id.startMs(),
+                        id.updatedMs(),
+                        null));
     }
 
     private static List<ControlRecord> offsets(ShardLog opened, TransactionEnded commit) {

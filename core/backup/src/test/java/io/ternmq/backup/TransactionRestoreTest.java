@@ -96,7 +96,16 @@ class TransactionRestoreTest {
             var position = new AtomicLong();
             shards.get(0).change(decision -> {
                 decision.put(
-                        CoordinatorRows.IDS.key(id.transactionalId()), new TransactionalId(phase, new Open(id, 0)));
+                        CoordinatorRows.IDS.key(id.transactionalId()),
+                        new TransactionalId(
+                                new CoordinatorRows.Producer(id.producerId(), 0),
+                                null,
+                                phase,
+                                1,
+                                2,
+                                0,
+                                0,
+                                new Open(id, 0)));
                 position.set(decision.lastRecordPosition());
             });
             return position.get();

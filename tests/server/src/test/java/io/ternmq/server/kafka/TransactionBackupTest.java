@@ -11,6 +11,10 @@ import io.ternmq.TernMQ;
 import io.ternmq.backup.BackupPacer;
 import io.ternmq.backup.BackupStore;
 import io.ternmq.backup.BackupWriter;
+import io.ternmq.kafka.api.AddOffsetsToTxnApi;
+import io.ternmq.kafka.api.EndTxnApi;
+import io.ternmq.kafka.api.InitProducerIdApi;
+import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.PatientClient;
@@ -171,6 +175,46 @@ class TransactionBackupTest {
                     .isNotInstanceOf(TimeoutException.class);
         }
         successor.commitTransaction();
+    }
+
+    @Test
+    void aCommitCanBeRepeatedAfterARestoreUnlessItMayBeALaterOne() throws Exception {
+        start("data", 1);
+        run("topic", "create", TOPIC, "--partitions", "1", "--connect", url);
+        EndTxnApi.Request onlyCommit = commit("only", 1, 3);
+        EndTxnApi.Request ownEpoch = commit("own-epoch", 1, 5);
+        EndTxnApi.Request sharedEpoch = commit("shared-epoch", 2, 3);
+        run("backup", path("backup"), "--connect", url);
+        server.close();
+        run("restore", path("backup"), "--data", path("restored"));
+        start("restored", 1);
+
+        try (var client = new WireClient(ports.get(1))) {
+            assertThat(client.call(EndTxnApi.API, 3, onlyCommit).errorCode()).isEqualTo(KafkaError.NONE);
+            assertThat(client.call(EndTxnApi.API, 3, ownEpoch).errorCode()).isEqualTo(KafkaError.NONE);
+            assertThat(client.call(EndTxnApi.API, 3, sharedEpoch).errorCode())
+                    .isEqualTo(KafkaError.INVALID_PRODUCER_ID_MAPPING);
+            assertThat(begin(client, onlyCommit)).isEqualTo(KafkaError.PRODUCER_FENCED);
+        }
+    }
+
+    private EndTxnApi.Request commit(String id, int count, int version) throws IOException {
+        try (var client = new WireClient(ports.get(1))) {
+            var own = client.call(InitProducerIdApi.API, 4, new InitProducerIdApi.Request(id, 600_000, -1, (short) -1));
+            var commit = new EndTxnApi.Request(id, own.producerId(), own.producerEpoch(), true);
+            for (int i = 0; i < count; i++) {
+                assertThat(begin(client, commit)).isEqualTo(KafkaError.NONE);
+                assertThat(client.call(EndTxnApi.API, version, commit).errorCode())
+                        .isEqualTo(KafkaError.NONE);
+            }
+            return commit;
+        }
+    }
+
+    private static KafkaError begin(WireClient client, EndTxnApi.Request of) throws IOException {
+        var request =
+                new AddOffsetsToTxnApi.Request(of.transactionalId(), of.producerId(), of.producerEpoch(), "group");
+        return client.call(AddOffsetsToTxnApi.API, 3, request).errorCode();
     }
 
     private CompletableFuture<Void> startTeller(String name) {
