@@ -42,6 +42,10 @@ final class ClassicGroup implements GroupMachine, ClassicRequests {
     private String protocol;
     private String leader;
     private long phaseDeadlineMs = NO_DEADLINE;
+    private long initialDelayMs;
+
+    /** Until when the first rebalance of an empty group waits for further members. */
+    private long initialDeadlineMs = NO_DEADLINE;
 
     private static final class Session {
         ClassicMember member;
@@ -99,6 +103,11 @@ final class ClassicGroup implements GroupMachine, ClassicRequests {
         enter(members.isEmpty() ? Phase.EMPTY : state.phase(), nowMs);
     }
 
+    /** Sets how long the first rebalance waits after each new member, within the first member's rebalance timeout. */
+    void setInitialDelay(long delayMs) {
+        initialDelayMs = delayMs;
+    }
+
     @Override
     public GroupState state() {
         return new GroupState(GroupState.Type.CLASSIC, phase, generation, protocolType, protocol, leader);
@@ -146,6 +155,9 @@ final class ClassicGroup implements GroupMachine, ClassicRequests {
         protocolType = request.protocolType();
         String formerLeader = leader;
         replace(known, session);
+        if (known == null && initialDelayMs > 0 && (phase == Phase.EMPTY || initialDeadlineMs != NO_DEADLINE)) {
+            initialDeadlineMs = nowMs + initialDelayMs;
+        }
         if (known == null || !isSameType || needsRebalance(known.member, member)) {
             rebalance(nowMs);
         } else if (isNew && !request.maySkipAssignment()) {
@@ -230,13 +242,15 @@ final class ClassicGroup implements GroupMachine, ClassicRequests {
             }
             enter(Phase.PREPARING_REBALANCE, nowMs);
         }
-        if (sessions.values().stream().allMatch(session -> session.join != null)) {
+        boolean isDelayed = initialDeadlineMs != NO_DEADLINE && !sessions.isEmpty();
+        if (!isDelayed && sessions.values().stream().allMatch(session -> session.join != null)) {
             beginGeneration(nowMs);
         }
     }
 
     private void beginGeneration(long nowMs) {
         generation++;
+        initialDeadlineMs = NO_DEADLINE;
         List<Session> joining = sessions.values().stream()
                 .filter(session -> session.join != null)
                 .toList();
@@ -365,13 +379,13 @@ final class ClassicGroup implements GroupMachine, ClassicRequests {
         return LongStream.concat(
                         sessions.values().stream().mapToLong(Session::deadlineMs),
                         offeredIds.values().stream().mapToLong(Long::longValue))
-                .reduce(phaseDeadlineMs, Math::min);
+                .reduce(Math.min(phaseDeadlineMs, initialDeadlineMs), Math::min);
     }
 
     @Override
     public void expire(long nowMs) {
         offeredIds.values().removeIf(deadlineMs -> deadlineMs <= nowMs);
-        boolean isOverdue = phaseDeadlineMs <= nowMs;
+        boolean isOverdue = Math.min(phaseDeadlineMs, initialDeadlineMs) <= nowMs;
         boolean wasJoining = phase == Phase.PREPARING_REBALANCE;
         List<Session> expired = sessions.values().stream()
                 .filter(session -> session.deadlineMs() <= nowMs || (isOverdue && isLate(session)))

@@ -51,10 +51,12 @@ public final class CoordinatedGroups {
      * Makes this node coordinate the groups whenever it leads the metadata shard.
      *
      * @param retentionMs how long an unused group is kept
+     * @param initialDelayMs how long an empty classic group's first rebalance waits for a further member
      */
-    public static void register(Messaging messaging, long retentionMs) {
+    public static void register(Messaging messaging, long retentionMs, long initialDelayMs) {
         Node node = messaging.node();
-        var coordinators = new PerShard<>(shard -> new Coordinator(shard, messaging.topics(), retentionMs));
+        var coordinators =
+                new PerShard<>(shard -> new Coordinator(shard, messaging.topics(), retentionMs, initialDelayMs));
         node.serve(coordinators, GroupRequest.class);
         node.register(ShardOffsets.class);
         node.onLead(shard -> {

@@ -44,6 +44,7 @@ public final class Coordinator implements AutoCloseable {
     private final AssignableTopics topics;
     private final TopicMatcher matcher;
     private final GroupExpiry expiry;
+    private final long initialDelayMs;
     private final Map<String, Long> deadlines = new ConcurrentHashMap<>();
     private final Set<Pending<?>> pending = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isTickScheduled = new AtomicBoolean();
@@ -58,7 +59,8 @@ public final class Coordinator implements AutoCloseable {
         void apply(StoredGroup group, Consumer<GroupReply<T>> reply, long nowMs);
     }
 
-    Coordinator(LocalShard shard, PartitionDirectory directory, long retentionMs) {
+    Coordinator(LocalShard shard, PartitionDirectory directory, long retentionMs, long initialDelayMs) {
+        this.initialDelayMs = initialDelayMs;
         this.topics = AssignableTopics.of(directory);
         this.matcher = new TopicMatcher(directory, shard::timeMs);
         this.shard = shard;
@@ -240,7 +242,8 @@ public final class Coordinator implements AutoCloseable {
             StoredGroup group = groups.get(name);
             if (group == null || !group.refresh(decision)) {
                 discard("the group was deleted");
-                group = new StoredGroup(name, decision, topics, shard.memory().newCharge(MemoryUse.SUBSCRIPTIONS));
+                group = new StoredGroup(
+                        name, decision, topics, shard.memory().newCharge(MemoryUse.SUBSCRIPTIONS), initialDelayMs);
                 boolean unused = group.refresh(decision);
                 groups.put(name, group);
             }

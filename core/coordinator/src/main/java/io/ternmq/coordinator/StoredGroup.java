@@ -31,6 +31,7 @@ final class StoredGroup {
     private final String name;
     private final AssignableTopics topics;
     private final Charge memory;
+    private final long initialDelayMs;
 
     /** The members as they were last stored, by id. */
     private Map<String, MemberState> stored = new HashMap<>();
@@ -43,11 +44,12 @@ final class StoredGroup {
     private boolean mayMixProtocols;
     private boolean isRequested;
 
-    StoredGroup(String name, Decision decision, AssignableTopics topics, Charge memory) {
+    StoredGroup(String name, Decision decision, AssignableTopics topics, Charge memory, long initialDelayMs) {
         this.topics = topics;
         StateTable table = decision.state().table();
         this.name = name;
         this.memory = memory;
+        this.initialDelayMs = initialDelayMs;
         this.groupRow = table.get(CoordinatedMembers.GROUP_STATE.key(name));
         this.storedState = Objects.requireNonNullElse(groupRow, GroupState.UNUSED);
         for (StateKey<StoredMember> key : table.keys(StoredMember.TYPE, name)) {
@@ -107,6 +109,9 @@ final class StoredGroup {
             if (machine.members().isEmpty()) {
                 machine = new ClassicGroup(machine.state(), List.of(), nowMs);
             }
+        }
+        if (machine instanceof ClassicGroup classic) {
+            classic.setInitialDelay(initialDelayMs);
         }
         return classicRequests();
     }

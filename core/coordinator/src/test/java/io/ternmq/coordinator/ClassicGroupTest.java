@@ -214,6 +214,30 @@ class ClassicGroupTest {
     }
 
     @Test
+    void theInitialDelayGathersMembersIntoOneGeneration() {
+        group.setInitialDelay(3_000);
+        Member first = new Member("a").step();
+        nowMs = 2_000;
+        new Member("b").step();
+        assertThat(first.isWaiting).isTrue();
+        assertThat(group.deadlineMs()).isEqualTo(5_000);
+
+        nowMs = 5_000;
+        group.expire(nowMs);
+        assertThat(first.joined.members()).hasSize(2);
+        assertThat(first.joined.generation()).isEqualTo(1);
+        assertThat(group.deadlineMs()).isEqualTo(nowMs + SESSION_MS);
+    }
+
+    @Test
+    void theRebalanceTimeoutEndsTheInitialDelay() {
+        group.setInitialDelay(2L * REBALANCE_MS);
+        Member first = new Member("a").step();
+        group.expire(REBALANCE_MS);
+        assertThat(first.joined).isNotNull();
+    }
+
+    @Test
     void aMemberThatOnlySendsHeartbeatsDelaysARebalanceUntilItsTimeout() {
         var busy = new Member(null);
         settle(busy);

@@ -34,6 +34,7 @@ public record NodePlan(
         long electionTimeoutMs,
         long orderLockMs,
         long offsetsRetentionMs,
+        long initialRebalanceDelayMs,
         TransactionLimits kafkaTransactions,
         boolean isExposed,
         TrustedProxies proxyProtocolFrom,
@@ -58,6 +59,7 @@ public record NodePlan(
                 config.get(ServerSetting.CLUSTER_ELECTION_TIMEOUT),
                 config.get(ServerSetting.ORDER_LOCK_TIME),
                 config.get(ServerSetting.KAFKA_OFFSETS_RETENTION),
+                config.get(ServerSetting.KAFKA_INITIAL_REBALANCE_DELAY),
                 new TransactionLimits(
                         config.get(ServerSetting.KAFKA_TRANSACTION_TIMEOUT_MAX),
                         config.get(ServerSetting.KAFKA_TRANSACTIONAL_ID_RETENTION)),

@@ -253,6 +253,12 @@ public final class ServerSetting {
             "7d",
             "Time after which an unused group is deleted with its offsets, if only Kafka consumers have used it.");
 
+    public static final Setting<Long> KAFKA_INITIAL_REBALANCE_DELAY = define(
+            "kafka.initial-rebalance-delay",
+            Quantity.time(0, 300 * SECOND_MS),
+            "0s",
+            "Time that an empty classic group waits for a further member.");
+
     public static final Setting<Long> KAFKA_TRANSACTION_TIMEOUT_MAX = define(
             "kafka.transaction-timeout-max",
             Quantity.time(SECOND_MS, TEN_YEARS_MS),

@@ -70,7 +70,7 @@ public final class NodeServices implements AutoCloseable {
         Messaging.register(node);
         node.register(FindOtherGroups.class, FindConsumedTopics.class);
         PubSub.register(messaging);
-        CoordinatedGroups.register(messaging, plan.offsetsRetentionMs());
+        CoordinatedGroups.register(messaging, plan.offsetsRetentionMs(), plan.initialRebalanceDelayMs());
         CoordinatedTransactions.register(messaging, plan.kafkaTransactions());
         Tunnels.register(node);
         NodeStorage.register(node);

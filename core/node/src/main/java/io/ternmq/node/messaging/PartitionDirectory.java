@@ -3,6 +3,7 @@ package io.ternmq.node.messaging;
 import io.ternmq.node.Caller;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
+import io.ternmq.protocol.attribute.SendRules;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.PartitionMap;
@@ -52,9 +53,14 @@ public final class PartitionDirectory {
     }
 
     public @Nullable TopicPartitions find(UUID id) {
-        String name = id.getLeastSignificantBits() == UNSHARDED
-                ? unshardedName(id)
-                : index().names.get(id);
+        // Each fetch comes here, so the index is rebuilt only for an id that it lacks.
+        Index known = index;
+        String name = known == null ? null : known.names.get(id);
+        if (name == null) {
+            name = id.getLeastSignificantBits() == UNSHARDED
+                    ? unshardedName(id)
+                    : index().names.get(id);
+        }
         TopicPartitions topic = name == null ? null : find(name);
         return topic != null && topic.id().equals(id) ? topic : null;
     }
@@ -79,6 +85,11 @@ public final class PartitionDirectory {
     public boolean isCompacted(String name) {
         Topic topic = router.metadata().catalog().topic(name);
         return topic != null && topic.isCompacted();
+    }
+
+    public SendRules sendRules(String name) {
+        Topic topic = router.metadata().catalog().topic(name);
+        return topic == null ? SendRules.NONE : topic.sendRules();
     }
 
     /** Throws the rejection that growing the topic to the total would get. */

@@ -159,7 +159,7 @@ public final class BatchValidator {
                 }
             }
             if (!faults.isEmpty()) {
-                throw new InvalidBatchException(faults);
+                throw new InvalidBatchException(Reason.MALFORMED, faults);
             }
             if (i < count || record.hasNext()) {
                 throw InvalidBatchException.malformed("record count", count, "that of the batch's records");

@@ -4,11 +4,15 @@ import java.util.List;
 
 /** A record batch that can never be stored. This is a client's mistake, so it has no stack trace. */
 public final class InvalidBatchException extends RuntimeException {
+    /** The most records that a rejection names. */
+    public static final int FAULTS_MAX = 2_048;
+
     private static final long serialVersionUID = 1L;
 
     public enum Reason {
         MALFORMED,
         CHECKSUM,
+        TIMESTAMP,
         TOO_LARGE,
         UNSUPPORTED_FORMAT,
         UNSUPPORTED_COMPRESSION
@@ -26,9 +30,9 @@ public final class InvalidBatchException extends RuntimeException {
         this.faults = List.of();
     }
 
-    InvalidBatchException(List<RecordFault> faults) {
+    InvalidBatchException(Reason reason, List<RecordFault> faults) {
         super("record " + faults.get(0).index() + ": " + faults.get(0).problem(), null, false, false);
-        this.reason = Reason.MALFORMED;
+        this.reason = reason;
         this.faults = List.copyOf(faults);
     }
 

@@ -8,8 +8,11 @@ import io.ternmq.protocol.send.BatchLink;
 import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.protocol.send.ProducerSequence;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A producer's valid record batch for one partition. The broker stores it whole, or asks for its single messages. */
@@ -117,6 +120,30 @@ public final class ProducedBatch implements ProduceRequest {
 
     public BatchSummary summary() {
         return summary;
+    }
+
+    /**
+     * Names the records for which a topic rejects the batch. Returns null if there are none.
+     *
+     * @param timestampProblem returns an error message, or null if the topic accepts the timestamp
+     */
+    public @Nullable InvalidBatchException findRejected(
+            boolean needsKeys, LongFunction<@Nullable String> timestampProblem) {
+        var record = new RecordCursor(BatchCompression.records(batch, summary.recordsBytes()));
+        List<InvalidBatchException.RecordFault> faults = new ArrayList<>();
+        var reason = InvalidBatchException.Reason.MALFORMED;
+        for (int i = 0; i < count() && faults.size() < InvalidBatchException.FAULTS_MAX; i++) {
+            record.next(i);
+            String problem = timestampProblem.apply(batch.getLong(BatchLayout.BASE_TIMESTAMP) + record.timestampDelta);
+            if (needsKeys && record.keyLength < 0) {
+                faults.add(new InvalidBatchException.RecordFault(
+                        i, "key: none (expected: one, since the topic is compacted)"));
+            } else if (problem != null) {
+                faults.add(new InvalidBatchException.RecordFault(i, problem));
+                reason = InvalidBatchException.Reason.TIMESTAMP;
+            }
+        }
+        return faults.isEmpty() ? null : new InvalidBatchException(reason, faults);
     }
 
     public byte[] copyOfBytes() {

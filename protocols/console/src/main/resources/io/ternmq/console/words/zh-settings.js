@@ -69,6 +69,7 @@ export default {
   'kafka.certificate-login': '未使用 SASL 的 Kafka 客户端是否以其证书通用名称（CN）对应的用户登录。设置了 tls.client-authorities 时生效。',
   'kafka.partitions': 'Kafka 客户端创建 Topic 而未指定分区数时使用的分区数。',
   'kafka.offsets-retention': '仅被 Kafka 消费者使用过的消费组，闲置超过此时间后连同其位点一起删除。',
+  'kafka.initial-rebalance-delay': '空的 classic 消费组在首次重平衡前等待更多成员加入的时间。',
   'kafka.transaction-timeout-max': 'Kafka 生产者可设置的 transaction.timeout.ms 的上限。',
   'kafka.transactional-id-retention': 'Kafka 生产者的 transactional.id 闲置超过此时间后过期。',
   'external.grpc-port': '为 gRPC 客户端提供所有分片的端口。',

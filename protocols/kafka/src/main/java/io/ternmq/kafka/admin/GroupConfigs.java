@@ -21,8 +21,15 @@ public final class GroupConfigs implements ConfigResource {
     private static final byte TYPE = 32;
     private static final String DELIVERY_LIMIT = "share.delivery.count.limit";
     private static final int DELIVERY_LIMIT_DEFAULT = 17;
+    private static final String ISOLATION = "share.isolation.level";
+
+    /** The only level, because a group's leases are shared with the consumers of other protocols. */
+    private static final String READ_COMMITTED = "read_committed";
+
     private static final List<String> ATTRIBUTES = List.of(ShareGroupAttributes.START, ShareGroupAttributes.LEASE_MS);
     private static final Map<String, String> DEFAULTS = new TreeMap<>(Map.of(
+            ISOLATION,
+            READ_COMMITTED,
             ShareGroupAttributes.START,
             ShareGroupAttributes.START_DEFAULT,
             ShareGroupAttributes.LEASE_MS,
@@ -84,7 +91,10 @@ public final class GroupConfigs implements ConfigResource {
         if (name.equals(DELIVERY_LIMIT) && !value.matches("[1-9][0-9]{0,8}")) {
             throw AdminRejection.invalidConfig(name, value, "1..999999999");
         }
-        String problem = name.equals(DELIVERY_LIMIT) ? null : ShareGroupAttributes.problem(name, value);
+        if (name.equals(ISOLATION) && !value.equals(READ_COMMITTED)) {
+            throw AdminRejection.invalidConfig(name, value, READ_COMMITTED);
+        }
+        String problem = ATTRIBUTES.contains(name) ? ShareGroupAttributes.problem(name, value) : null;
         if (problem != null) {
             throw new AdminRejection(KafkaError.INVALID_CONFIG, problem);
         }

@@ -5,14 +5,16 @@ import io.ternmq.kafka.codec.Api;
 import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.codec.NullSince;
 import io.ternmq.kafka.codec.Since;
+import io.ternmq.kafka.codec.Until;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Reads partitions by offset. */
 public interface FetchApi {
 
-    Api<Request, Response> API = new Api<>(1, "Fetch", 4, 12, 12, Request.class, Response.class);
+    Api<Request, Response> API = new Api<>(1, "Fetch", 4, 13, 12, Request.class, Response.class);
 
     record Request(
             int replicaId,
@@ -26,7 +28,11 @@ public interface FetchApi {
             @Since(7) List<ForgottenTopic> forgottenTopicsData,
             @Since(11) String rackId) {}
 
-    record WantedTopic(String topic, List<WantedPartition> partitions) {}
+    record WantedTopic(@Until(12) String topic, @Since(13) UUID topicId, List<WantedPartition> partitions) {
+        public WantedTopic(String topic, List<WantedPartition> partitions) {
+            this(topic, new UUID(0, 0), partitions);
+        }
+    }
 
     record WantedPartition(
             int partition,
@@ -36,7 +42,8 @@ public interface FetchApi {
             @Since(5) @Absent(-1) long logStartOffset,
             int partitionMaxBytes) {}
 
-    record ForgottenTopic(String topic, List<Integer> partitions) {}
+    record ForgottenTopic(
+            @Until(12) String topic, @Since(13) UUID topicId, List<Integer> partitions) {}
 
     record Response(
             int throttleTimeMs,
@@ -44,7 +51,7 @@ public interface FetchApi {
             @Since(7) int sessionId,
             List<TopicData> responses) {}
 
-    record TopicData(String topic, List<PartitionData> partitions) {}
+    record TopicData(@Until(12) String topic, @Since(13) UUID topicId, List<PartitionData> partitions) {}
 
     record PartitionData(
             int partitionIndex,

@@ -38,6 +38,9 @@ final class PendingFetch {
     /** The greatest {@code fetch.min.bytes} that is honoured. */
     private static final int WAITED_BYTES_MAX = 512 << 10;
 
+    /** The first version of Fetch that names topics by their ids. */
+    private static final int TOPIC_ID_VERSION = 13;
+
     private final Messaging messaging;
     private final KafkaTopics topics;
     private final Request request;
@@ -87,13 +90,16 @@ final class PendingFetch {
 
     void start() {
         boolean hasErrors = false;
+        boolean isById = exchange.version() >= TOPIC_ID_VERSION;
         for (WantedTopic wanted : request.topics()) {
-            TopicPartitions topic = topics.find(wanted.topic());
+            TopicPartitions topic = isById ? topics.directory().find(wanted.topicId()) : topics.find(wanted.topic());
             List<PartitionData> partitions = new ArrayList<>();
-            responses.add(new TopicData(wanted.topic(), partitions));
+            responses.add(new TopicData(wanted.topic(), wanted.topicId(), partitions));
             for (WantedPartition partition : wanted.partitions()) {
                 int number = partition.partition();
-                KafkaError error = topics.check(client, wanted.topic(), topic, number);
+                KafkaError error = isById && topic == null
+                        ? KafkaError.UNKNOWN_TOPIC_ID
+                        : topics.check(client, wanted.topic(), topic, number);
                 hasErrors |= error != KafkaError.NONE;
                 if (topic != null
                         && error == KafkaError.NONE

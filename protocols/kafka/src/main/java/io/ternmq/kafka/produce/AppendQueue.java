@@ -231,6 +231,6 @@ final class AppendQueue {
             fenced.putIfAbsent(queued.partition, failure);
             client.closeAfterResponses("later records must not overtake rejected ones: " + failure.detail());
         }
-        queued.batch.fail(failure);
+        appender.fail(queued.batch, failure);
     }
 }

@@ -53,6 +53,7 @@ record ArrivedBatch(
     void fail(InvalidBatchException invalid) {
         KafkaError error = switch (invalid.reason()) {
             case MALFORMED -> KafkaError.INVALID_RECORD;
+            case TIMESTAMP -> KafkaError.INVALID_TIMESTAMP;
             case CHECKSUM -> KafkaError.CORRUPT_MESSAGE;
             case TOO_LARGE -> KafkaError.MESSAGE_TOO_LARGE;
             case UNSUPPORTED_FORMAT -> KafkaError.UNSUPPORTED_FOR_MESSAGE_FORMAT;

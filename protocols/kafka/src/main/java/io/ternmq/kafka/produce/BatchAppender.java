@@ -3,6 +3,7 @@ package io.ternmq.kafka.produce;
 import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.TopicPartitions;
+import io.ternmq.protocol.attribute.SendRules;
 import io.ternmq.protocol.batch.BatchValidator;
 import io.ternmq.protocol.batch.InvalidBatchException;
 import io.ternmq.protocol.batch.ProducedBatch;
@@ -71,6 +72,25 @@ final class BatchAppender {
                                 release(bytes);
                                 callback.onRejected(failure);
                             }));
+        }
+    }
+
+    /** Fails a valid batch, and names the records that caused it, so that the producer can send the others again. */
+    void fail(ArrivedBatch pending, RejectedException failure) {
+        InvalidBatchException invalid = null;
+        if (failure.errorCode() == ErrorCode.BAD_MESSAGE || failure.errorCode() == ErrorCode.KEY_MISSING) {
+            String topic = pending.topic().name();
+            SendRules rules = messaging.topics().sendRules(topic);
+            long nowMs = messaging.node().timeMs();
+            invalid = decode(pending)
+                    .findRejected(
+                            messaging.topics().isCompacted(topic),
+                            timestampMs -> rules.timestampProblem(timestampMs, nowMs));
+        }
+        if (invalid == null) {
+            pending.fail(failure);
+        } else {
+            pending.fail(invalid);
         }
     }
 

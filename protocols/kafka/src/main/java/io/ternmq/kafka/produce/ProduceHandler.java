@@ -16,12 +16,14 @@ import io.ternmq.kafka.connection.PartialResults;
 import io.ternmq.kafka.metadata.KafkaTopics;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.TopicPartitions;
+import io.ternmq.protocol.batch.InvalidBatchException;
 import io.ternmq.protocol.batch.ProducedBatch;
 import io.ternmq.protocol.send.ProducerSequence;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,7 @@ public final class ProduceHandler implements ApiHandler<Request, Response> {
                 AppendQueue.class, () -> new AppendQueue(client, appender, transactions, messaging.node()::timeMs));
         RejectedBatches rejected = client.attachment(RejectedBatches.class, RejectedBatches::new);
         List<TopicResponse> responses = new ArrayList<>();
+        var recordErrorsLeft = new AtomicInteger(InvalidBatchException.FAULTS_MAX);
         for (TopicData data : request.topicData()) {
             TopicPartitions topic = topics.find(data.name());
             List<PartitionResponse> partitions = new ArrayList<>();
@@ -58,7 +61,8 @@ public final class ProduceHandler implements ApiHandler<Request, Response> {
                 ByteBuffer records = Objects.requireNonNullElseGet(partition.records(), () -> ByteBuffer.allocate(0));
                 ProducerSequence sequence = ProducedBatch.sequenceOf(records);
                 boolean isRetry = sequence != null && rejected.onArrival(data.name(), index, sequence);
-                Consumer<PartitionResponse> result = results.reserve(partitions);
+                Consumer<PartitionResponse> slot = results.reserve(partitions);
+                Consumer<PartitionResponse> result = response -> slot.accept(limited(response, recordErrorsLeft));
                 if (sequence != null) {
                     result = result.andThen(
                             response -> rejected.onResult(data.name(), index, sequence, response.errorCode()));
@@ -74,6 +78,21 @@ public final class ProduceHandler implements ApiHandler<Request, Response> {
         }
         results.whenComplete(() -> respond(exchange, request.acks(), responses));
         queue.advance();
+    }
+
+    /** Bounds the record errors of a request, which can be far larger than its compressed records. */
+    private static PartitionResponse limited(PartitionResponse response, AtomicInteger errorsLeft) {
+        int count = response.recordErrors().size();
+        return count <= 1 || errorsLeft.addAndGet(-count) >= 0
+                ? response
+                : new PartitionResponse(
+                        response.index(),
+                        response.errorCode(),
+                        response.baseOffset(),
+                        response.logAppendTimeMs(),
+                        response.logStartOffset(),
+                        List.of(response.recordErrors().get(0)),
+                        response.errorMessage());
     }
 
     private static void enqueue(KafkaExchange<?> exchange, @Nullable String id, ArrivedBatch batch, AppendQueue queue) {
