@@ -25,7 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 class MirrorMakerTest {
     private static final Path PAGE = Path.of("..", "..", "..", "docs", "migrating-from-kafka.md");
     private static final String TOPIC = "shop.orders";
-    private static final String GROUP = "shop.billing";
+    private static final String GROUP = "connect-warehouse";
+    private static final String LARGE = "large.replica";
+    private static final String QUIET = "quiet";
+    private static final String TABLE = "table";
     private static final int PARTITIONS = 3;
     private static final int RECORDS = 60;
     private static final int FIRST = 10;
@@ -37,6 +40,7 @@ class MirrorMakerTest {
                 Admin admin = target.admin()) {
             var source = new KafkaClients(kafka.address());
             fill(source);
+            fillUnusual(source);
             String settings = Pattern.compile("(?s)```properties\\n(.*?)```")
                     .matcher(Files.readString(PAGE))
                     .results()
@@ -59,9 +63,33 @@ class MirrorMakerTest {
                                         .values())
                                 .hasSize(PARTITIONS)
                                 .allMatch(committed -> committed.offset() == RECORDS - FIRST));
+                Waiting.soon().untilAsserted(() -> {
+                    assertThat(target.readAll(LARGE)).hasSize(1);
+                    assertThat(target.readAll(TABLE))
+                            .extracting(ConsumerRecord::value)
+                            .endsWith("last");
+                });
             } finally {
                 mirror.destroyForcibly().onExit().join();
             }
+            assertThat(verify(1, file.toString()))
+                    .contains("message.timestamp.type of " + LARGE, GROUP + " in quiet-0: none");
+            assertThat(verify(0, file.toString(), "--complete")).contains("to LogAppendTime");
+            assertThat(verify(0, file.toString())).contains("4 topics, 153 records, 2 groups: 0 differences");
+            assertThat(admin.listConsumerGroupOffsets("lagging")
+                            .partitionsToOffsetAndMetadata()
+                            .get()
+                            .values())
+                    .extracting(OffsetAndMetadata::offset)
+                    .containsExactly(7L);
+            try (var producer = source.producer()) {
+                for (String topic : List.of(QUIET, TABLE)) {
+                    producer.send(new ProducerRecord<>(topic, "a", "not copied"))
+                            .get();
+                }
+            }
+            assertThat(verify(1, file.toString(), "--complete"))
+                    .contains("quiet-0: TernMQ lacks", "table-0: TernMQ lacks");
 
             assertThat(describe(target.readAll(TOPIC)))
                     .containsExactlyInAnyOrderElementsOf(describe(source.readAll(TOPIC)));
@@ -82,6 +110,49 @@ class MirrorMakerTest {
                         .extracting(ConsumerRecord::value)
                         .containsExactly("after the move");
             }
+        }
+    }
+
+    private static String verify(int status, String... arguments) throws Exception {
+        String program =
+                PAGE.resolveSibling("../deploy/kafka/VerifyMigration.java").toString();
+        ProgramRun run = ProgramRun.of(ClientProcesses.java(ClientProcesses.CLASS_PATH, program, List.of(arguments)));
+        assertThat(run.status()).as(run.output()).isEqualTo(status);
+        return run.output();
+    }
+
+    /** Adds what MirrorMaker's defaults leave behind, an aborted record, and a compacted topic. */
+    private static void fillUnusual(KafkaClients source) throws Exception {
+        try (Admin admin = source.admin();
+                var producer = source.producer("max.request.size", "3000000", "transactional.id", "filler")) {
+            admin.createTopics(List.of(
+                            new NewTopic(QUIET, 1, (short) 1),
+                            new NewTopic(TABLE, 1, (short) 1).configs(Map.of("cleanup.policy", "compact")),
+                            new NewTopic(LARGE, 1, (short) 1)
+                                    .configs(Map.of(
+                                            "max.message.bytes",
+                                            "3000000",
+                                            "message.timestamp.type",
+                                            "LogAppendTime"))))
+                    .all()
+                    .get();
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>(LARGE, "aborted")).get();
+            producer.abortTransaction();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>(LARGE, "x".repeat(1_500_000))).get();
+            producer.send(new ProducerRecord<>(TABLE, "a", "first")).get();
+            producer.send(new ProducerRecord<>(TABLE, "b", null)).get();
+            producer.send(new ProducerRecord<>(TABLE, "a", "last")).get();
+            producer.commitTransaction();
+            admin.alterConsumerGroupOffsets(GROUP, Map.of(new TopicPartition(QUIET, 0), new OffsetAndMetadata(0)))
+                    .all()
+                    .get();
+            admin.alterConsumerGroupOffsets(
+                            "lagging", Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(FIRST + 7)))
+                    .all()
+                    .get();
         }
     }
 
