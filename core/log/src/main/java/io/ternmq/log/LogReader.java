@@ -103,7 +103,7 @@ public final class LogReader {
 
     /**
      * Passes the log entry that contains a position to the visitor, which must verify the records that it uses. Does
-     * nothing if the entry is deleted or corrupt. For a {@link MarkerSink}, which passes the scratch of its read.
+     * nothing if the entry is deleted or corrupt. A {@link MarkerSink} may pass the scratch of its read.
      */
     public void visitEntry(long position, ReadScratch scratch, Consumer<EntryView> visitor) {
         ReadScratch nested = scratch.nested();

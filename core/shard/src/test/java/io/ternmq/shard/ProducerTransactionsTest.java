@@ -298,6 +298,19 @@ class ProducerTransactionsTest {
     }
 
     @Test
+    void abortedMessagesAndMarkersAtTheEndExpire() {
+        shard.ask(ShardFixture.put(TOPIC, 1, Map.of("retention.time", "2h")));
+        var aborted = new Transaction(1);
+        aborted.send("x", "y");
+        aborted.end(false);
+        shard.run(HOUR_MS);
+        assertThat(readUncommitted()).containsExactly("x", "y");
+
+        shard.run(2 * HOUR_MS);
+        assertThat(readUncommitted()).isEmpty();
+    }
+
+    @Test
     void abortedRangesBeyondTheLimitStayHidden() {
         int count = ProducerTransactions.ABORTED_RANGES_MAX + 100;
         var aborted = new Transaction(1);

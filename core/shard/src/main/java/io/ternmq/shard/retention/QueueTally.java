@@ -18,6 +18,7 @@ final class QueueTally {
 
     private final int queueNo;
     private final AgeSearch ages;
+    private final ExpiredMarkers markers;
     private long first;
     private long end;
     private long logBytes;
@@ -32,6 +33,7 @@ final class QueueTally {
     QueueTally(int queueNo) {
         this.queueNo = queueNo;
         this.ages = new AgeSearch(queueNo);
+        this.markers = new ExpiredMarkers(queueNo);
     }
 
     /** Returns the first offset that is to be retained. */
@@ -150,8 +152,9 @@ final class QueueTally {
         return sum;
     }
 
-    /** Returns the offset after the last counted message that has expired. */
+    /** Returns the offset after the last counted message or marker that has expired. */
     long expiredEnd(LongPredicate isExpired, Source source) {
-        return ages.oldEnd(first, end, isExpired, source.log().reader(), source.scratch());
+        long offset = ages.oldEnd(first, end, isExpired, source.log().reader(), source.scratch());
+        return offset < end ? Math.min(end, markers.skip(offset, isExpired, source)) : offset;
     }
 }

@@ -51,6 +51,7 @@ class SameHistoriesTest {
 
     private final List<RandomHistory> onKafka = new ArrayList<>();
     private final List<RandomHistory> onTern = new ArrayList<>();
+    private boolean isWritten;
     private RealKafka kafka;
     private ServerProcess tern;
 
@@ -95,6 +96,7 @@ class SameHistoriesTest {
     }
 
     private void write(long seed) throws Exception {
+        isWritten = false;
         closeHistories();
         for (RandomHistory.Aging aging : RandomHistory.Aging.values()) {
             onKafka.add(new RandomHistory(new KafkaClients(kafka.address()), aging, seed));
@@ -116,9 +118,11 @@ class SameHistoriesTest {
             history.writeNewerPart();
         }
         onTern.forEach(System.out::println);
+        isWritten = true;
     }
 
     private void compare(Client client, String isolation, String group) throws Exception {
+        assertThat(isWritten).as("the histories are complete").isTrue();
         List<String> lastRecords = new ArrayList<>();
         for (RandomHistory history : onKafka) {
             var records = new KafkaClients(kafka.address()).readAll(history.topic(), isolation);
