@@ -186,7 +186,8 @@ class SameHistoriesTest {
                 "committed", history.committedOffset(group)));
         output.substring(0, output.lastIndexOf('\n') + 1).lines().forEach(line -> {
             if (line.startsWith("read " + history.topic() + " ")) {
-                view.add(line);
+                // A marker's value is the epoch of its server's coordinator.
+                view.add(line.replaceFirst("( 0000000[01]) \\w+$", "$1 marker"));
             } else if (line.startsWith("view " + history.topic() + " ")) {
                 String[] words = line.split(" ", -1);
                 offsets.put(words[2], words[3]);
