@@ -188,7 +188,8 @@ public final class CommitLog implements AutoCloseable {
             checkpoints = new Checkpoints(directory);
             checkpointProducer = new CheckpointProducer(indexes, state);
             retention = new Retention(files, checkpoints, settings.retention(), entryLocator);
-            deferredDeletion = new DeferredDeletion(files, checkpoints, state, directory, settings.reserveBytes());
+            deferredDeletion =
+                    new DeferredDeletion(files, checkpoints, state, directory, diskSpaceGuard::reservedBytes);
             backgroundFsync = new BackgroundFsync(flusher);
             scrubber = new Scrubber(files, flusher, corruptionTracker, settings.scrubBytesPerSecond());
             checkpointWriter = new CheckpointWriter(checkpointProducer, checkpoints, indexes, flusher, listener);
@@ -380,7 +381,7 @@ public final class CommitLog implements AutoCloseable {
         return position;
     }
 
-    /** Like {@link #appendMoved}, for a batch that is {@linkplain QueueIndex#isBatchWhole whole}. */
+    /** Like {@link #appendMoved}, for a batch. The same command must remove its blanks again. */
     public long appendMovedBatch(MessageRecord batch, int queueNo, BatchSummary summary, List<BatchRow.Alias> aliases) {
         checkLimits(
                 limits.messageProblem(batch.length(), 0),
@@ -613,6 +614,26 @@ public final class CommitLog implements AutoCloseable {
      */
     public boolean hasSpace(long bytes, boolean mayUseReserve) {
         return diskSpaceGuard.fits(bytes + entries.pendingBytes() + EntryLayout.HEADER_BYTES, mayUseReserve);
+    }
+
+    /** Returns whether clients could still write this much. Unlike {@link #hasSpace}, it never reports a full disk. */
+    public boolean hasHeadroom(long bytes) {
+        return diskSpaceGuard.hasHeadroom(bytes + entries.pendingBytes());
+    }
+
+    /** Returns whether sends are rejected for lack of space. Thread-safe. */
+    public boolean isDiskFull() {
+        return diskSpaceGuard.rejectsSends(diskSpace().usableBytes());
+    }
+
+    /** Returns the free space below which sends are rejected. Thread-safe. */
+    public long reservedBytes() {
+        return diskSpaceGuard.reservedBytes();
+    }
+
+    /** Returns the size of the trimmed segments that are still kept on the disk. Thread-safe. */
+    public long trimmedBytes() {
+        return Math.max(0, bounds.startPosition() - files.startPosition());
     }
 
     public String storageName() {

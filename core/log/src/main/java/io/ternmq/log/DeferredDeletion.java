@@ -8,6 +8,7 @@ import io.ternmq.log.storage.LogDirectory;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Decides when the files of trimmed segments are deleted. Their messages are already invisible, but as long as the
@@ -32,12 +33,16 @@ final class DeferredDeletion {
     private final Checkpoints checkpoints;
     private final LogState state;
     private final LogDirectory directory;
-    private final long reserveBytes;
+    private final LongSupplier reserveBytes;
     private long keptPosition;
     private long checkedMs;
 
     DeferredDeletion(
-            SegmentFiles files, Checkpoints checkpoints, LogState state, LogDirectory directory, long reserveBytes) {
+            SegmentFiles files,
+            Checkpoints checkpoints,
+            LogState state,
+            LogDirectory directory,
+            LongSupplier reserveBytes) {
         this.files = files;
         this.checkpoints = checkpoints;
         this.state = state;
@@ -83,7 +88,7 @@ final class DeferredDeletion {
                 Math.max(FREE_BYTES_MIN, FREE_SEGMENTS_MIN * (long) files.segmentBytes()),
                 disk.totalBytes() / FREE_DISK_DIVISOR);
         long missingBytes = Math.max(
-                freeBytes - Math.max(0, disk.usableBytes() - reserveBytes),
+                freeBytes - Math.max(0, disk.usableBytes() - reserveBytes.getAsLong()),
                 files.writtenPosition() - files.startPosition() - policy.bytesMax());
         for (Segment segment : files.all()) {
             if (segment.begin() - files.startPosition() >= missingBytes) {

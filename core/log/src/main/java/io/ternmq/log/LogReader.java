@@ -13,6 +13,7 @@ import io.ternmq.log.index.IndexedSize;
 import io.ternmq.log.segment.PublishedBounds;
 import io.ternmq.log.segment.Segment;
 import io.ternmq.log.segment.SegmentFiles;
+import io.ternmq.protocol.batch.ThinnedBatch;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.RecordSink;
@@ -590,7 +591,9 @@ public final class LogReader {
     private boolean deliver(ReadScratch scratch, int number, RecordSink sink) {
         MessageRecord record = scratch.entry().message();
         if (record != null && scratch.entry().row().batch() != null) {
-            int taken = sink.takesBatches() ? sink.acceptBatch(record, record.queueOffset() + number, 1) : 0;
+            int taken = sink.takesBatches() && ThinnedBatch.blankCount(record.flag()) == 0
+                    ? sink.acceptBatch(record, record.queueOffset() + number, 1)
+                    : 0;
             if (taken != 0) {
                 return taken > 0;
             }
@@ -659,32 +662,37 @@ public final class LogReader {
         boolean indexed = indexes.queues().copy(queueNo, offset, 1, entries) == 1
                 && entries.firstOffset() == offset
                 && entries.size(0) >= MessageRecordLayout.RECORD_BYTES_MIN;
-        if (!indexed) {
-            return -1;
-        }
-        @Nullable Segment segment = files.acquire(entries.position(0));
-        if (segment == null) {
-            return -1;
-        }
-        try {
-            boolean isRead = IndexedSize.isDelta(entries.indexedSize(0))
-                    ? probe(segment, entries.position(0), scratch) == Probe.DELTA
-                    : segment.file().read(scratch.cleared(TIME_BYTES), entries.recordPosition(0) - segment.begin())
-                            == TIME_BYTES;
-            return isRead ? storeTimeMs(scratch.view(), entries.recordPosition(0)) : -1;
-        } catch (IOException e) {
-            return -1;
-        } finally {
-            segment.release();
-        }
-    }
-
-    private static long storeTimeMs(DirectBuffer record, long position) {
-        if (record.getLong(MessageRecordLayout.PHYSICAL_OFFSET, BIG_ENDIAN) != position) {
+        DirectBuffer record = indexed ? readHeader(entries, 0, scratch) : null;
+        if (record == null) {
             return -1;
         }
         int sysFlag = record.getInt(MessageRecordLayout.SYS_FLAG, BIG_ENDIAN);
         return record.getLong(MessageRecordLayout.storeTimestamp(sysFlag), BIG_ENDIAN);
+    }
+
+    /**
+     * Reads the fields of a message's record, or of its batch, up to the store time. No checksum is verified.
+     *
+     * @return null if they cannot be read; valid until the next use of the scratch
+     */
+    public @Nullable DirectBuffer readHeader(IndexEntries entries, int i, ReadScratch scratch) {
+        long position = entries.recordPosition(i);
+        Segment segment = files.acquire(position);
+        if (segment == null) {
+            return null;
+        }
+        try {
+            boolean isRead = IndexedSize.isDelta(entries.indexedSize(i))
+                    ? probe(segment, position, scratch) == Probe.DELTA
+                    : segment.file().read(scratch.cleared(TIME_BYTES), position - segment.begin()) == TIME_BYTES;
+            return isRead && scratch.view().getLong(MessageRecordLayout.PHYSICAL_OFFSET, BIG_ENDIAN) == position
+                    ? scratch.view()
+                    : null;
+        } catch (IOException e) {
+            return null;
+        } finally {
+            segment.release();
+        }
     }
 
     /** Returns the position after the last readable record. It never decreases. */

@@ -106,7 +106,8 @@ final class ReplayedState implements LogState, StateEffects {
 
     @Override
     public long firstAborted(int queueNo) {
-        return attachedLog().queues().firstAborted(queueNo);
+        // A follower can apply a trim before the moves that precede it, and those may be of aborted messages.
+        return attachedLog().movesSettled() ? attachedLog().queues().firstAborted(queueNo) : 0;
     }
 
     @Override

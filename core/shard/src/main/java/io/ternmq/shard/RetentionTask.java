@@ -10,6 +10,8 @@ import io.ternmq.shard.compaction.LogCleaner;
 import io.ternmq.shard.copy.Relocator;
 import io.ternmq.shard.delay.DelayedDelivery;
 import io.ternmq.shard.record.LogTrimmed;
+import io.ternmq.shard.retention.DiskPressure;
+import io.ternmq.shard.retention.Erasure;
 import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.retention.Expiry;
 import io.ternmq.shard.retention.HeldTopics;
@@ -21,7 +23,9 @@ import io.ternmq.shard.timer.TimedDelivery;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Enforces retention by advancing the start of the log, without losing data that is still needed.
@@ -30,7 +34,7 @@ import java.util.function.LongFunction;
  * takes at most two hours. Timers, pending half messages and the latest message per key of compacted topics are first
  * copied to the end of the log, in small steps. Old data is deleted only after all copies are durable.
  *
- * <p>An open transaction keeps the log from its first message on.
+ * <p>An open transaction that would hold back the log activates retention per topic, which moves its messages.
  *
  * <p>With retention per topic, {@link Expiry} deletes messages and {@link LogPace} chooses the segments. Shard thread
  * only.
@@ -48,6 +52,9 @@ final class RetentionTask {
      */
     private static final long RECORD_BYTES = 1_024;
 
+    /** The most that one step copies to keep up with clients. */
+    private static final long STEP_BYTES_MAX = 4 << 20;
+
     private static final long NONE = -1;
 
     private final CommitLog log;
@@ -61,12 +68,14 @@ final class RetentionTask {
     private final ExpiredCounts expired;
     private final Expiry expiry;
     private final LogPace pace;
+    private final DiskPressure pressure;
     private final LogCleaner cleaner;
     private boolean isPerTopic;
     private long plannedVersion;
     private LogSettings.RetentionPolicy plannedPolicy;
     private int commandCount;
     private long copiedBytes;
+    private long stepEnd;
     private boolean paused;
     private boolean failed;
     private long reportedPosition = NONE;
@@ -88,6 +97,7 @@ final class RetentionTask {
             Compaction compaction,
             List<Relocator> relocators,
             ShardListener listener,
+            IntSupplier shardCount,
             long nowMs) {
         this.log = log;
         this.state = state;
@@ -99,8 +109,13 @@ final class RetentionTask {
         this.listener = listener;
         this.expired = new ExpiredCounts(log.queues());
         this.expiry = new Expiry(log, state, settings.segmentBytes(), clockJumps::agesAt, expired, compaction);
-        this.pace = new LogPace(log, state, settings, expiry, compaction, delayed, timed);
-        this.cleaner = new LogCleaner(log, state, clockJumps::agesAt, expiry::recount);
+        this.pressure = new DiskPressure(log, settings, shardCount, nowMs);
+        var erasure = new Erasure(log, state);
+        this.pace = new LogPace(log, state, settings, pressure, erasure, expiry, compaction, delayed, timed);
+        this.cleaner = new LogCleaner(log, state, clockJumps::agesAt, (topic, queueId) -> {
+            expiry.recount(topic, queueId);
+            erasure.onRemoval(topic);
+        });
         log.addBackgroundWork(expiry::survey);
         log.addBackgroundWork(cleaner::work);
         this.plannedPolicy = log.retention();
@@ -130,6 +145,11 @@ final class RetentionTask {
         return expired.snapshot();
     }
 
+    /** Thread-safe. */
+    long deadBytes() {
+        return pace.deadBytes();
+    }
+
     /** Returns when the next step is due, in epoch milliseconds. */
     long nextMs() {
         return Math.min(Math.min(nextMs, cleaner.nextMs()), expiry.nextMs());
@@ -137,6 +157,9 @@ final class RetentionTask {
 
     /** Submits commands for the steps that are due, and returns their count. */
     int decide(long nowMs, Consumer<Command> executor) {
+        if (pressure.observe(nowMs) && isPerTopic) {
+            expiry.surveyNow();
+        }
         if (nowMs < nextMs && nowMs < cleaner.nextMs() && !expiry.isDue(nowMs)) {
             return 0;
         }
@@ -189,7 +212,7 @@ final class RetentionTask {
 
     private void choose(long nowMs, Consumer<Command> executor) {
         if (!isPerTopic) {
-            nextMs = chooseTarget(nowMs) ? nowMs : nowMs + INTERVAL_MS;
+            nextMs = chooseTarget(nowMs, executor) ? nowMs : nowMs + INTERVAL_MS;
             return;
         }
         long position = pace.choose(nowMs, executor);
@@ -200,14 +223,20 @@ final class RetentionTask {
             target = position;
             clearedPosition = NONE;
             copiedBytes = 0;
+            stepEnd = log.endPosition();
         }
     }
 
-    private boolean chooseTarget(long nowMs) {
-        long needed = Math.min(
-                delayed.firstWaitingPosition(), state.producerTransactions().heldPosition());
-        long wanted = log.retentionPosition(timeMs -> clockJumps.ageMs(timeMs, nowMs), needed);
+    private boolean chooseTarget(long nowMs, Consumer<Command> executor) {
+        LongUnaryOperator ageMs = timeMs -> clockJumps.ageMs(timeMs, nowMs);
+        long expiredEnd = log.retentionPosition(ageMs, delayed.firstWaitingPosition());
+        long wanted = log.retentionPosition(
+                ageMs, Math.min(expiredEnd, state.producerTransactions().heldPosition()));
         if (wanted <= log.startPosition()) {
+            if (expiredEnd > wanted && log.hasSpace(Decision.RECORDS_BYTES, true)) {
+                executor.accept(new InternalCommand(Expiry::activate));
+                expiry.surveyNow();
+            }
             return false;
         }
         long position = compaction.scannedPosition(log.startPosition(), wanted);
@@ -233,6 +262,9 @@ final class RetentionTask {
             long before = log.endPosition();
             for (Relocator relocator : relocators) {
                 if (!relocator.relocate(target, command -> executeCopy(command, executor))) {
+                    if (relocator.equals(compaction)) {
+                        keepUp(before, executor);
+                    }
                     reportIfBlocked();
                     nextMs = nowMs
                             + (failed
@@ -266,6 +298,17 @@ final class RetentionTask {
         return 1;
     }
 
+    /** On a disk that is short of space, copies twice as much as clients have written since the last step. */
+    private void keepUp(long stepPosition, Consumer<Command> executor) {
+        long wantedEnd = stepPosition + (pace.isUrgent() ? Math.min(STEP_BYTES_MAX, 2 * (stepPosition - stepEnd)) : 0);
+        stepEnd = stepPosition;
+        while (log.endPosition() > stepEnd && log.endPosition() < wantedEnd) {
+            stepEnd = log.endPosition();
+            boolean unused = compaction.relocate(target, command -> executeCopy(command, executor));
+        }
+        stepEnd = log.endPosition();
+    }
+
     private void reportIfBlocked() {
         if (compaction.blockedPosition() != reportedPosition) {
             reportedPosition = compaction.blockedPosition();
@@ -277,6 +320,7 @@ final class RetentionTask {
         long before = log.endPosition();
         executor.accept(command);
         copiedBytes += log.endPosition() - before;
+        pressure.onCopied(log.endPosition() - before);
         failed |= command.isRejected();
     }
 }

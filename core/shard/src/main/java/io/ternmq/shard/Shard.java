@@ -397,6 +397,15 @@ public final class Shard implements AutoCloseable {
         return log.diskSpace();
     }
 
+    /** Returns whether the disk is full, and what can be freed. Thread-safe. */
+    public ShardSpace space() {
+        return new ShardSpace(
+                log.isDiskFull(),
+                log.diskSpace().usableBytes(),
+                log.reservedBytes(),
+                loop.deadBytes() + log.trimmedBytes());
+    }
+
     /** Pins the committed log for a backup. Callable from any broker thread. */
     public LogPin pinLog() throws IOException {
         return log.pin();

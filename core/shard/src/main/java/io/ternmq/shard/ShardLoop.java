@@ -159,7 +159,17 @@ final class ShardLoop {
         log.addBackgroundWork(compaction::scan);
         List<Relocator> relocators = List.of(timed, transactions.relocator(), compaction);
         this.retentionTask = new RetentionTask(
-                settings.log(), log, state, clockJumps, delayed, timed, compaction, relocators, listener, nowMs);
+                settings.log(),
+                log,
+                state,
+                clockJumps,
+                delayed,
+                timed,
+                compaction,
+                relocators,
+                listener,
+                opened.memory().budget()::shardCount,
+                nowMs);
         this.housekeeping = new Housekeeping(
                 settings,
                 log,
@@ -342,6 +352,10 @@ final class ShardLoop {
     /** Thread-safe. */
     Map<ExpiredCounts.Pair, Long> expired() {
         return retentionTask.expired();
+    }
+
+    long deadBytes() {
+        return retentionTask.deadBytes();
     }
 
     void setHolds(LongFunction<HeldTopics> holds) {

@@ -273,7 +273,7 @@ class ProducerTransactionsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void retentionWaitsForAnOpenTransaction(boolean isKeptForever) {
+    void retentionMovesAnOpenTransaction(boolean isKeptForever) {
         shard.ask(ShardFixture.put(TOPIC, 1, isKeptForever ? Map.of("retention.time", "forever") : Map.of()));
         shard.topic("filler", 1);
         var committed = new Transaction(1);
@@ -287,9 +287,16 @@ class ProducerTransactionsTest {
         }
         shard.run(400 * HOUR_MS);
         assertThat(readUncommitted()).containsExactly("a", "b", "x", "y", "c");
+        assertThat(shard.log().startPosition()).isGreaterThan(3 << 20);
+        assertThat(shard.read(TOPIC)).isEmpty();
 
         committed.end(true);
         aborted.end(false);
+        assertThat(shard.read(TOPIC)).containsExactly("a", "b", "c");
+        for (int i = 0; i < 100; i++) {
+            shard.send("filler", "f".repeat(30_000));
+            shard.advance(1);
+        }
         shard.run(400 * HOUR_MS);
         shard.restart();
         assertThat(shard.log().startPosition()).isPositive();

@@ -75,6 +75,7 @@ final class SimulatedFollower {
         while (leader.copyBytes(log.endPosition(), bytes.clear()) >= 0) {
             assertThat(log.appendReplicated(bytes.flip())).isTrue();
         }
+        follower.publishAll(); // before the index has the moves
         log.fsync();
         while (log.workOnCheckpoint(shard.clock.time()) > 0 || log.isCheckpointing()) {
             log.maintain();

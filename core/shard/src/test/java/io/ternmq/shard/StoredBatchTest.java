@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TestBatches.Item;
+import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.receive.LeasedMessageSink;
 import io.ternmq.protocol.receive.LeasedMessages;
 import io.ternmq.shard.command.DeletedTopics;
 import io.ternmq.shard.command.FormerPosition;
+import io.ternmq.shard.compaction.MessageSizes;
 import io.ternmq.shard.lease.DeliveryPlan;
 import io.ternmq.shard.lease.LeasedMessageReader;
 import io.ternmq.shard.tail.LogTail;
@@ -21,6 +23,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StoredBatchTest {
     private static final String TOPIC = "events";
@@ -94,6 +98,52 @@ class StoredBatchTest {
         shard.run(5 * MINUTE_MS);
 
         assertThat(shard.read(TOPIC)).hasSize(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 20})
+    void aCompactedBatchStaysCompressedAndBelowItsSizeLimit(int step) {
+        shard.ask(ShardFixture.put(
+                TOPIC,
+                1,
+                Map.of("cleanup.policy", "compact,delete", "retention.bytes", "20000", "retention.ms", "-1")));
+        long position =
+                shard.sendBatch(TOPIC, 0, true, items(0, 400, 300)).message(0).position();
+        shard.sendBatch(
+                TOPIC,
+                0,
+                true,
+                IntStream.range(0, 400 / step)
+                        .mapToObj(i -> new Item("k" + i * step, "new", ""))
+                        .toList());
+        shard.run(5 * MINUTE_MS);
+        List<String> compacted = shard.read(TOPIC);
+
+        for (int moves = 0; moves < 2; moves++) {
+            moveAll();
+            disk.kill();
+            disk.paths().stream().filter(path -> path.startsWith("index/")).forEach(disk::lose);
+            shard.reopenAfterCrash();
+
+            assertThat(shard.read(TOPIC)).hasSize(400).isEqualTo(compacted);
+            assertThat(offsetsAt(position, 400)).hasSize(400 - 400 / step).noneMatch(offset -> offset % step == 0);
+        }
+    }
+
+    @Test
+    void theSurvivorsOfAThinnedBatchShareItsWholeSize() {
+        int queueNo = shard.topic(TOPIC, 1, "compact").queueNo(0);
+        shard.sendBatch(TOPIC, 0, false, items(0, 100, 200));
+        shard.sendBatch(TOPIC, 0, false, items(20, 80, 1));
+        shard.run(5 * MINUTE_MS);
+
+        moveAll();
+
+        var entry = new IndexEntries(1);
+        assertThat(shard.log().queues().copyOne(queueNo, 0, entry)).isTrue();
+        assertThat(entry.storedBytes(0)).isBetween(4_000, 5_500);
+        assertThat(new MessageSizes(shard.log().queues(), shard.log().reader(), scratch).recordBytes(queueNo, entry, 0))
+                .isEqualTo(entry.storedBytes(0) / 20);
     }
 
     @Test

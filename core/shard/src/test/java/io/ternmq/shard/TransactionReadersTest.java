@@ -7,6 +7,7 @@ import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TestBatches;
 import io.ternmq.log.index.Holes;
+import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.send.ProducerSequence;
@@ -21,6 +22,7 @@ import io.ternmq.shard.delivery.ReadableQueues;
 import io.ternmq.shard.participant.Participant;
 import io.ternmq.shard.tail.LogTail;
 import io.ternmq.shard.tail.TailCursor;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -167,6 +169,54 @@ class TransactionReadersTest {
                             .toList());
         }
         assertThat(cursor).isEqualTo(TailCursor.at(shard.log().committedPosition()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTailGetsAMovedTransactionOnlyIfItBeganBeforeIt(boolean beginsLater) {
+        shard.ask(ShardFixture.put("clicks", 1, Map.of("retention.time", "1s")));
+        var open = new Transaction().send(0, "open", 2);
+        send(0, "behind");
+        cursor = TailCursor.at(beginsLater ? shard.log().committedPosition() : 0);
+        for (int i = 0; i < 30; i++) {
+            shard.send("clicks", "x".repeat(100_000));
+        }
+        shard.run(180_000);
+        assertThat(shard.log().startPosition()).isPositive();
+        assertThat(tailAll()).isEmpty();
+
+        open.end(true);
+        send(0, "last");
+
+        assertThat(tailAll()).isEqualTo(beginsLater ? List.of("last") : List.of("open", "open", "behind", "last"));
+    }
+
+    @Test
+    void aFollowerHidesAnAbortedMessageWhoseMoveItAppliesAfterTheTrim() throws IOException {
+        var random = new Random(1);
+
+        shard.ask(ShardFixture.put("clicks", 1, Map.of("retention.time", "1s")));
+        new Transaction().send(1, "aborted", 1).end(false);
+        var open = new Transaction().send(0, "aborted", 2);
+        for (int i = 0; i < 15; i++) {
+            shard.send("clicks", "x".repeat(100_000));
+        }
+        var follower =
+                new SimulatedFollower(1, LogSettings.defaults().withSizes(1 << 20, 262_144, 65_536), shard, disk);
+        follower.catchUp(random);
+        shard.run(180_000);
+        assertThat(shard.log().startPosition()).isPositive();
+
+        open.end(false);
+        follower.catchUp(random);
+
+        var entry = new IndexEntries(1);
+        assertThat(follower.log().queues().copyOne(topic.queueNo(0), 0, entry)).isFalse();
+        follower.close();
+        shard.run(20_000);
+        assertThat(shard.log().queues().firstAborted(topic.queueNo(0)))
+                .as("removed, for older replicas")
+                .isEqualTo(Long.MAX_VALUE);
     }
 
     @Test

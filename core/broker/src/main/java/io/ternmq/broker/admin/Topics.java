@@ -27,6 +27,7 @@ import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.command.TopicTotals;
+import io.ternmq.shard.compaction.MessageSizes;
 import io.ternmq.shard.retention.Purge;
 import io.ternmq.shard.retention.WaitingTopics;
 import io.ternmq.shard.state.Settings;
@@ -467,6 +468,7 @@ public final class Topics implements TopicAdmin {
     private DoubleStream estimates(Topic topic, IntToLongFunction fromOffset) {
         QueueIndex queues = shard.queues();
         IndexEntries entries = new IndexEntries(1);
+        var sizes = new MessageSizes(queues, shard.shard().reader(), shard.scratch());
         return IntStream.range(0, topic.queueCount()).mapToDouble(queueId -> {
             int queueNo = topic.queueNo(queueId);
             long begin = Math.max(queues.minOffset(queueNo), fromOffset.applyAsLong(queueId));
@@ -475,7 +477,7 @@ public final class Topics implements TopicAdmin {
             int samples = (int) Math.min(SAMPLES, count);
             for (int i = 0; i < samples; i++) {
                 boolean exists = queues.copyOne(queueNo, begin + count * i / samples, entries);
-                sampled += exists ? entries.retainedBytes(0) : 0;
+                sampled += exists ? sizes.recordBytes(queueNo, entries, 0) : 0;
             }
             return samples == 0 ? 0 : (double) sampled / samples * count;
         });

@@ -76,7 +76,7 @@ final class MovedEntries {
         Update next = pending.peek();
         while (next != null && next.position() < safePosition) {
             if (next instanceof Move move) {
-                put(rows.chunkToWrite(move.queueNo()), move);
+                put(rows.chunkToWrite(move.queueNo()), move, true);
             } else if (next instanceof Remove remove) {
                 remove(rows, remove.removal());
                 pendingRemovalCount--;
@@ -104,17 +104,21 @@ final class MovedEntries {
         }
     }
 
-    /** Overwrites the entries, allocating their blocks if necessary. */
-    void put(RowChunk chunk, Move move) {
+    /**
+     * Overwrites the entries, allocating their blocks if necessary.
+     *
+     * @param hasReaders keeps removed messages hidden until the removal that follows their batch's move is applied
+     */
+    void put(RowChunk chunk, Move move, boolean hasReaders) {
         for (int done = 0; done < move.run().count(); ) {
             int count =
                     BlockOrdinals.countInBlock(move.offset() + done, move.run().count() - done);
-            put(chunk, move.queueNo(), move.offset() + done, move.run().slice(done, count));
+            put(chunk, move.queueNo(), move.offset() + done, move.run().slice(done, count), hasReaders);
             done += count;
         }
     }
 
-    private void put(RowChunk chunk, int queueNo, long offset, EntryRun run) {
+    private void put(RowChunk chunk, int queueNo, long offset, EntryRun run, boolean hasReaders) {
         int row = queueNo & RowChunk.ROW_MASK;
         ensureBlock(chunk, queueNo, offset);
         ensureBlock(chunk, queueNo, offset + run.count() - 1);
@@ -123,7 +127,14 @@ final class MovedEntries {
         if (Blocks.hasRuns(block)) {
             blocks.runs().replace(Blocks.numberOf(block), BlockOrdinals.slotOf(offset), run);
         } else {
-            blocks.putEntries(block, BlockOrdinals.slotOf(offset), run);
+            int slot = BlockOrdinals.slotOf(offset);
+            for (int i = 0; i < run.count(); i++) {
+                boolean isRemoved = hasReaders && blocks.removedCount(block, slot + i, 1) > 0;
+                blocks.putEntry(block, slot + i, run.position() + i, run.size(), run.crc() + i, run.tagHash());
+                if (isRemoved) {
+                    blocks.putRemoved(block, slot + i);
+                }
+            }
         }
         chunk.ascendingFrom(row, Math.max(chunk.ascendingFrom(row), offset + run.count()));
         chunk.endChange(row);

@@ -279,10 +279,14 @@ public final class QueueIndex implements AutoCloseable {
         newestPosition = run.position() + run.count() - 1;
     }
 
-    /** Allocates what the index needs to move a message out of its batch. Returns false if the disk is full. */
-    public boolean prepareMove(int queueNo, long offset) {
+    /** Allocates what the index needs to move messages as one run. Returns false if the disk is full. */
+    public boolean prepareMove(int queueNo, long offset, int count) {
         try {
-            int unused = moved.replaceable(rows.chunkToWrite(queueNo), queueNo, offset, 1);
+            for (int done = 0; done < count; ) {
+                int inBlock = BlockOrdinals.countInBlock(offset + done, count - done);
+                int unused = moved.replaceable(rows.chunkToWrite(queueNo), queueNo, offset + done, inBlock);
+                done += inBlock;
+            }
             return true;
         } catch (UncheckedIOException e) {
             return false;
@@ -326,7 +330,7 @@ public final class QueueIndex implements AutoCloseable {
         moved.enqueue(new MovedEntries.Remove(removal, position));
     }
 
-    /** Applies a replayed removal. Applying it twice does no harm, because a removed message is never moved. */
+    /** Applies a replayed removal. Applying it twice does no harm, because a removed message never returns. */
     public void removeReplayed(Removal removal) {
         moved.remove(rows, removal);
     }
@@ -357,7 +361,7 @@ public final class QueueIndex implements AutoCloseable {
     public void moveReplayed(int queueNo, long offset, EntryRun run) {
         if (!rows.isRestored(queueNo, run.position())) {
             requireInOrder(queueNo, run.position(), run.size());
-            moved.put(rows.chunkToWrite(queueNo), new MovedEntries.Move(queueNo, offset, run));
+            moved.put(rows.chunkToWrite(queueNo), new MovedEntries.Move(queueNo, offset, run), false);
             newestPosition = run.position() + run.count() - 1;
         }
     }
@@ -454,6 +458,14 @@ public final class QueueIndex implements AutoCloseable {
     /** Like {@link #copy}, including the messages of open and aborted transactions. */
     public int copyUncommitted(int queueNo, long fromOffset, int countMax, IndexEntries dst) {
         return views.copy(queueNo, fromOffset, countMax, dst);
+    }
+
+    /** Like {@link #copy}, up to the {@link #highWatermark}: all messages that retention must preserve. */
+    public int copyLive(int queueNo, long fromOffset, int countMax, IndexEntries dst) {
+        QueueTransactions transactions = bounds.transactions(queueNo);
+        int count = views.copy(queueNo, transactions.aborted().skip(fromOffset), countMax, dst);
+        transactions.hideAbortedIn(dst);
+        return count;
     }
 
     /** Copies the index entry at exactly this offset, and returns whether a message exists there. */

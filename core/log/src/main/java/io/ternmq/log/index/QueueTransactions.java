@@ -67,6 +67,10 @@ public final class QueueTransactions {
     /** Cuts the entries off at the first open message, and turns the aborted ones into holes. */
     void hideIn(IndexEntries entries) {
         entries.truncate(firstOpenOffset());
+        hideAbortedIn(entries);
+    }
+
+    void hideAbortedIn(IndexEntries entries) {
         long end = entries.offset(entries.count());
         for (int i = aborted.indexOf(entries.firstOffset()); i < aborted.count() && aborted.first(i) < end; i++) {
             entries.makeHoles(Math.max(aborted.first(i), entries.firstOffset()), Math.min(aborted.end(i), end));

@@ -16,7 +16,7 @@ import org.agrona.concurrent.EpochClock;
  * end of the log, may use the reserve. After that they may use the zero-filled space preallocated in segment files,
  * which no other process can take.
  *
- * <p>Writer thread only, except for {@link #full} and {@link #usableBytes}.
+ * <p>Writer thread only, except for {@link #full} and where stated.
  */
 public final class DiskSpaceGuard {
     private static final long REFRESH_INTERVAL_MS = 200;
@@ -38,9 +38,14 @@ public final class DiskSpaceGuard {
     private long refreshedMs = Long.MIN_VALUE;
     private long refreshedPosition;
     private long usableBytes;
-    private long copyReserveBytes;
-    private boolean stalled;
+    private volatile long copyReserveBytes;
+    private volatile boolean stalled;
+
     private boolean reportedFull;
+
+    /** The size of the last send, if it was rejected; otherwise 0. */
+    private volatile long rejectedBytes;
+
     /** Whether the disk is full. The preallocation task sets this flag and rechecks the disk periodically. */
     private volatile boolean full;
 
@@ -69,6 +74,22 @@ public final class DiskSpaceGuard {
     /** Keeps this many bytes free in addition to the reserve. */
     public void reserveForCopies(long bytes) {
         copyReserveBytes = bytes;
+    }
+
+    /** Returns the free space that clients' messages may not use. Thread-safe. */
+    public long reservedBytes() {
+        return reserveBytes + copyReserveBytes;
+    }
+
+    /** Returns whether the last rejected send, or any other, would be rejected with this free space. Thread-safe. */
+    public boolean rejectsSends(long freeBytes) {
+        return stalled || full || freeBytes - rejectedBytes < reservedBytes();
+    }
+
+    /** Like {@link #fits} for a client's messages, but records no rejection. */
+    public boolean hasHeadroom(long bytes) {
+        boolean unused = refreshIfDue(clock.time());
+        return admits(bytes, false);
     }
 
     public boolean full() {
@@ -101,6 +122,9 @@ public final class DiskSpaceGuard {
             // Check again: space may have been freed, and a write that may use the reserve might not be retried.
             refresh(nowMs);
             fits = admits(bytes, true);
+        }
+        if (!mayUseReserve && (!fits || rejectedBytes != 0)) {
+            rejectedBytes = fits ? 0 : bytes;
         }
         if (!fits) {
             notifyIfChanged(true);

@@ -3,21 +3,25 @@ package io.ternmq.protocol.batch;
 import io.airlift.compress.MalformedInputException;
 import io.airlift.compress.lz4.Lz4Decompressor;
 import io.airlift.compress.snappy.SnappyDecompressor;
+import io.airlift.compress.zstd.ZstdCompressor;
 import io.airlift.compress.zstd.ZstdDecompressor;
 import io.airlift.compress.zstd.ZstdInputStream;
 import io.ternmq.protocol.batch.InvalidBatchException.Reason;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.lz4.LZ4FrameInputStream;
 import net.jpountz.xxhash.XXHashFactory;
 
-/** Decompresses the records of a batch. All codecs are in pure Java, and each library is loaded on first use. */
+/** The codecs of a batch's records. All are in pure Java, and each library is loaded on first use. */
 public final class BatchCompression {
     public static final int NONE = 0;
     public static final int GZIP = 1;
@@ -98,6 +102,28 @@ public final class BatchCompression {
         return records(batch, new byte[of(batch) == NONE ? 0 : Math.max(0, Math.min(recordsBytes, BYTES_MAX))]);
     }
 
+    /** @param level as in {@link java.util.zip.Deflater} */
+    static ByteBuffer gzip(ByteBuffer records, int level) {
+        var bytes = new ByteArrayOutputStream();
+        try (var out = new GzipOutput(bytes, level)) {
+            out.write(records.array(), records.arrayOffset(), records.limit());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return ByteBuffer.wrap(bytes.toByteArray());
+    }
+
+    static ByteBuffer zstd(ByteBuffer records) {
+        return Zstd.compress(records);
+    }
+
+    private static final class GzipOutput extends GZIPOutputStream {
+        GzipOutput(ByteArrayOutputStream out, int level) throws IOException {
+            super(out);
+            def.setLevel(level);
+        }
+    }
+
     private static InputStream stream(ByteBuffer data) {
         return new ByteArrayInputStream(data.array(), data.arrayOffset(), data.limit());
     }
@@ -143,6 +169,15 @@ public final class BatchCompression {
     }
 
     private static final class Zstd {
+        static ByteBuffer compress(ByteBuffer records) {
+            var compressor = new ZstdCompressor();
+            byte[] out = new byte[compressor.maxCompressedLength(records.limit())];
+            return ByteBuffer.wrap(
+                    out,
+                    0,
+                    compressor.compress(records.array(), records.arrayOffset(), records.limit(), out, 0, out.length));
+        }
+
         /** Frames need not state their size. The slower stream only finds it, so that one decoder decides what is valid. */
         static ByteBuffer decompress(ByteBuffer data, byte[] buffer) throws IOException {
             try {

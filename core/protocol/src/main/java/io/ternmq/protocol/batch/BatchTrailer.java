@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.UniqueKeys;
+import java.util.Arrays;
+import java.util.BitSet;
 
 /**
  * Follows a batch of TernMQ's client, with the fields that Kafka's consumers do not get. It is not compressed, so a
@@ -83,6 +85,23 @@ public final class BatchTrailer {
 
     public int count() {
         return items.length;
+    }
+
+    /** Returns the bytes of a trailer in which these messages have only their ids. */
+    byte[] withoutTexts(BitSet deleted) {
+        var out = new VarintOutput();
+        out.put(bytes, 0, 1 + PREFIX_BYTES);
+        for (int i = 0; i < items.length; i++) {
+            int flags = deleted.get(i) ? 0 : flags(i);
+            out.varint(((idNumber(i) - (i == 0 ? 0 : idNumber(i - 1))) << FLAG_BITS) | flags);
+            if ((flags & ORDERING_MASK) == ORDERING_KEY_FOLLOWS) {
+                out.sized(bytes, orderingKeyIndex(i), orderingKeyLength(i));
+            }
+            if ((flags & LANE_FOLLOWS) != 0) {
+                out.sized(bytes, laneIndex(i), laneLength(i));
+            }
+        }
+        return Arrays.copyOf(out.bytes, out.length);
     }
 
     String firstId() {

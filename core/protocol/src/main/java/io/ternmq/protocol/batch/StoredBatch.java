@@ -95,10 +95,12 @@ public final class StoredBatch {
 
     /** Estimates the mean size of the messages as single records. */
     public static int meanMessageBytes(MessageRecord record) {
-        return record.length()
-                - record.bodyLength()
-                + ADDED_PROPERTIES_BYTES
-                + (recordsBytes(record) + trailerBytes(record)) / count(record);
+        return addedBytes(record) + (recordsBytes(record) + trailerBytes(record)) / count(record);
+    }
+
+    /** Estimates by how much a message grows as a single record. */
+    static int addedBytes(MessageRecord record) {
+        return record.length() - record.bodyLength() + ADDED_PROPERTIES_BYTES;
     }
 
     /** Returns the size of the decompressed records. */

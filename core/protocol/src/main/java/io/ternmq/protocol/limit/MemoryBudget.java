@@ -112,7 +112,12 @@ public final class MemoryBudget {
 
     /** Returns the size divided evenly among the open shards. */
     public long shareBytes() {
-        return sizeBytes / Math.max(1, accounts.size() - (nodeAccount == null ? 0 : 1));
+        return sizeBytes / shardCount();
+    }
+
+    /** Returns the number of open shards, at least 1. */
+    public int shardCount() {
+        return Math.max(1, accounts.size() - (nodeAccount == null ? 0 : 1));
     }
 
     public OutboundMemory outbound() {

@@ -5,8 +5,7 @@ import io.ternmq.log.LogReader.ReadStatus;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.index.IndexEntries;
-import io.ternmq.protocol.batch.BatchSummary;
-import io.ternmq.protocol.batch.BatchValidator;
+import io.ternmq.protocol.batch.StoredBatch;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.CompactionKey;
@@ -19,10 +18,10 @@ import io.ternmq.shard.copy.Relocator;
 import io.ternmq.shard.state.ShardState;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.MutableInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,11 +30,6 @@ import org.jspecify.annotations.Nullable;
  * topic, it also moves the unexpired messages of all other queues. Shard thread only, except {@link #scan}.
  */
 public final class Compaction implements Relocator {
-    /** The usual number of bytes that a moved message adds to the message table of its log entry. */
-    public static final int ROW_BYTES = (int) CommandLimits.messageBytes(0, 1 + FormerPosition.KEYS_MAX);
-
-    /** Like {@link #ROW_BYTES}, for each message of a batch. */
-    private static final int BATCHED_ROW_BYTES = 6;
 
     /** Compaction is skipped if more than this fraction of the range would have to be moved. */
     private static final double MOVED_SHARE_MAX = 0.75;
@@ -82,8 +76,11 @@ public final class Compaction implements Relocator {
     /** By queue number, the moved messages whose size in the log may have changed. */
     private final Map<Integer, Long> resizedCounts = new HashMap<>();
 
-    private final WholeBatches wholeBatches = new WholeBatches();
-    private @Nullable BatchValidator validator;
+    private final BatchCopier batchCopier;
+    private final MessageSizes scanSizes;
+
+    /** The position of the last batch whose messages are moved singly. */
+    private long splitBatchPosition = -1;
 
     /** The position that the index has for the batch that was just moved whole or dropped as corrupt. */
     private long finishedBatchPosition = -1;
@@ -102,6 +99,9 @@ public final class Compaction implements Relocator {
      */
     private int committedCount;
 
+    /** The work that the current command has spent on batches whose messages it moves singly. */
+    private long splitBytes;
+
     public Compaction(CommitLog log, ShardState state) {
         this(log, state, RETAINED_LIST_BYTES_MAX);
     }
@@ -109,15 +109,9 @@ public final class Compaction implements Relocator {
     Compaction(CommitLog log, ShardState state, int retainedListBytesMax) {
         this.log = log;
         this.state = state;
+        this.batchCopier = new BatchCopier(log);
+        this.scanSizes = new MessageSizes(log.queues(), log.reader(), scanScratch);
         this.retainedListBytesMax = retainedListBytesMax;
-    }
-
-    /** Estimates what a message takes in the log once it is moved, with its part of the entry's table; 0 for a hole. */
-    public static int logBytes(IndexEntries entries, int i) {
-        if (entries.isBatched(i)) {
-            return entries.retainedBytes(i) + BATCHED_ROW_BYTES + ROW_BYTES / entries.countInRecord(i);
-        }
-        return entries.isHole(i) ? 0 : entries.storedBytes(i) + ROW_BYTES;
     }
 
     /** Runs one step of the pending scan on the log's background thread, and returns whether more work may remain. */
@@ -126,7 +120,7 @@ public final class Compaction implements Relocator {
         if (current == null || current.isDone()) {
             return false;
         }
-        current.work(scanScratch, versionScratch);
+        current.work(scanSizes, scanScratch, versionScratch);
         return true;
     }
 
@@ -270,8 +264,11 @@ public final class Compaction implements Relocator {
         long bytes = 0;
         int countMax = movesAll ? RETAINED_COUNT_MAX : COUNT_MAX;
         committedCount = 0;
-        wholeBatches.forget();
-        for (int i = 0; i < countMax && committedCount < COUNT_MAX && hasCurrent && bytes < BYTES_MAX; i++) {
+        splitBytes = 0;
+
+        for (int i = 0;
+                i < countMax && committedCount < COUNT_MAX && hasCurrent && bytes + splitBytes < BYTES_MAX;
+                i++) {
             long movedBytes = move(decision, retained.queueNo(), retained.offset(), current.before());
             if (movedBytes < 0) {
                 return;
@@ -286,7 +283,7 @@ public final class Compaction implements Relocator {
         boolean hasNext = retained.advance();
         while (hasNext
                 && finishedBatchPosition >= 0
-                && log.queues().copyOne(retained.queueNo(), retained.offset(), entry)
+                && findLive(retained.queueNo(), retained.offset())
                 && entry.recordPosition(0) == finishedBatchPosition) {
             hasNext = retained.advance();
         }
@@ -294,16 +291,32 @@ public final class Compaction implements Relocator {
         return hasNext;
     }
 
+    /** Copies the index entry of a message to {@link #entry}, and returns whether it is live. */
+    private boolean findLive(int queueNo, long offset) {
+        return log.queues().copyLive(queueNo, offset, 1, entry) == 1
+                && entry.firstOffset() == offset
+                && !entry.isHole(0);
+    }
+
+    /** Returns the work done in bytes; 0 if the messages are to be moved singly; -1 if the disk is full. */
     private long moveBatch(Decision decision, MessageRecord batch, int queueNo) {
-        validator = validator == null ? new BatchValidator() : validator;
-        BatchSummary summary = validator.summarize(batch);
-        if (!hasSpace(CommandLimits.batchBytes(batch.length(), summary, FormerPosition.KEYS_MAX * summary.count()))) {
+        BatchCopier.Copy copy = batchCopier.copy(queueNo, entry, batch);
+        int workBytes = Math.max(batch.length(), StoredBatch.recordsBytes(batch) / COMPRESSION_RATIO_MAX);
+        if (copy == null) {
+            splitBatchPosition = batch.position();
+            splitBytes += workBytes;
+            return 0;
+        }
+        if (!hasSpace(copy.logBytes()) || !copy.prepareIndex(log.queues())) {
             return -1;
         }
-        decision.moveBatch(batch, summary, queueNo);
+        copy.append(decision);
+        if (copy.batch().flag() != batch.flag()) {
+            resizedCounts.merge(queueNo, (long) copy.summary().count(), Long::sum);
+        }
         finishedBatchPosition = batch.position();
         retryDeadlineMs = 0;
-        return Math.max(batch.length(), summary.recordsBytes() / COMPRESSION_RATIO_MAX);
+        return workBytes;
     }
 
     /** Leaves space for a purge, which is how an operator frees a full disk. */
@@ -318,20 +331,20 @@ public final class Compaction implements Relocator {
     private long move(Decision decision, int queueNo, long offset, long before) {
         boolean exists =
                 (movesAll ? state.topics().isLive(queueNo) : state.topics().isCompacted(queueNo))
-                        && log.queues().copyOne(queueNo, offset, entry)
+                        && findLive(queueNo, offset)
                         && entry.position(0) < before;
         if (!exists) {
             return 0;
         }
-        if (wholeBatches.include(log.queues(), queueNo, entry, 0)) {
+        if (entry.isBatched(0) && entry.recordPosition(0) != splitBatchPosition) {
             Long movedBytes = log.reader().readBatch(entry, 0, scratch, batch -> moveBatch(decision, batch, queueNo));
-            if (movedBytes != null) {
+            if (movedBytes != null && movedBytes != 0) {
                 return movedBytes;
             }
         }
-        int size = entry.isBatched(0) ? exactSize(queueNo, offset) : entry.size(0);
+        int size = entry.isBatched(0) ? exactSize() : entry.size(0);
         long copyBytes = CommandLimits.messageBytes(size, MessageCopier.KEYS_MAX + 1 + FormerPosition.KEYS_MAX);
-        if (!hasSpace(copyBytes) || !log.queues().prepareMove(queueNo, offset)) {
+        if (!hasSpace(copyBytes) || !log.queues().prepareMove(queueNo, offset, 1)) {
             return -1;
         }
         ReadStatus status = log.reader()
@@ -348,7 +361,7 @@ public final class Compaction implements Relocator {
         if (mayRecover && shouldRetry(decision.nowMs())) {
             return -1;
         }
-        if (movesAll && status == ReadStatus.UNREADABLE && log.hasSpace(copyBytes, false)) {
+        if (movesAll && status == ReadStatus.UNREADABLE && log.hasHeadroom(copyBytes)) {
             blockedPosition = entry.position(0);
             nextRetryMs = decision.nowMs() + RETRY_TIMEOUT_MS;
             return -1;
@@ -365,8 +378,11 @@ public final class Compaction implements Relocator {
         return 0;
     }
 
-    private int exactSize(int queueNo, long offset) {
-        return Objects.requireNonNullElse(log.reader().readOne(queueNo, offset, scratch, MessageRecord::length), 0);
+    private int exactSize() {
+        var size = new MutableInteger();
+        ReadStatus unused = log.reader()
+                .readEntry(entry, 0, (buffer, index, length, offset) -> size.addAndGet(length) > 0, scratch);
+        return size.get();
     }
 
     private boolean shouldRetry(long nowMs) {

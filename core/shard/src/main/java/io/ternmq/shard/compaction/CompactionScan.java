@@ -59,7 +59,7 @@ final class CompactionScan {
     private final KeyBatch newest = new KeyBatch(STEP_COUNT);
     private final LongArrayList versions = new LongArrayList();
     private final MessageRecord record = new MessageRecord();
-    private final WholeBatches wholeBatches = new WholeBatches();
+
     private boolean isStarted;
     private int nextQueue;
     /** The last queue with an unreadable message. */
@@ -163,7 +163,7 @@ final class CompactionScan {
     }
 
     /** Runs one step. The caller owns the scratch buffers and reuses them across scans. */
-    void work(ReadScratch scratch, ReadScratch versionScratch) {
+    void work(MessageSizes sizes, ReadScratch scratch, ReadScratch versionScratch) {
         if (!isStarted) {
             isStarted = true;
             chunks.beginScan(before, log.committedPosition());
@@ -177,7 +177,7 @@ final class CompactionScan {
             done = true;
             return;
         }
-        collect(queueNos[nextQueue], scratch);
+        collect(queueNos[nextQueue], sizes, scratch);
         boolean known = candidates.stream().anyMatch(candidate -> candidate.key() != null) && findNewest();
         for (Candidate candidate : candidates) {
             if (candidate.key() == null
@@ -194,13 +194,13 @@ final class CompactionScan {
         return nextQueue < queueNos.length && endOffset <= log.queues().minOffset(queueNos[nextQueue]);
     }
 
-    private void collect(int queueNo, ReadScratch scratch) {
+    private void collect(int queueNo, MessageSizes sizes, ReadScratch scratch) {
         candidates.clear();
         newest.clear();
         if (nextOffset == 0) {
             chunks.beginQueue(queueNo, log.queues().minOffset(queueNo));
         }
-        int count = log.queues().copy(queueNo, chunks.skip(nextOffset), STEP_COUNT, entries);
+        int count = log.queues().copyLive(queueNo, chunks.skip(nextOffset), STEP_COUNT, entries);
         long keptOffset = keepFrom.applyAsLong(queueNo);
         cost += count;
         for (int i = 0; i < count && entries.offset(i) < endOffset; i++) {
@@ -210,9 +210,8 @@ final class CompactionScan {
                 continue;
             }
             if (entries.offset(i) >= keptOffset) {
-                int size = copyBytes(queueNo, i);
-                candidates.add(new Candidate(
-                        queueNo, entries.offset(i), position, size + expiredBytes(queueNo, i), null, false));
+                int size = sizes.copyBytes(queueNo, entries, i);
+                candidates.add(new Candidate(queueNo, entries.offset(i), position, size, null, false));
                 keptBytes += size;
                 continue;
             }
@@ -227,21 +226,6 @@ final class CompactionScan {
             nextQueue++;
             beginQueue();
         }
-    }
-
-    /** Returns the size of the expired messages that are copied along, because they share the first message's batch. */
-    private int expiredBytes(int queueNo, int i) {
-        boolean isFirstOfWholeBatch = wholeBatches.include(log.queues(), queueNo, entries, i)
-                && entries.offset(i) == log.queues().trimmedOffset(queueNo);
-        return isFirstOfWholeBatch ? entries.indexInRecord(i) * Compaction.logBytes(entries, i) : 0;
-    }
-
-    private int copyBytes(int queueNo, int i) {
-        if (wholeBatches.include(log.queues(), queueNo, entries, i)) {
-            return Compaction.logBytes(entries, i);
-        }
-        // The copies of consecutive deltas are deltas again.
-        return (entries.isBatched(i) ? entries.size(i) : entries.storedBytes(i)) + Compaction.ROW_BYTES;
     }
 
     private void add(Candidate candidate) {

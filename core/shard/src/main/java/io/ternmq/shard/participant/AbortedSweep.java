@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Bounds the aborted offsets in memory. If there are too many, it removes the oldest of the queues that have the most
@@ -18,12 +19,14 @@ import java.util.function.Consumer;
  */
 public final class AbortedSweep {
     private static final long PAUSE_MS = 50;
+    private static final long MOVED_CHECK_MS = 1_000;
     private static final int STEP_REMOVALS_MAX = 256;
     private static final int STEP_OFFSETS_MAX = 16 * Removal.OFFSETS_MAX;
 
     private final CommitLog log;
     private final ProducerTransactions transactions;
     private long nextStepMs;
+    private long nextMovedCheckMs;
 
     public AbortedSweep(CommitLog log, ProducerTransactions transactions) {
         this.log = log;
@@ -41,6 +44,13 @@ public final class AbortedSweep {
 
     /** Submits the commands that are due, and returns their count. */
     public int decide(long nowMs, Consumer<Command> executor) {
+        if (transactions.abortedRangeCount() > 0 && nowMs >= nextMovedCheckMs && log.movesSettled()) {
+            nextMovedCheckMs = nowMs + MOVED_CHECK_MS;
+            int count = store(chooseMoved(), executor);
+            if (count > 0) {
+                return count;
+            }
+        }
         if (nowMs < nextMs()) {
             return 0;
         }
@@ -49,8 +59,22 @@ public final class AbortedSweep {
         if (excess() <= 0 || log.queues().hasPendingRemovals()) {
             return 0;
         }
+        return store(choose(excess() + ProducerTransactions.ABORTED_RANGES_MAX / 4), executor);
+    }
+
+    /** Finds messages that were moved before their abort. A lagging replica of 0.2.0 can forget that they are aborted. */
+    private List<Removal> chooseMoved() {
+        return transactions.aborted().keySet().stream()
+                .filter(queueNo -> log.queues().movedEnd(queueNo) > 0)
+                .flatMap(queueNo -> Stream.ofNullable(
+                        log.queues().removalOfAborted(queueNo, 0, log.queues().movedEnd(queueNo))))
+                .limit(STEP_OFFSETS_MAX / Removal.OFFSETS_MAX)
+                .toList();
+    }
+
+    private int store(List<Removal> removals, Consumer<Command> executor) {
         int count = 0;
-        for (Removal removal : choose(excess() + ProducerTransactions.ABORTED_RANGES_MAX / 4)) {
+        for (Removal removal : removals) {
             if (log.acceptsRemovals() && log.hasSpace(2 * Decision.RECORDS_BYTES, true)) {
                 executor.accept(new InternalCommand(decision -> decision.remove(removal)));
                 count++;

@@ -12,6 +12,7 @@ import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.command.TopicDeletion;
 import io.ternmq.shard.compaction.Compaction;
+import io.ternmq.shard.compaction.MessageSizes;
 import io.ternmq.shard.record.QueuesTrimmed;
 import io.ternmq.shard.retention.TopicTally.Kind;
 import io.ternmq.shard.state.ShardState;
@@ -95,10 +96,16 @@ public final class Expiry {
      * @param retainedBytes the size of the retained and waiting messages, without half messages and without the latest
      *     messages per key that only compaction keeps
      * @param ownBytes the part of the retained bytes that belongs to topics with their own retention
+     * @param growthBytes the part of the retained bytes that messages only gain when they are first moved
      * @param compactBefore by queue number, the offset before which a compacted queue's messages have expired
      */
     record Totals(
-            long startPosition, long logBytes, long retainedBytes, long ownBytes, Map<Integer, Long> compactBefore) {}
+            long startPosition,
+            long logBytes,
+            long retainedBytes,
+            long ownBytes,
+            long growthBytes,
+            Map<Integer, Long> compactBefore) {}
 
     /**
      * A pending query for the consumer groups of the other shards. The local offsets are read before the query is sent.
@@ -142,7 +149,7 @@ public final class Expiry {
     }
 
     private boolean mayHold() {
-        return log.hasSpace(HOLD_SEGMENTS_MIN * segmentBytes, false);
+        return log.hasHeadroom(HOLD_SEGMENTS_MIN * segmentBytes);
     }
 
     private boolean isNeeded() {
@@ -160,7 +167,8 @@ public final class Expiry {
         return isNeeded() || state.table().contains(UNTIL);
     }
 
-    static void activate(Decision decision) {
+    /** Activates per-topic retention, at least until all data written so far has been trimmed. */
+    public static void activate(Decision decision) {
         decision.put(UNTIL, OPEN);
     }
 
@@ -254,7 +262,8 @@ public final class Expiry {
             return false;
         }
         survey = null;
-        nextMs = seenVersion == state.topics().retentionVersion() ? nowMs + INTERVAL_MS : nowMs;
+        boolean isCurrent = seenVersion == state.topics().retentionVersion() && surveyedStart == log.startPosition();
+        nextMs = isCurrent ? nowMs + INTERVAL_MS : nowMs;
         finish(current, executor);
         return true;
     }
@@ -288,7 +297,12 @@ public final class Expiry {
         current.remove(Names.HALF_TOPIC);
         tallies = current;
         if (source == null) {
-            source = new QueueTally.Source(log, new IndexEntries(ENTRIES_PER_COPY), new ReadScratch());
+            var scratch = new ReadScratch();
+            source = new QueueTally.Source(
+                    log,
+                    new IndexEntries(ENTRIES_PER_COPY),
+                    scratch,
+                    new MessageSizes(log.queues(), log.reader(), scratch));
         }
         surveyedStart = log.startPosition();
         surveyedEnd = log.committedPosition();
@@ -398,6 +412,7 @@ public final class Expiry {
                 surveyedEnd - surveyedStart,
                 done.ownBytes() + done.otherBytes(),
                 done.ownBytes(),
+                done.growthBytes(),
                 Map.copyOf(compactBefore));
     }
 

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 /**
  * Chooses the segments to delete while {@link Expiry} is active. The oldest segments are deleted if they hold little
  * retained data, or if the log is larger than twice the retained data plus one segment. At that size, one pass through
- * the whole log (a lap) frees at least as many bytes as it copies. Copying therefore never writes more than clients
- * did. Shard thread only.
+ * the whole log (a lap) frees at least as many bytes as it copies. Copying therefore writes no more than clients
+ * did, unless the disk is {@linkplain DiskPressure short of space} or {@link Erasure} is due. Shard thread only.
  */
 public final class LogPace {
     /** No trim is due. */
@@ -34,11 +34,17 @@ public final class LogPace {
 
     private static final double GROWTH = 2;
 
-    /**
-     * The allowed ratio of log size to retained data when the disk is nearly full or the log exceeds the server's size
-     * limit. At this ratio, up to four bytes are copied per byte freed.
-     */
-    private static final double GROWTH_UNDER_PRESSURE = 1.25;
+    /** The allowed ratio of log size to retained data while the log exceeds the server's size limit. */
+    private static final double GROWTH_OVER_LIMIT = 1.25;
+
+    /** The ratio on a disk that is short of space. Up to ten bytes are copied per byte freed. */
+    private static final double GROWTH_UNDER_PRESSURE = 1.1;
+
+    /** The ratio while sends are rejected, and the one at which an urgent lap ends early. */
+    private static final double GROWTH_ON_FULL_DISK = 1.02;
+
+    /** How long copies wait for the space of the last trim, whose files are deleted in the background. */
+    private static final long DELETION_WAIT_MS = 2_000;
 
     /**
      * A trim is cheap if at most this share of its range must be copied. Such a trim frees more space than the copies
@@ -69,13 +75,18 @@ public final class LogPace {
     private final DelayedDelivery delayed;
     private final TimedDelivery timed;
     private final long segmentBytes;
-    private final long reserveBytes;
+    private final DiskPressure pressure;
+    private final Erasure erasure;
 
-    /** The most that copying one segment has needed. The keys of the copies can outweigh a batch of tiny messages. */
-    private long segmentCopyBytes;
+    /** The end of a lap that began for lack of space. It goes on when the pressure ends, or it would begin again. */
+    private long urgentEnd = NONE;
+
+    private boolean isShort;
+    private long trimmedMs;
+    private volatile long deadBytes;
 
     private long candidate = NONE;
-    private boolean isOversize;
+    private boolean mustFree;
     private int segmentCount = 1;
     private long nextScanMs;
     private long scannedLogBytes = NONE;
@@ -98,6 +109,8 @@ public final class LogPace {
             CommitLog log,
             ShardState state,
             LogSettings settings,
+            DiskPressure pressure,
+            Erasure erasure,
             Expiry expiry,
             Compaction compaction,
             DelayedDelivery delayed,
@@ -109,8 +122,8 @@ public final class LogPace {
         this.delayed = delayed;
         this.timed = timed;
         this.segmentBytes = settings.segmentBytes();
-        this.segmentCopyBytes = segmentBytes;
-        this.reserveBytes = settings.reserveBytes();
+        this.pressure = pressure;
+        this.erasure = erasure;
     }
 
     /**
@@ -124,7 +137,9 @@ public final class LogPace {
         uncountedBytes = 0;
         lapEnd = NONE;
         if (!expiry.isActive()) {
-            log.reserveForCopies(0);
+            urgentEnd = NONE;
+            pressure.setRetained(0);
+            deadBytes = 0;
         }
     }
 
@@ -149,20 +164,21 @@ public final class LogPace {
             uncountedBytes = 0;
         }
         long retainedBytes = totals.retainedBytes() + uncountedBytes;
-        log.reserveForCopies(copyBytes(Math.min(segmentCopyBytes, retainedBytes)));
-        boolean isPressed = log.diskSpace().usableBytes() < reserveBytes + 2 * copyBytes(segmentCopyBytes)
-                || totals.logBytes() - totals.ownBytes() > log.retention().bytesMax();
-        isOversize = totals.logBytes() - segmentBytes > (isPressed ? GROWTH_UNDER_PRESSURE : GROWTH) * retainedBytes;
-        long sealedBeforeMs = isPressed ? Long.MAX_VALUE : nowMs - SEGMENT_AGE_MS_MIN;
-        long needed = Math.min(
-                delayed.firstWaitingPosition(), state.producerTransactions().heldPosition());
+        pressure.setRetained(retainedBytes);
+        deadBytes = Math.max(0, totals.logBytes() - retainedBytes);
+        double growth = allowedGrowth(totals);
+        mustFree = totals.logBytes() - segmentBytes > growth * retainedBytes;
+        urgentEnd = mustFree ? urgentEnd : NONE;
+        mustFree |= erasure.isDue(retainedBytes, nowMs);
+        long sealedBeforeMs = growth < GROWTH ? Long.MAX_VALUE : nowMs - SEGMENT_AGE_MS_MIN;
+        long needed = delayed.firstWaitingPosition();
         long position = log.sealedPosition(segmentCount, Math.min(needed, log.checkpointedPosition()), sealedBeforeMs);
         boolean isBlocked = position == log.startPosition();
         if (nowMs >= followerRecordMs
-                || (isBlocked && isOversize && log.sealedPosition(1, needed, sealedBeforeMs) > position)) {
-            promptCheckpoint(isBlocked && isOversize, executor);
+                || (isBlocked && mustFree && log.sealedPosition(1, needed, sealedBeforeMs) > position)) {
+            promptCheckpoint(isBlocked && mustFree, executor);
         }
-        if (isBlocked || (!isOversize && (nowMs < nextScanMs || totals.logBytes() == scannedLogBytes))) {
+        if (isBlocked || (!mustFree && (nowMs < nextScanMs || totals.logBytes() == scannedLogBytes))) {
             return NONE;
         }
         scannedLogBytes = totals.logBytes();
@@ -170,9 +186,26 @@ public final class LogPace {
         return PENDING;
     }
 
-    /** Returns the free space that copying needs, including other records that may be written meanwhile. */
-    private static long copyBytes(long bytes) {
-        return bytes + bytes / 4;
+    private double allowedGrowth(Expiry.Totals totals) {
+        boolean isFull = log.isDiskFull();
+        isShort = isFull || pressure.isShort(deadBytes, totals.growthBytes());
+        if (isFull || isUrgent()) {
+            return GROWTH_ON_FULL_DISK;
+        }
+        if (isShort) {
+            return GROWTH_UNDER_PRESSURE;
+        }
+        return totals.logBytes() - totals.ownBytes() > log.retention().bytesMax() ? GROWTH_OVER_LIMIT : GROWTH;
+    }
+
+    /** Estimates what a lap would free. Thread-safe. */
+    public long deadBytes() {
+        return deadBytes;
+    }
+
+    /** Returns whether messages are being copied because the disk is short of space. */
+    public boolean isUrgent() {
+        return log.startPosition() < urgentEnd;
     }
 
     /**
@@ -215,7 +248,7 @@ public final class LogPace {
         long timerBytes = timed.bytesBefore(position);
         long bytes = found.bytes() + timerBytes;
         if (segmentCount == 1) {
-            segmentCopyBytes = Math.max(segmentCopyBytes, bytes);
+            pressure.onSegmentScanned(bytes);
         }
         boolean isCheap = bytes <= CHEAP_SHARE * (position - log.startPosition())
                 && state.halfMessages().idsBefore(position).isEmpty();
@@ -226,12 +259,19 @@ public final class LogPace {
             compaction.cancel();
             return PENDING;
         }
-        if (!fits || (!isCheap && !isOversize)) {
+        if (!fits && nowMs - trimmedMs < DELETION_WAIT_MS) {
+            candidate = position;
+            return PENDING;
+        }
+        if (!fits || (!isCheap && !mustFree)) {
             nextScanMs = nowMs + found.cost() / SCAN_COST_PER_PAUSE_MS;
             compaction.cancel();
             return NONE;
         }
         segmentCount = isCheap ? Math.min(SEGMENTS_MAX, 2 * segmentCount) : 1;
+        if (isShort && !isCheap && !isUrgent()) {
+            urgentEnd = log.sealedPosition(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
+        }
         countedBytes = found.keptBytes() + timerBytes;
         if (lapEnd == NONE) {
             lapEnd = log.sealedPosition(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
@@ -250,6 +290,7 @@ public final class LogPace {
             retainedAfterLap = NONE;
         }
         scannedLogBytes = NONE;
+        trimmedMs = nowMs;
         followerRecordMs = nowMs + FOLLOWER_CHECKPOINT_MS;
         expiry.surveyNow();
     }

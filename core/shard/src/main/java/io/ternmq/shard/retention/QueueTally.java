@@ -2,10 +2,9 @@ package io.ternmq.shard.retention;
 
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.ReadScratch;
-import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.shard.compaction.AgeSearch;
-import io.ternmq.shard.compaction.Compaction;
+import io.ternmq.shard.compaction.MessageSizes;
 import java.util.function.LongPredicate;
 
 /**
@@ -26,9 +25,12 @@ final class QueueTally {
 
     private long copyBytes;
     private long resizedCount;
+    private long unstableFirst;
+    private long unstableEnd;
+    private long unstableBytes;
 
     /** The log, with the buffers that all tallies share. */
-    record Source(CommitLog log, IndexEntries entries, ReadScratch scratch) {}
+    record Source(CommitLog log, IndexEntries entries, ReadScratch scratch, MessageSizes sizes) {}
 
     QueueTally(int queueNo) {
         this.queueNo = queueNo;
@@ -43,7 +45,7 @@ final class QueueTally {
 
     /** Estimates the size of the retained messages once they are moved. */
     long copyBytes() {
-        return copyBytes;
+        return copyBytes + unstableBytes;
     }
 
     /** Call before counting, with the number of messages that moves have resized. */
@@ -72,7 +74,7 @@ final class QueueTally {
             return false;
         }
         for (int i = 0; i < copied; i++) {
-            add(entries, i, 1);
+            add(source, i, 1);
         }
         end = copied == 0 ? end : entries.firstOffset() + copied;
         return copied == 0 || end >= offset;
@@ -95,17 +97,37 @@ final class QueueTally {
         bytes = 0;
         copyBytes = 0;
         resizedCount = 0;
+        unstableFirst = -1;
     }
 
-    private void add(IndexEntries entries, int i, int sign) {
-        bytes += (long) sign * entries.retainedBytes(i);
-        logBytes += (long) sign * storedBytes(entries, i);
-        copyBytes += (long) sign * Compaction.logBytes(entries, i);
+    private void add(Source source, int i, long sign) {
+        bytes += sign * source.sizes().recordBytes(queueNo, source.entries(), i);
+        logBytes += sign * source.sizes().logBytes(queueNo, source.entries(), i);
+        copyBytes += sign * source.sizes().copyBytes(queueNo, source.entries(), i);
     }
 
-    /** Counts the shortest row that the record can have in its entry's table, so that no limit applies too early. */
-    private static int storedBytes(IndexEntries entries, int i) {
-        return entries.retainedBytes(i) + CommandLimits.rowBytesMin(entries.indexedSize(i));
+    /** Like {@link #countTo}, for the messages from an open transaction on. They take space, but no limit applies. */
+    boolean countUnstableTo(long offset, Source source) {
+        if (unstableFirst != end) {
+            unstableFirst = end;
+            unstableEnd = end;
+            unstableBytes = 0;
+        }
+        IndexEntries entries = source.entries();
+        int copied = unstableEnd < offset
+                ? source.log().queues().copyLive(queueNo, unstableEnd, entries.capacity(), entries)
+                : 0;
+        for (int i = 0; i < copied; i++) {
+            unstableBytes += source.sizes().copyBytes(queueNo, entries, i);
+        }
+        unstableEnd = copied == 0 ? unstableEnd : entries.offset(copied);
+        return copied == 0 || unstableEnd >= offset;
+    }
+
+    /** Estimates by how much the messages grow when they are first moved. */
+    long growthBytes(Source source) {
+        long unmovedCount = end - Math.max(first, source.log().queues().movedEnd(queueNo));
+        return unmovedCount <= 0 ? 0 : (copyBytes - logBytes) / (end - first) * unmovedCount;
     }
 
     /**
@@ -125,10 +147,11 @@ final class QueueTally {
         }
         for (int i = 0; i < copied; i++) {
             if (entries.offset(i) >= end
-                    || (entries.offset(i) >= offset && bytes - entries.retainedBytes(i) < bytesMax)) {
+                    || (entries.offset(i) >= offset
+                            && bytes - source.sizes().recordBytes(queueNo, entries, i) < bytesMax)) {
                 return true;
             }
-            add(entries, i, -1);
+            add(source, i, -1);
             first = entries.offset(i) + 1;
         }
         return copied == 0;
@@ -145,7 +168,7 @@ final class QueueTally {
                 && sum <= bytesMax
                 && source.log().queues().copy(queueNo, next, entries.capacity(), entries) > 0) {
             for (int i = 0; i < entries.count() && entries.offset(i) < offset; i++) {
-                sum += storedBytes(entries, i);
+                sum += source.sizes().logBytes(queueNo, entries, i);
             }
             next = entries.firstOffset() + entries.count();
         }

@@ -34,6 +34,7 @@ final class Survey {
     private long dropEnd = NOT_YET;
     private long ownBytes;
     private long waitingBytes;
+    private long growthBytes;
 
     /**
      * The bytes by which the server's size limit is exceeded. This field and the following ones are used to search for
@@ -92,6 +93,10 @@ final class Survey {
         return waitingBytes + ofServer.stream().mapToLong(QueueTally::copyBytes).sum();
     }
 
+    long growthBytes() {
+        return growthBytes;
+    }
+
     void work() {
         for (int i = 0; i < STEP_COUNT && !done; i++) {
             if (nextTopic < topics.size()) {
@@ -108,18 +113,19 @@ final class Survey {
 
     private void workOn(TopicTally topic) {
         if (countEnd == NOT_YET) {
-            countEnd = source.log().queues().maxOffset(topic.topic().queueNo(nextQueueId));
+            countEnd = source.log().queues().highWatermark(topic.topic().queueNo(nextQueueId));
         }
         if (countEnd > 0) {
             QueueTally queue = topic.getOrAdd(nextQueueId);
             if (!update(topic, queue)) {
                 return;
             }
+            growthBytes += queue.growthBytes(source);
             if (topic.kind() == Kind.OWN) {
                 ownBytes += queue.copyBytes();
             } else if (topic.kind() == Kind.WAITING) {
                 waitingBytes += queue.copyBytes();
-            } else if (queue.logBytes() > 0) {
+            } else if (queue.copyBytes() > 0) {
                 ofServer.add(queue);
             }
         }
@@ -134,7 +140,7 @@ final class Survey {
     private boolean update(TopicTally topic, QueueTally queue) {
         TopicRetention retention = topic.retention();
         if (dropEnd == NOT_YET) {
-            if (!queue.countTo(countEnd, source)) {
+            if (!queue.countTo(countEnd, source) || !queue.countUnstableTo(countEnd, source)) {
                 return false;
             }
             boolean hasTimeLimit = topic.kind() != Kind.WAITING && retention.timeMs() != TopicRetention.UNLIMITED;

@@ -29,7 +29,7 @@ public final class RetentionHold {
     /** Returns whether retention is currently suspended. Shard thread only. */
     public static boolean isActive(ShardState state, CommitLog log, long nowMs) {
         Long untilMs = state.table().get(UNTIL_MS);
-        return untilMs != null && nowMs < untilMs && log.hasSpace(SPACE_BYTES_MIN, false);
+        return untilMs != null && nowMs < untilMs && log.hasHeadroom(SPACE_BYTES_MIN);
     }
 
     /** Returns whether the record at this position came from the backup and is still held. Shard thread only. */

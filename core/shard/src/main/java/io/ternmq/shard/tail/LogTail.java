@@ -38,6 +38,7 @@ public final class LogTail {
 
     private static final int ENTRIES_PER_COPY = 256;
     private static final int COUNT_MAX = 4_096;
+    private static final ReadLimits NEXT_MESSAGE = new ReadLimits(1, 1, Integer.MAX_VALUE);
 
     private final TopicSelection selection;
     private final IndexEntries entry = new IndexEntries(ENTRIES_PER_COPY);
@@ -297,7 +298,7 @@ public final class LogTail {
             position[0] = origin(log, queue, record.wrap(buffer, index, length));
             return true;
         };
-        ReadResult result = log.reader().readNext(queue.number, offset, sink, scratch);
+        ReadResult result = log.reader().readUncommitted(queue.number, offset, NEXT_MESSAGE, sink, scratch);
         return result.end() == ReadResult.End.BEFORE_MIN ? 0 : position[0];
     }
 

@@ -179,7 +179,7 @@ class CompactionPassTest {
         long bytes = 0;
         for (int offset = fromOffset; offset < toOffset; offset++) {
             assertThat(log.queues().copyOne(COMPACTED, offset, entry)).isTrue();
-            bytes += entry.storedBytes(0) + Compaction.ROW_BYTES;
+            bytes += entry.storedBytes(0) + MessageSizes.ROW_BYTES;
         }
         return bytes;
     }

@@ -1,0 +1,129 @@
+package io.ternmq.shard.retention;
+
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.LogSettings;
+import java.util.function.IntSupplier;
+
+/**
+ * Reserves the disk space that freeing a segment needs, and tells when copying must begin so that it ends before the
+ * disk is full. Shard thread only.
+ */
+public final class DiskPressure {
+    /** From this size on, a log always keeps the space to copy a segment, because a topic may be deleted any time. */
+    private static final int LARGE_LOG_SEGMENTS = 4;
+
+    /** A cautious estimate of the speed of copying. */
+    private static final long COPIED_BYTES_PER_MS = 32 * 1024;
+
+    /** The time that it takes to notice expired messages, and to write the checkpoints that free their segments. */
+    private static final long LEAD_MS = 20_000;
+
+    private static final long WINDOW_MS = 1_000;
+
+    /** A peak of the clients' write rate is forgotten with this time constant. */
+    private static final double RATE_MEMORY_MS = 60_000;
+
+    /** Messages are counted at least this often while clients use up the free space. */
+    private static final int SURVEYS_MIN = 8;
+
+    private final CommitLog log;
+    private final long segmentBytes;
+    private final IntSupplier shardCount;
+
+    /** The most that copying one segment has needed. The keys of the copies can outweigh a batch of tiny messages. */
+    private long segmentCopyBytes;
+
+    private long retainedBytes;
+    private long copiedBytes;
+    private long observedPosition;
+    private long surveyedSentBytes;
+    private long windowMs;
+    private long windowSentBytes;
+    private double sentBytesPerMs;
+
+    /** @param shardCount the shards on this disk, which may all copy at once */
+    public DiskPressure(CommitLog log, LogSettings settings, IntSupplier shardCount, long nowMs) {
+        this.log = log;
+        this.segmentBytes = settings.segmentBytes();
+        this.shardCount = shardCount;
+        this.segmentCopyBytes = segmentBytes;
+        this.windowMs = nowMs;
+        this.windowSentBytes = sentBytes();
+        this.surveyedSentBytes = sentBytes();
+        reserve();
+    }
+
+    /** Call in every round. Returns whether the log grows so fast that its messages should be counted now. */
+    public boolean observe(long nowMs) {
+        long elapsedMs = nowMs - windowMs;
+        if (elapsedMs >= WINDOW_MS) {
+            sentBytesPerMs = Math.max(
+                    (double) (sentBytes() - windowSentBytes) / elapsedMs,
+                    sentBytesPerMs * Math.exp(-elapsedMs / RATE_MEMORY_MS));
+            windowMs = nowMs;
+            windowSentBytes = sentBytes();
+        } else if (log.endPosition() - observedPosition < segmentBytes) {
+            return false;
+        }
+        observedPosition = log.endPosition();
+        reserve();
+        long unsurveyedBytes = sentBytes() - surveyedSentBytes;
+        boolean isSurveyDue = unsurveyedBytes >= segmentBytes && unsurveyedBytes >= headroomBytes() / SURVEYS_MIN;
+        surveyedSentBytes = isSurveyDue ? sentBytes() : surveyedSentBytes;
+        return isSurveyDue;
+    }
+
+    public void onCopied(long bytes) {
+        copiedBytes += bytes;
+    }
+
+    void onSegmentScanned(long copyBytes) {
+        segmentCopyBytes = Math.max(segmentCopyBytes, copyBytes);
+    }
+
+    /** @param bytes 0 if per-topic retention is not active */
+    void setRetained(long bytes) {
+        retainedBytes = bytes;
+        reserve();
+    }
+
+    /**
+     * Returns whether the free space may run out before all retained data could be copied.
+     *
+     * @param growthBytes by how much that data grows when it is copied
+     */
+    boolean isShort(long deadBytes, long growthBytes) {
+        long slackBytes = headroomBytes() - growthBytes - withMargin(segmentCopyBytes);
+        long lapMs = LEAD_MS + retainedBytes / COPIED_BYTES_PER_MS;
+        return slackBytes < Math.min(deadBytes, withMargin(segmentCopyBytes) + (long) (sentBytesPerMs * lapMs));
+    }
+
+    /** Returns what clients may still write. Trimmed segments count, since they go when their space is needed. */
+    private long headroomBytes() {
+        return log.diskSpace().usableBytes() - log.reservedBytes() + log.trimmedBytes();
+    }
+
+    private long sentBytes() {
+        return log.endPosition() - copiedBytes;
+    }
+
+    private void reserve() {
+        long logBytes = log.endPosition() - log.startPosition();
+        log.reserveForCopies(
+                logBytes >= LARGE_LOG_SEGMENTS * segmentBytes && !isLimitWithinDisk(logBytes)
+                        ? shardCount.getAsInt() * withMargin(segmentCopyBytes)
+                        : withMargin(Math.min(segmentCopyBytes, retainedBytes)));
+    }
+
+    /** A larger reserve could keep the log from reaching the size limit that frees its space. */
+    private boolean isLimitWithinDisk(long logBytes) {
+        long bytesMax = log.retention().bytesMax();
+        return bytesMax != Long.MAX_VALUE
+                && bytesMax - logBytes - log.trimmedBytes() <= log.diskSpace().usableBytes();
+    }
+
+    /** Adds the other records that may be written while copying. */
+    private static long withMargin(long bytes) {
+        return bytes + bytes / 4;
+    }
+}

@@ -1,0 +1,142 @@
+package io.ternmq.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** What each partition must, may and must not hold. It shares no code with the product. */
+final class StorageModel {
+    /** The most that a message takes in the log besides its key and body, as a single record with its row. */
+    private static final int OVERHEAD_BYTES = 260;
+
+    /** The state of a message's transaction. A plain message is committed. */
+    enum State {
+        OPEN,
+        COMMITTED,
+        ABORTED
+    }
+
+    /** The limits of a topic. */
+    record Policy(long timeMs, long bytes, boolean compacts) {}
+
+    /** One send, which has added this many bytes to the log. */
+    static final class Request {
+        final long storedMs;
+        final long bytes;
+        State state;
+
+        Request(long storedMs, long bytes, State state) {
+            this.storedMs = storedMs;
+            this.bytes = bytes;
+            this.state = state;
+        }
+    }
+
+    /** An empty body deletes the key. */
+    record Message(String key, String body, Request request) {}
+
+    /** What a reader gets; {@code fields} is everything else that a move must preserve. */
+    record Read(String key, String body, String fields) {}
+
+    final String topic;
+    private final Policy policy;
+    private final NavigableMap<Long, Message> messages = new TreeMap<>();
+    private final Map<Long, Read> seen = new HashMap<>();
+
+    StorageModel(String topic, Policy policy) {
+        this.topic = topic;
+        this.policy = policy;
+    }
+
+    boolean compacts() {
+        return policy.compacts();
+    }
+
+    void add(long offset, Message message) {
+        assertThat(messages.tailMap(offset))
+                .as("offsets of %s from %d on", topic, offset)
+                .isEmpty();
+        messages.put(offset, message);
+    }
+
+    void purge() {
+        stable().clear();
+    }
+
+    /** Returns the messages before the first open one. */
+    private NavigableMap<Long, Message> stable() {
+        return messages.headMap(
+                messages.entrySet().stream()
+                        .filter(each -> each.getValue().request().state == State.OPEN)
+                        .map(Map.Entry::getKey)
+                        .findFirst()
+                        .orElse(Long.MAX_VALUE),
+                false);
+    }
+
+    /**
+     * Compares what a reader got, and forgets the messages that were deleted rightly, so that they cannot return.
+     *
+     * @param isSettled whether retention and compaction have had the time to finish
+     */
+    void check(Map<Long, Read> found, long nowMs, boolean isSettled) {
+        messages.values().removeIf(message -> message.request().state == State.ABORTED);
+        NavigableMap<Long, Message> stable = stable();
+        assertThat(found.keySet().stream()
+                        .filter(offset -> !stable.containsKey(offset))
+                        .limit(5))
+                .as("deleted or uncommitted offsets of %s", topic)
+                .isEmpty();
+        Set<String> laterKeys = new HashSet<>();
+        Set<String> deletedKeys = new HashSet<>();
+        Set<Request> laterRequests = new HashSet<>();
+        long laterBytes = 0;
+        for (long offset : List.copyOf(stable.descendingKeySet())) {
+            Message message = stable.get(offset);
+            Read read = found.get(offset);
+            laterBytes += laterRequests.add(message.request()) ? message.request().bytes : 0;
+            boolean isObsolete = (policy.compacts()
+                            && (!laterKeys.add(message.key()) || message.body().isEmpty()))
+                    || nowMs - message.request().storedMs > policy.timeMs();
+            if (read == null) {
+                require(isObsolete || laterBytes > policy.bytes(), offset, "was lost");
+                if (message.body().isEmpty()) {
+                    deletedKeys.add(message.key());
+                }
+                stable.remove(offset);
+            } else {
+                require(read.key().equals(message.key()) && read.body().equals(message.body()), offset, "is wrong");
+                require(read.equals(seen.computeIfAbsent(offset, any -> read)), offset, "has changed");
+                require(!deletedKeys.contains(message.key()), offset, "has outlived its tombstone");
+                require(!isSettled || !isObsolete, offset, "was never deleted");
+            }
+        }
+    }
+
+    private void require(boolean condition, long offset, String problem) {
+        if (!condition) {
+            throw new AssertionError("offset " + offset + " of " + topic + " " + problem);
+        }
+    }
+
+    /** Returns an upper bound of the live bytes: no copy is larger than its request, or than its single records. */
+    long liveBytes() {
+        Map<Request, Long> singly = new HashMap<>();
+        messages.values()
+                .forEach(message -> singly.merge(
+                        message.request(),
+                        (long) OVERHEAD_BYTES
+                                + message.key().length()
+                                + message.body().length(),
+                        Long::sum));
+        return singly.entrySet().stream()
+                .mapToLong(each -> Math.min(each.getKey().bytes, each.getValue()))
+                .sum();
+    }
+}
