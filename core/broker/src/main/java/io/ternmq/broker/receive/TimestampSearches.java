@@ -6,11 +6,14 @@ import io.ternmq.broker.request.Completion;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
+import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
+import java.nio.ByteOrder;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.DirectBuffer;
@@ -25,6 +28,11 @@ public final class TimestampSearches {
     private static final int SUMMARIES_MAX = 1_024;
 
     private static final ReadLimits STEP = new ReadLimits(4_096, 1 << 20, 16_384);
+
+    /** Of a record or batch of this size, only the header is read unless it has a match. */
+    private static final int SKIPPED_BYTES_MIN = 4_096;
+
+    private static final int HEADERS_PER_STEP = 256;
 
     private final Shard shard;
     private final Readers readers;
@@ -105,12 +113,45 @@ public final class TimestampSearches {
                 long first = shard.queues().minOffset(queueNo);
                 summary.extendTo(first);
                 next = summary.skip(Math.max(next, first), timestampMs);
-                if (next >= end || !read(scratch)) {
+                if (next >= end || (!skipByHeaders(scratch) && !read(scratch))) {
                     onEnd(first);
                 }
             }
             Match found = match;
             return found == null ? this::submit : () -> callback.onSuccess(found);
+        }
+
+        /**
+         * Skips large records that are too old, and returns whether there were any. The header of a batch has its greatest
+         * timestamp. That message may be deleted, so a search for the greatest one cannot rely on it.
+         */
+        private boolean skipByHeaders(ReadScratch scratch) {
+            long from = next;
+            var entry = new IndexEntries(1);
+            for (int i = 0;
+                    i < HEADERS_PER_STEP
+                            && !wantsGreatest
+                            && shard.queues().copyUncommitted(queueNo, next, 1, entry) == 1;
+                    i++) {
+                long recordEnd = entry.firstOffset() + entry.countInRecord(0) - entry.indexInRecord(0);
+                if (!entry.isHole(0)) {
+                    DirectBuffer header = entry.storedBytes(0) < SKIPPED_BYTES_MIN
+                            ? null
+                            : shard.reader().readHeader(entry, 0, scratch);
+                    long bornMs = header == null
+                            ? Long.MAX_VALUE
+                            : header.getLong(MessageRecordLayout.BORN_TIMESTAMP, ByteOrder.BIG_ENDIAN);
+                    if (bornMs >= timestampMs) {
+                        break;
+                    }
+                    for (long offset = entry.firstOffset(); offset < recordEnd; offset++) {
+                        summary.add(offset, bornMs);
+                    }
+                }
+                next = recordEnd;
+                summary.extendTo(next);
+            }
+            return next > from;
         }
 
         /** Returns false if nothing is left to read. */
