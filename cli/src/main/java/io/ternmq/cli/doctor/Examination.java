@@ -160,7 +160,7 @@ public final class Examination {
         // The text of each health problem already includes a remedy.
         health.reasons()
                 .forEach(reason -> findings.accept(
-                        health.status() == MonitorAdmin.Status.DOWN
+                        health.status() == MonitorAdmin.Status.DOWN || reason.contains("disk full:")
                                 ? Finding.fail("health", reason, "")
                                 : Finding.warn("health", reason, "")));
     }

@@ -40,7 +40,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 
 /** The engine that runs a shard in this process. Thread-safe. */
 final class EmbeddedEngine implements Engine {
@@ -79,8 +78,7 @@ final class EmbeddedEngine implements Engine {
             ReaderThreads readers,
             EmbeddedSettings settings,
             OpenOptions options,
-            EmbeddedTime time,
-            BooleanSupplier isDiskFull) {
+            EmbeddedTime time) {
         this.access = access;
         this.callbacks = access::callBack;
         this.time = time;
@@ -91,7 +89,7 @@ final class EmbeddedEngine implements Engine {
 
         this.sends = new Sends(node);
         this.members = node.newGroupMembers();
-        this.status = new EmbeddedStatus(access, node, isDiskFull);
+        this.status = new EmbeddedStatus(access, node);
         this.reads = new Reads(access, node, decoder);
         this.requests = new Requests(time);
         this.transactions = new EmbeddedTransactions(access, node, sends, readers, decoder, options);

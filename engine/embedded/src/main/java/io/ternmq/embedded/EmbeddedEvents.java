@@ -23,7 +23,6 @@ final class EmbeddedEvents implements ShardListener {
     private final @Nullable Path directory;
     private final CallbackThread callbacks;
     private final CommittedReplies replies;
-    private volatile boolean isDiskFull;
 
     /** @param directory null for a queue in memory */
     EmbeddedEvents(Address address, @Nullable Path directory, CallbackThread callbacks, CommittedReplies replies) {
@@ -34,10 +33,6 @@ final class EmbeddedEvents implements ShardListener {
     }
 
     /** Returns whether sends are rejected for lack of space. Callable from any thread. */
-    boolean isDiskFull() {
-        return isDiskFull;
-    }
-
     @Override
     public void batchCompleted() {
         replies.flush();
@@ -154,7 +149,7 @@ final class EmbeddedEvents implements ShardListener {
 
     @Override
     public void onDiskFull(boolean full) {
-        isDiskFull = full;
+
         if (full) {
             LOG.error("No space left for '{}': sends are rejected until space is freed", address);
         } else {

@@ -88,8 +88,7 @@ public final class EmbeddedProvider implements EngineProvider {
             EmbeddedShardAccess access = new EmbeddedShardAccess(shard, time, callbacks);
             var readers = new ReaderThreads();
             var node = new EmbeddedNode(access, replies, readers, time, options.instance(), directory, settings);
-            return EngineMQ.of(
-                    new EmbeddedEngine(access, node, readers, settings, options, time, events::isDiskFull), options);
+            return EngineMQ.of(new EmbeddedEngine(access, node, readers, settings, options, time), options);
         } catch (RuntimeException e) {
             callbacks.close();
             throw e;

@@ -9,10 +9,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 
 /** Reports health and lag without blocking. Thread-safe. */
-record EmbeddedStatus(EmbeddedShardAccess access, EmbeddedNode node, BooleanSupplier isDiskFull) {
+record EmbeddedStatus(EmbeddedShardAccess access, EmbeddedNode node) {
 
     /** Reports the same reasons as a server's health endpoint, with remedies that apply to an application. */
     Health health() {
@@ -28,7 +27,7 @@ record EmbeddedStatus(EmbeddedShardAccess access, EmbeddedNode node, BooleanSupp
         if (readOnly != null) {
             reasons.add("read-only: " + readOnly + "; open it with accept-damage=true to allow writes again");
         }
-        if (isDiskFull.getAsBoolean()) {
+        if (access.shard().space().isFull()) {
             reasons.add("disk full: sends are rejected until space is freed");
         }
         if (stats.corruptionCount() > 0) {

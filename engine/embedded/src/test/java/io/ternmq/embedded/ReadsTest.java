@@ -86,6 +86,6 @@ class ReadsTest {
         var access = new EmbeddedShardAccess(shard, time, callbacks);
         var readers = new ReaderThreads();
         var node = new EmbeddedNode(access, replies, readers, time, "", null, settings);
-        return new EmbeddedEngine(access, node, readers, settings, OpenOptions.NONE, time, () -> false);
+        return new EmbeddedEngine(access, node, readers, settings, OpenOptions.NONE, time);
     }
 }

@@ -16,6 +16,7 @@ import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardSpace;
 import io.ternmq.shard.ShardStats;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Topic;
@@ -275,6 +276,10 @@ public final class Broker implements AutoCloseable {
     }
 
     private record RecentPeers(long second, List<PeerShard> peers) {}
+
+    public ShardSpace space() {
+        return shard.space();
+    }
 
     public DiskUse diskUse() {
         DiskSpace disk = shard.diskSpace();

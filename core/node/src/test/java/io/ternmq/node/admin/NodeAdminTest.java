@@ -2,6 +2,7 @@ package io.ternmq.node.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AccountChange;
@@ -82,6 +83,7 @@ class NodeAdminTest {
     private final List<Broker> brokers = new ArrayList<>();
     private final ArrayDeque<Runnable> closers = new ArrayDeque<>();
     private final List<LocalShard> led = new ArrayList<>();
+    private final List<FaultyDisk> disks = new ArrayList<>();
     private Node node;
     private NodeAdmin admin;
     private NodeAdmin leaderAdmin;
@@ -90,6 +92,20 @@ class NodeAdminTest {
     @AfterEach
     void close() {
         closers.forEach(Runnable::run);
+    }
+
+    @Test
+    void healthNamesTheDiskWhileItsLogRejectsSends() throws IOException {
+        start(1, false);
+        FaultyDisk disk = disks.get(0);
+
+        disk.capacity(disk.usedBytes() + brokers.get(0).space().reservedBytes() / 2);
+        await().untilAsserted(() ->
+                assertThat(owner().monitor().health().reasons()).anyMatch(reason -> reason.contains("disk full:")));
+
+        disk.capacity(Long.MAX_VALUE / 2);
+        await().untilAsserted(() ->
+                assertThat(owner().monitor().health().reasons()).noneMatch(reason -> reason.contains("disk")));
     }
 
     @ParameterizedTest
@@ -553,9 +569,11 @@ class NodeAdminTest {
 
     private Broker open(int number, int shards) throws IOException {
         CommittedReplies replies = new CommittedReplies();
+        var disk = new FaultyDisk(number);
+        disks.add(disk);
         Shard shard = Shard.open(
                 ShardSettings.of(LogSettings.defaults().withSizes(1 << 20, 16_384, 4_096), ShardSettings.Flush.ASYNC),
-                new FaultyDisk(number).root(),
+                disk.root(),
                 System::currentTimeMillis,
                 System::nanoTime,
                 new ShardListener() {

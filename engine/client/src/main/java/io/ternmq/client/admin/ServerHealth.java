@@ -58,6 +58,9 @@ record ServerHealth(Brokers brokers, Connections connections, long timeoutMs) {
         if (!readOnly.isEmpty()) {
             reasons.add("broker " + name + " is read-only: " + readOnly);
         }
+        if (table.text("diskFull", "false").equals("true")) {
+            reasons.add("broker " + name + ": disk full: sends are rejected until space is freed");
+        }
         long corruptCount = Long.parseLong(table.text("logDamageCount", "0"));
         if (corruptCount > 0) {
             reasons.add("broker " + name + ": " + corruptCount

@@ -15,6 +15,7 @@ import io.ternmq.web.TernConsole;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +63,20 @@ class HttpCommandsTest {
                 TernConsole console =
                         TernConsole.of(mq).port(0).directory(folder).start()) {
             everydayCommandsWork(new ServerCommands(console.url().toString()), mq);
+        }
+    }
+
+    @Test
+    void healthNamesAFullDiskOverEitherProtocol() throws IOException {
+        try (var server = ServerFixture.start(
+                folder.resolve("data"), "http.port=" + FreePorts.take(), "log.reserve-size=1024GiB")) {
+            for (String address : List.of(
+                    server.address(),
+                    "http://127.0.0.1:" + server.server().httpPorts().get(0))) {
+                var tern = new ServerCommands(address);
+                tern.succeed("health");
+                assertThat(tern.out()).contains("degraded", "disk full");
+            }
         }
     }
 

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * The node configuration that the admin operations need.
  *
  * @param shardDirectory returns a shard's data directory, by shard number
- * @param reserveBytes sends are rejected when the data disk has less free space than this
+ * @param reserveBytes the health warns once clients can send less than this before the disk is full
  * @param isRemotelyReachable whether other machines can connect
  * @param recordsHistory whether the key metrics are sampled and stored
  * @param portsApart the distance between the ports of consecutive shards

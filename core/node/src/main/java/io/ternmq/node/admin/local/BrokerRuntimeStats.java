@@ -73,6 +73,8 @@ final class BrokerRuntimeStats {
                 Boolean.toString(shard.stoppedReason() == null),
                 "logDamageCount",
                 Long.toString(shard.corruptionCount()),
+                "diskFull",
+                Boolean.toString(broker.space().isFull()),
                 "readOnlyReason",
                 broker.readOnlyReason() == null ? "" : "see the server log");
     }

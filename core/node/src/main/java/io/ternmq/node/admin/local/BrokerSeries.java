@@ -14,6 +14,7 @@ import io.ternmq.broker.traffic.Latencies;
 import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.protocol.member.Member;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.shard.ShardSpace;
 import io.ternmq.shard.ShardStats;
 import io.ternmq.shard.catalog.Catalog;
 import java.util.ArrayList;
@@ -277,7 +278,8 @@ record BrokerSeries(Broker broker) {
         }
     }
 
-    private static void storage(MetricFamilies metrics, ShardStats stats) {
+    private void storage(MetricFamilies metrics, ShardStats stats) {
+        ShardSpace space = broker.space();
         metrics.gauge("rocketmq_storage_size_bytes", "Size of the log")
                 .value(
                         stats.committedPosition() - stats.startPosition(),
@@ -292,7 +294,11 @@ record BrokerSeries(Broker broker) {
         metrics.gauge("ternmq_waiting_commands", "Commands queued for the shard")
                 .value(stats.mailboxCount());
         metrics.gauge("ternmq_writable", "1 while messages can be written")
-                .value(stats.stoppedReason() == null ? 1 : 0);
+                .value(stats.stoppedReason() == null && broker.readOnlyReason() == null && !space.isFull() ? 1 : 0);
+        metrics.gauge("ternmq_disk_reserved_bytes", "Free disk space below which sends are rejected")
+                .value(space.reservedBytes());
+        metrics.gauge("ternmq_log_reclaimable_bytes", "Estimated disk space that deleted messages still take")
+                .value(space.reclaimableBytes());
     }
 
     private static String isSystem(String topic) {

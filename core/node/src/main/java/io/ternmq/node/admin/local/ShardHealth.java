@@ -5,8 +5,10 @@ import io.ternmq.admin.MonitorAdmin.Health;
 import io.ternmq.admin.MonitorAdmin.Status;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.Follower;
+import io.ternmq.shard.ShardSpace;
 import io.ternmq.shard.ShardStats;
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -90,15 +92,17 @@ record ShardHealth(Broker broker, Path dataDirectory, long reserveBytes, boolean
     }
 
     private @Nullable String diskProblem() {
+        ShardSpace space = broker.space();
+        long freeMib = space.freeBytes() / MIB;
         try {
-            long freeBytes = Files.getFileStore(dataDirectory).getUsableSpace();
-            if (freeBytes < reserveBytes) {
-                return "disk full: " + freeBytes / MIB + " MiB free; messages are rejected until " + reserveBytes / MIB
-                        + " MiB are free";
+            FileStore unused = Files.getFileStore(dataDirectory);
+            if (space.isFull()) {
+                return "disk full: " + freeMib + " MiB free; messages are rejected until "
+                        + Math.max(freeMib + 1, space.reservedBytes() / MIB) + " MiB are free";
             }
-            return freeBytes < 2 * reserveBytes
-                    ? "disk nearly full: " + freeBytes / MIB + " MiB free; messages are rejected below "
-                            + reserveBytes / MIB
+            return space.freeBytes() - space.reservedBytes() < reserveBytes
+                    ? "disk nearly full: " + freeMib + " MiB free; messages are rejected below "
+                            + space.reservedBytes() / MIB
                     : null;
         } catch (IOException e) {
             return "disk: " + dataDirectory + " cannot be checked: " + e.getMessage();
