@@ -6,10 +6,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.junit.jupiter.api.AfterEach;
@@ -32,6 +35,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class SameHistoriesTest {
 
     private static final String UNCOMMITTED = "read_uncommitted";
+    private static final Pattern RECORD = Pattern.compile("read (\\S+ \\d+) .*\n");
     private static final List<String> BOTH = List.of("read_committed", UNCOMMITTED);
 
     /** kafka-python and kafka-go do not filter aborted records. */
@@ -65,7 +69,7 @@ class SameHistoriesTest {
         tern = ServerProcess.start(Map.of("server.shards", "2"));
         kafka = RealKafka.start(folder);
         List<DynamicTest> tests = new ArrayList<>();
-        for (int i = 0; i < Integer.getInteger("ternmq.seeds", 1); i++) {
+        for (int i = 0; i < Integer.getInteger("ternmq.seeds", 2); i++) {
             long seed = Long.getLong("ternmq.seed", 1) + i;
             tests.add(DynamicTest.dynamicTest("write-seed-" + seed, () -> write(seed)));
             for (Client client : CLIENTS) {
@@ -124,8 +128,16 @@ class SameHistoriesTest {
     private void compare(Client client, String isolation, String group) throws Exception {
         assertThat(isWritten).as("the histories are complete").isTrue();
         List<String> lastRecords = new ArrayList<>();
+        Set<String> aborted = new HashSet<>();
         for (RandomHistory history : onKafka) {
             var records = new KafkaClients(kafka.address()).readAll(history.topic(), isolation);
+            if (client.name.equals("kafkajs")) {
+                // From Kafka, it delivers the records of an aborted transaction that encloses another.
+                new KafkaClients(kafka.address())
+                        .readAll(history.topic())
+                        .forEach(record -> aborted.add(record.topic() + " " + record.offset()));
+                records.forEach(record -> aborted.remove(record.topic() + " " + record.offset()));
+            }
             lastRecords.add("read " + history.topic() + " "
                     + records.get(records.size() - 1).offset() + " ");
         }
@@ -141,10 +153,16 @@ class SameHistoriesTest {
             Waiting.within(Duration.ofSeconds(30))
                     .pollInterval(Duration.ofSeconds(1))
                     .during(Duration.ofSeconds(3))
-                    .untilAsserted(() -> assertThat(differences(expected.output(), actual.output(), group))
+                    .untilAsserted(() -> assertThat(
+                                    differences(without(aborted, expected.output()), actual.output(), group))
                             .as(group)
                             .isEmpty());
         }
+    }
+
+    /** @param records each as its topic and offset */
+    private static String without(Set<String> records, String output) {
+        return RECORD.matcher(output).replaceAll(line -> records.contains(line.group(1)) ? "" : "$0");
     }
 
     private RunningProgram start(Client client, String address, String group, String isolation) throws Exception {
