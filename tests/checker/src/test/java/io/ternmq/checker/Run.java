@@ -38,6 +38,9 @@ final class Run {
     /** After a crash, a message can arrive a minute late. Disk space can take two minutes to return. */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(150);
 
+    /** Three shards take about two minutes to fill more segments than they may keep. */
+    private static final Duration GOAL_TIMEOUT = Duration.ofMinutes(3);
+
     private static final Duration QUIET_START = Duration.ofSeconds(8);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
@@ -128,7 +131,7 @@ final class Run {
                 rounds.add(spare.remove(0));
             }
         }
-        boolean unused = Time.await(RECOVERY_TIMEOUT, POLL_INTERVAL, this::hasReachedGoals);
+        boolean unused = Time.await(GOAL_TIMEOUT, POLL_INTERVAL, this::hasReachedGoals);
         return drain();
     }
 
