@@ -47,7 +47,7 @@ final class KafkaProbe implements RequestProbe {
     private static final Pattern DENIAL = Pattern.compile("[eE]rrorCode=(29|30|31|53)\\b");
 
     private static final Pattern NAME =
-            Pattern.compile("set(Name|Topic|TopicName|GroupId|TransactionalId|ResourceName|MemberId)");
+            Pattern.compile("set(Name|Topic|TopicName|GroupId|.*TransactionalId|ResourceName|MemberId)");
     private static final Pattern POSITIVE = Pattern.compile(
             "set(.*MaxBytes|MaxRecords|BatchSize|Count|NumPartitions|ResponsePartitionLimit|TransactionTimeoutMs)");
     private static final Pattern LEFT_OUT = Pattern.compile(
@@ -70,7 +70,9 @@ final class KafkaProbe implements RequestProbe {
             "setHost",
             "*",
             "setReplicaId",
-            -1);
+            -1,
+            "setMechanism",
+            (byte) 1);
 
     private Uuid topicId = Uuid.ZERO_UUID;
 
@@ -110,7 +112,7 @@ final class KafkaProbe implements RequestProbe {
         Schema schema = ((Schema[]) message.getClass().getField("SCHEMAS").get(null))[version];
         for (Method setter : message.getClass().getMethods()) {
             String field =
-                    setter.getName().replaceAll("(?<=[a-z])(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
+                    setter.getName().replaceAll("(?<=[a-z0-9])(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
             if (field.startsWith("set_")
                     && schema != null
                     && schema.get(field.substring("set_".length())) != null
@@ -140,7 +142,9 @@ final class KafkaProbe implements RequestProbe {
         } else if (raw == int.class && POSITIVE.matcher(setter).matches()) {
             return 500;
         }
-        return raw == String.class && NAME.matcher(setter).matches() ? TARGET : VALUES.get(setter);
+        return raw == String.class && NAME.matcher(setter).matches()
+                ? TARGET
+                : setter.equals("setMechanism") && raw == String.class ? "PLAIN" : VALUES.get(setter);
     }
 
     private Object element(ParameterizedType list, short version) throws ReflectiveOperationException {

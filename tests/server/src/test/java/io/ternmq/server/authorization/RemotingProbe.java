@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 /** Sends each {@link RequestCode}. */
 record RemotingProbe(String offsetId) implements RequestProbe {
     private static final String NAMES =
-            "a b c group groupName producerGroup srcGroup destGroup clientID clientId username name namespace key value statsKey statsName topicList";
+            "a b c group groupName producerGroup srcGroup destGroup clientID clientId username name namespace key value statsKey statsName"
+                    + " topicList defaultTopic";
     private static final String ZEROS =
             "e f g h offset queueOffset commitOffset timestamp beginTimestamp index pollTime subVersion suspendTimeoutMillis delayLevel tranStateTableOffset sysFlag flag bornTimestamp";
     private static final String ONES = "d count maxNum maxMsgNums readQueueNums writeQueueNums defaultTopicQueueNums";
