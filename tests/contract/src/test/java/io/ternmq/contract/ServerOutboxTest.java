@@ -19,6 +19,7 @@ import java.net.Socket;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -95,6 +96,17 @@ class ServerOutboxTest {
                 await().atMost(PATIENCE).untilAsserted(() -> assertThat(effects).isEqualTo(committed));
             }
             await().until(() -> mq.admin().outboxLag().orElseThrow().messages() == 0);
+        }
+    }
+
+    @Test
+    void healthReportsADatabaseThatDoesNotRespond() throws SQLException {
+        try (TernMQ mq = open(SERVER.queue().set("outbox.prefix", "locked_"), DatabaseKind.POSTGRESQL, "locked");
+                Connection connection = begin(DatabaseKind.POSTGRESQL);
+                Statement statement = connection.createStatement()) {
+            statement.execute("LOCK TABLE locked_part");
+
+            assertThat(mq.admin().health().reasons()).contains("outbox: no response within 5 s");
         }
     }
 

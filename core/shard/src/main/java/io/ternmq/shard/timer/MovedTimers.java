@@ -78,14 +78,17 @@ public final class MovedTimers {
         List<SettingKey> found = new ArrayList<>();
         long beforeMs = decision.nowMs() - KEPT_MS;
         decision.state().settings().forEach((key, value) -> {
-            if (key.namespace().equals(NAMESPACE)
-                    && isExpired
-                            == parse(value).entrySet().stream()
-                                    .allMatch(move -> Math.max(move.getKey(), move.getValue()) < beforeMs)) {
+            if (key.namespace().equals(NAMESPACE) && isExpired == isBefore(value, beforeMs)) {
                 found.add(key);
             }
         });
         return found;
+    }
+
+    /** Each move tests all entries, so the last time decides without parsing the others where it can. */
+    private static boolean isBefore(String entry, long timeMs) {
+        return Long.parseLong(entry, entry.lastIndexOf('>') + 1, entry.length(), 10) < timeMs
+                && parse(entry).entrySet().stream().allMatch(move -> Math.max(move.getKey(), move.getValue()) < timeMs);
     }
 
     private static SettingKey entryKey(TimerKey key) {

@@ -40,6 +40,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -253,8 +255,20 @@ public final class TranslatedAdmin implements Admin {
 
     @Override
     public Health health() {
+        if (outbox == null) {
+            return engineHealth();
+        }
+        CompletableFuture<List<String>> ofOutbox = CompletableFuture.supplyAsync(outbox::problems, check -> {
+                    Thread thread = new Thread(check, "ternmq-outbox-health");
+                    thread.setDaemon(true);
+                    thread.start();
+                })
+                .completeOnTimeout(
+                        List.of("outbox: no response within " + HEALTH_MAX.toSeconds() + " s"),
+                        HEALTH_MAX.toMillis(),
+                        TimeUnit.MILLISECONDS);
         Health own = engineHealth();
-        List<String> problems = outbox == null ? List.of() : outbox.problems();
+        List<String> problems = Awaiting.get(ofOutbox);
         return problems.isEmpty()
                 ? own
                 : new Health(
