@@ -24,6 +24,7 @@ import org.apache.commons.compress.archivers.ar.ArArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,6 +113,7 @@ class ArchivesTest {
     }
 
     /** With {@code TERN_BASH}, another bash runs the launcher, such as the 3.2 of macOS. */
+    @Tag("soak")
     @Test
     void theTarballRunsTheReadmesFirstCommandsOutsideTheCheckout(@TempDir Path directory) throws IOException {
         Path home = Packages.unpack(".tar.gz", directory.resolve("my programs"));

@@ -15,9 +15,11 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The shop is killed before each of its steps, and goes on. */
+@Tag("soak")
 class ShopTest {
 
     /** To place an order: two insertions and a commit. To ship it: two looks, four insertions and a commit. */

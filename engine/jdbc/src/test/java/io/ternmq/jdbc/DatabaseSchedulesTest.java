@@ -22,10 +22,12 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Several engines on the same tables stand for several processes. */
+@Tag("soak")
 class DatabaseSchedulesTest {
 
     private record Instance(JdbcEngine engine, TernMQ queue) implements AutoCloseable {

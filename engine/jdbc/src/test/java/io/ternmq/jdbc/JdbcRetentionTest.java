@@ -22,10 +22,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Messages move on through all log tables, twice around, and the old ones go. */
+@Tag("soak")
 class JdbcRetentionTest {
 
     private static final Duration KEPT = Duration.ofMillis(600);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What many clients cost, and what one that stops reading may cost. */
-@Tag("slow")
+@Tag("soak")
 class GrpcLoadTest {
     private static final int STREAMS = 10_000;
     private static final int CHANNELS = 4;

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Offline sessions that have left the heap. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
+@Tag("soak")
 class ParkedSessionsTest {
     private static final int HOUR_S = 3_600;
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A message that kills its consumer's process, which is restarted each time. */
-@Tag("slow")
+@Tag("soak")
 class PoisonMessageTest {
 
     private static final List<String> INNOCENT = List.of("a1", "a2", "a3", "b1", "b2");

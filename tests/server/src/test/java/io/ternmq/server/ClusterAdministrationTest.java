@@ -16,10 +16,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** REST on two nodes that lead one shard each, so that every request crosses the network. */
+@Tag("soak")
 class ClusterAdministrationTest {
     private static final Duration LONGEST = Duration.ofMinutes(4);
     private static final int HTTP_PORT_BELOW = 3;

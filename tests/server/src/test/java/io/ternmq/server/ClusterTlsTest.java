@@ -30,10 +30,12 @@ import java.util.stream.IntStream;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Shards that ask each other where everybody has to encrypt, and to show a certificate. */
+@Tag("soak")
 class ClusterTlsTest {
     private static final Duration LONGEST = Duration.ofMinutes(4);
     private static final int TIMEOUT_MS = 30_000;

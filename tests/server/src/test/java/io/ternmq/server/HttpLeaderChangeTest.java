@@ -23,10 +23,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** HTTP sends to three nodes with three shards, while leaders move. */
+@Tag("soak")
 final class HttpLeaderChangeTest {
     private static final Duration LONGEST = Duration.ofMinutes(3);
     private static final int SENDERS_PER_NODE = 4;

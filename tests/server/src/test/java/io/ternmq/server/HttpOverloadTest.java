@@ -27,10 +27,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Large and numerous requests against a server process with 128 MB of heap, which exits if it runs out. */
+@Tag("soak")
 class HttpOverloadTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int AT_ONCE = 24;

@@ -28,11 +28,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Settings that change while a server runs. */
+@Tag("soak")
 class LiveSettingsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final List<String> BROKERS = List.of("broker-a", "broker-a-shard-1");

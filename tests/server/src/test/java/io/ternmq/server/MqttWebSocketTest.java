@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** MQTT at /mqtt of the HTTP port: on one server, and on a follower of a cluster. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SuppressWarnings("try") // clients are dropped early on purpose
+@Tag("soak")
 final class MqttWebSocketTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final int MIB = 1 << 20;
@@ -347,7 +348,6 @@ final class MqttWebSocketTest {
     }
 
     @Test
-    @Tag("soak")
     @Order(Integer.MAX_VALUE - 1)
     void theNextLeaderPublishesOnlyTheWillOfAClientThatDoesNotReturn() throws Exception {
         ClusteredServer leader = nodes(true).get(0);

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("soak")
 class ReadinessTest {
     private static final int NODES = 3;
 
@@ -32,7 +33,6 @@ class ReadinessTest {
     private Path folder;
 
     @Test
-    @Tag("slow")
     void aRestartedNodeIsReadyOnlyWithWhatItMissed() throws Exception {
         List<Integer> ports = NodePorts.find(NODES);
         List<CompletableFuture<ClusteredServer>> nodes = new ArrayList<>();

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A topic with a backlog is extended onto an added shard, so that its keys move between shards. */
-@Tag("slow")
+@Tag("soak")
 class RepartitionTest {
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);

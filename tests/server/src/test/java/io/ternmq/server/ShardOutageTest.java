@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster whose shards lose their leaders one after the other: by HTTP it works on with those that are left. */
+@Tag("soak")
 class ShardOutageTest {
     private static final Duration LONGEST = Duration.ofMinutes(4);
     private static final String MESSAGES = "/api/v1/topics/orders/messages";

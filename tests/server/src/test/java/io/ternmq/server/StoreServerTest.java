@@ -40,6 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Several servers over one database, as behind a load balancer, beside an application that uses the tables. */
+@Tag("soak")
 class StoreServerTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -479,7 +480,6 @@ class StoreServerTest {
     }
 
     @Test
-    @Tag("soak")
     void anOutageOfTheDatabaseIsReportedAndHealsByItself() throws Exception {
         try (DatabaseServer database = DatabaseServer.durable(DatabaseKind.POSTGRESQL)) {
             start(database);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("slow")
+@Tag("soak")
 class FollowerAppenderTest {
     private static final int ENTRY_COUNT = 24;
     private static final int ENTRY_BYTES = 512 * 1024;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader has failed during a swap of members. Only itself and the new member have the joint configuration. */
-@Tag("slow")
+@Tag("soak")
 class JointElectionTest {
     private static final long NEVER_MS = 600_000;
     private static final long SOON_MS = 2_000;

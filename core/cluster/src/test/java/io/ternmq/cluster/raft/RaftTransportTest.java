@@ -14,12 +14,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("soak")
 class RaftTransportTest {
     private static final long ELECTION_TIMEOUT_MS = 1_000;
 
     @ParameterizedTest
     @ValueSource(strings = {"", "1"})
-    @Tag("slow")
     void recordBatchesAreAllowedOnlyWhileAllFollowersReadThem(String olderLevel, @TempDir Path directory)
             throws IOException {
         try (var group = new RaftTestGroup(directory, 3, ELECTION_TIMEOUT_MS)) {
@@ -40,7 +40,6 @@ class RaftTransportTest {
     }
 
     @Test
-    @Tag("slow")
     void successorKnowsThatTheFailedLeaderWasUpgraded(@TempDir Path directory) throws IOException {
         try (var group = new RaftTestGroup(directory, 3, ELECTION_TIMEOUT_MS)) {
             for (int i = 0; i < 3; i++) {
@@ -68,7 +67,6 @@ class RaftTransportTest {
     }
 
     @Test
-    @Tag("slow")
     void aCandidateWritesItsOwnVoteBeforeItAsksForOthers(@TempDir Path directory) throws IOException {
         try (var group = new RaftTestGroup(directory, 2, ELECTION_TIMEOUT_MS)) {
             for (int i = 0; i < 2; i++) {

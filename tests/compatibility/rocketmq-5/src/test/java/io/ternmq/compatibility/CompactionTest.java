@@ -18,11 +18,13 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Attributes of topics came with the 5.x client. */
 @SuppressWarnings("deprecation") // the plain pull consumer says exactly which offsets there are
+@Tag("soak")
 class CompactionTest {
     private static final int MESSAGE_ILLEGAL = 13;
     private static final int KEYS = 5;

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.apache.rocketmq.common.compression.CompressionType;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The 5.x client knows more ways to compress a body than the 4.x client. */
+@Tag("soak")
 class CompressionTest {
     @RegisterExtension
     final RocketMqClients mq = new RocketMqClients();

@@ -13,11 +13,13 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The 5.x push consumer takes messages by lease where the server says so. */
 @SuppressWarnings("deprecation") // what the clients deprecate is what their users still call
+@Tag("soak")
 class PopConsumerTest {
     private static final int RETRY_MAX = 16;
 

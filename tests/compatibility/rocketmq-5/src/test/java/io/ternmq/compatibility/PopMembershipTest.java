@@ -9,11 +9,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nothing moves when a consumer by lease comes or goes: messages are neither lost nor doubled by that. */
 @SuppressWarnings("deprecation") // what the clients deprecate is what their users still call
+@Tag("soak")
 class PopMembershipTest {
     private static final int QUEUES = 3;
     private static final int ROUNDS = 6;

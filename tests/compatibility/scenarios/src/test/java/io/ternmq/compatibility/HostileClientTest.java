@@ -9,12 +9,14 @@ import java.util.ArrayList;
 import java.util.Random;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever one connection does, the others are served. */
+@Tag("soak")
 class HostileClientTest {
     private static final int CODE_NOT_SUPPORTED = 3;
     private static final int UNKNOWN_CODE = 30_123;

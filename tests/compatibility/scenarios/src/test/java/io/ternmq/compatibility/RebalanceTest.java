@@ -8,11 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Queues move because the broker says so: well within the 20 s after which a client looks for itself. */
 @SuppressWarnings("deprecation") // what the clients deprecate is what their users still call
+@Tag("soak")
 class RebalanceTest {
     private static final List<Integer> ALL_QUEUES = List.of(0, 1, 2, 3);
 

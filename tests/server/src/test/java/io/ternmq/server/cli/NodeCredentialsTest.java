@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("slow")
+@Tag("soak")
 class NodeCredentialsTest {
     private static final String OLD = "a".repeat(32);
     private static final String NEW = "b".repeat(32);

@@ -31,10 +31,12 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The program as a process of its own: what it prints, and how it ends when it is told to. */
+@Tag("soak")
 class ProgramTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server that is short of memory slows its producers down, and neither rejects nor drops their batches. */
-@Tag("slow")
+@Tag("soak")
 class KafkaBackpressureTest {
     private static final int VERSION = 9;
     private static final int BATCHES = 20;

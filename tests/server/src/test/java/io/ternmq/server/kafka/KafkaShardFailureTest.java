@@ -29,10 +29,12 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What Kafka's clients see of a shard that fails while its node stays available. */
+@Tag("soak")
 class KafkaShardFailureTest {
     private static final String TOPIC = "orders";
     private static final SimpleRecord RECORD = new SimpleRecord(new byte[1]);

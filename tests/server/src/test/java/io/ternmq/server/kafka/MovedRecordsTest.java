@@ -54,7 +54,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Each way of moving a message keeps all its fields. Kafka's clients write and read the messages, because their data
  * model is the widest. {@code -Dternmq.seed=N} gives other records.
  */
-@Tag("slow")
+@Tag("soak")
 class MovedRecordsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int PARTITIONS = 6;

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a server with three shards sends itself goes where a client would send it. */
-@Tag("slow")
+@Tag("soak")
 class OwnSendsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final List<String> KEYS =

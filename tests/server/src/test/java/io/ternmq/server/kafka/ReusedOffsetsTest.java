@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Consumers read messages that the server then loses, and come back only after new ones have taken their offsets. */
-@Tag("slow")
+@Tag("soak")
 class ReusedOffsetsTest {
     private static final String TOPIC = "orders";
     private static final Duration POLL = Duration.ofMillis(50);

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's producers move money between accounts in three shards while backups run. */
-@Tag("slow")
+@Tag("soak")
 class TransactionBackupTest {
     private static final String TOPIC = "accounts";
     private static final List<String> TELLERS = List.of("ann", "bob");

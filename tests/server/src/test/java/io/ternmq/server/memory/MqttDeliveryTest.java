@@ -24,12 +24,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** MQTT messages that must not be lost, altered or given to another user, packet by packet. */
+@Tag("soak")
 class MqttDeliveryTest {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final int WILL = 0x04;

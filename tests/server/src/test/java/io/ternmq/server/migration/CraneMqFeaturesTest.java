@@ -39,6 +39,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** CraneMQ's description, feature by feature, against a server. Its Spring integration is in {@code tests/spring}. */
 @SuppressWarnings("try") // a subscription works while it is open, without being referenced
+@Tag("soak")
 class CraneMqFeaturesTest {
     private static ServerFixture server;
     private static TernMQ mq;

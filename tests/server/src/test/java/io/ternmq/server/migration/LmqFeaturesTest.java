@@ -21,10 +21,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** LMQ's description, feature by feature, against its minimal deployment: three nodes. */
+@Tag("soak")
 class LmqFeaturesTest {
     private static Nodes nodes;
     private static TernMQ mq;

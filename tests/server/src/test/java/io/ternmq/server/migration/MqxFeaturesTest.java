@@ -20,10 +20,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** MQX's description, feature by feature, against a MySQL or MariaDB server. */
 @SuppressWarnings("try") // a subscription works while it is open, without being referenced
+@Tag("soak")
 class MqxFeaturesTest {
     private static String url;
     private static TernMQ mq;
