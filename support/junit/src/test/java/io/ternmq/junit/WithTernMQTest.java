@@ -53,6 +53,32 @@ class WithTernMQTest {
     }
 
     @Test
+    void aDeadLetterKeepsItsOriginalTopicThroughLongRetries(TernMQ mq, TestClock clock) {
+        List<String> topics = new CopyOnWriteArrayList<>();
+        mq.consumer("shop")
+                .on("order.paid", message -> {
+                    throw new IllegalStateException("declined");
+                })
+                .retry(Retry.every(Duration.ofHours(1)).attempts(1))
+                .start();
+        mq.consumer("refunds")
+                .on(mq.admin().deadLetterTopic("shop"), deadLetter -> {
+                    topics.add(deadLetter.topic());
+                    throw new IllegalStateException("not today");
+                })
+                .retry(Retry.every(Duration.ofHours(1)))
+                .start();
+        mq.send(Message.to("order.paid").body("x"));
+        await().atMost(Duration.ofSeconds(25)).until(() -> !topics.isEmpty());
+
+        await().atMost(Duration.ofSeconds(25)).pollInSameThread().until(() -> {
+            clock.advance(Duration.ofHours(1));
+            return topics.size() >= 3;
+        });
+        assertThat(topics).containsOnly("order.paid");
+    }
+
+    @Test
     void aRetryComesWhenItsBackOffIsOver(TernMQ mq, TestClock clock) {
         List<Integer> attempts = new CopyOnWriteArrayList<>();
         mq.consumer("flaky")

@@ -26,8 +26,9 @@ final class RetryTopic {
                 PREFIX + plan.group(),
                 Filter.all(),
                 1,
-                messages ->
-                        origin(messages.get(0).topic(), plan.topics()).handler().handle(messages));
+                messages -> origin(messages.get(0).partition().topic(), plan.topics())
+                        .handler()
+                        .handle(messages));
     }
 
     /**

@@ -4,8 +4,11 @@ import io.ternmq.Message;
 import io.ternmq.MessageHeader;
 import io.ternmq.Partition;
 import io.ternmq.ReceivedMessage;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.engine.BinaryProperties;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.naming.Names;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -44,7 +47,11 @@ public final class EngineReceivedMessage implements ReceivedMessage {
 
     @Override
     public String topic() {
-        return stored.partition().topic();
+        String topic = stored.partition().topic();
+        // The retry of a dead letter is addressed to the dead-letter topic, which its consumer has subscribed to.
+        String origin =
+                Names.isDeadLetterTopic(topic) ? stored.reserved().get(PropertyNames.DEAD_LETTER_ORIGIN_TOPIC) : null;
+        return origin == null || Names.isGroupTopic(origin) ? topic : NameEscaping.unescape(origin);
     }
 
     @Override
