@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 final class PartialCopy {
     private final NavigableMap<Long, Path> segments = new TreeMap<>();
 
-    /** Deletes everything but the segments, because the copy goes on with a new checkpoint. */
+    /** Deletes everything but the segments, because the copy resumes with a new checkpoint. */
     PartialCopy(Path directory) throws IOException {
         Path log = directory.resolve(Segment.DIRECTORY);
         for (Path file : list(directory)) {

@@ -78,7 +78,7 @@ public final class LogPace {
     private final DiskPressure pressure;
     private final Erasure erasure;
 
-    /** The end of a lap that began for lack of space. It goes on when the pressure ends, or it would begin again. */
+    /** The end of a lap that began for lack of space. It outlasts the pressure, or it would begin again. */
     private long urgentEnd = NONE;
 
     private boolean isShort;
