@@ -2,7 +2,7 @@
 #
 #   ./tern version && docker build -t ternmq .        # the first command builds what goes into the image
 #
-# docs/deploy.md says how to run it.
+# docs/operate/deploy.md says how to run it.
 
 # Any image with bash and a Java runtime, 17 or newer: --build-arg JAVA_IMAGE=…
 ARG JAVA_IMAGE=eclipse-temurin:21-jre

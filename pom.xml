@@ -527,7 +527,7 @@
           <version>3.12.0</version>
           <executions>
             <execution>
-              <!-- For the command in docs/api.md: the classes that applications use, without the implementation. -->
+              <!-- For the command in docs/clients/api.md: the classes that applications use, without the implementation. -->
               <id>default-cli</id>
               <configuration>
                 <doctitle>TernMQ API</doctitle>

@@ -26,7 +26,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * Compares TernMQ with the Kafka cluster that MirrorMaker has copied; see docs/migrating-from-kafka.md. It runs from
+ * Compares TernMQ with the Kafka cluster that MirrorMaker has copied; see docs/learn/migrating-from-kafka.md. It runs from
  * this source file with Kafka's own jars, and never writes to Kafka.
  */
 public final class VerifyMigration {

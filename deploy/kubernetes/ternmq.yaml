@@ -1,4 +1,4 @@
-# A cluster of three nodes. docs/deploy.md says how to use and change it.
+# A cluster of three nodes. docs/operate/deploy.md says how to use and change it.
 apiVersion: v1
 kind: Service
 metadata:

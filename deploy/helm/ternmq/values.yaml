@@ -6,21 +6,22 @@ image:
 imagePullSecrets: []
 
 # 1 is a single server; 3 or more are a cluster. Before you lower it, remove the last nodes with 'tern cluster remove'.
-# To raise it from 1, see docs/deploy.md.
+# To raise it from 1, see docs/operate/deploy.md.
 replicas: 1
 # For an existing installation, run 'tern cluster add-shard' first, and then raise this to open the shard's ports.
 shards: 1
 
 # A secret whose entry access.key encrypts users' secrets. Required for a cluster.
 keySecret: ""
-# A secret whose entry cluster.secret gives the nodes mutual TLS. For a running cluster, see docs/deploy.md.
+# A secret whose entry cluster.secret gives the nodes mutual TLS. For a running cluster, see docs/operate/deploy.md.
 clusterSecret: ""
 
 # Any of 'tern server --help' but addresses and ports, such as {log.retention-time: 7d}.
 settings: {}
 
 # The container's memory is the heap plus 384 MiB, unless resources says otherwise.
-# For four cores or more, set for example 2048 here and 4Gi in resources: see "Large machines" in docs/memory.md.
+# For four cores or more, set for example 2048 here and 4Gi in resources: see "Large machines" in
+# docs/operate/memory.md.
 heapMiB: 256
 resources:
   requests:
@@ -61,7 +62,7 @@ networkPolicy:
 # For the Prometheus Operator.
 serviceMonitor:
   enabled: false
-  tokenSecret: "" # a secret whose entry token may read the metrics; see docs/monitoring.md
+  tokenSecret: "" # a secret whose entry token may read the metrics; see docs/operate/monitoring.md
   interval: 30s
   tlsConfig: {} # required with the setting tls.required
   labels: {}

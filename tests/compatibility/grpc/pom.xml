@@ -55,7 +55,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- The client of the example in docs/mqtt.md. -->
+      <!-- The client of the example in docs/clients/mqtt.md. -->
       <groupId>org.eclipse.paho</groupId>
       <artifactId>org.eclipse.paho.client.mqttv3</artifactId>
       <version>1.2.5</version>

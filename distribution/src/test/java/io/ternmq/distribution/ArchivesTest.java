@@ -143,7 +143,7 @@ class ArchivesTest {
 
     @Test
     void deployExamplePrintsTheDocumentedOutput(@TempDir Path directory) throws IOException {
-        ManualSection example = ManualSection.read("docs/deploy.md", "Example");
+        ManualSection example = ManualSection.read("docs/operate/deploy.md", "Example");
         List<String> terminals = example.all("bash");
         Path target = Files.createDirectories(directory.resolve("distribution/target"));
         Path archive = Packages.file(".tar.gz").toAbsolutePath();

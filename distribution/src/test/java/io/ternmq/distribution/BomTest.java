@@ -50,7 +50,7 @@ class BomTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"README.md", "README.zh-CN.md", "docs/api.md"})
+    @ValueSource(strings = {"README.md", "README.zh-CN.md", "docs/clients/api.md"})
     void theInstallCommandInstallsExactlyWhatTheBomLists(String page) throws IOException {
         Map<String, String> artifacts = artifactsByModule();
         Set<String> installed = new TreeSet<>();

@@ -40,7 +40,7 @@ class ExamplesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"README.md", "README.zh-CN.md", "docs/recipes.md"})
+    @ValueSource(strings = {"README.md", "README.zh-CN.md", "docs/learn/recipes.md"})
     void everyBlockOfJavaWithTheQueueInTheReadmeIsPartOfAnExample(String readme) throws IOException {
         List<String> shown = javaBlocks(ROOT.resolve(readme));
         assertThat(shown).as("blocks shown").hasSizeGreaterThan(1);

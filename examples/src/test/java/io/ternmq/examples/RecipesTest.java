@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** The code of docs/recipes.md that no other example has. */
+/** The code of docs/learn/recipes.md that no other example has. */
 @WithTernMQ
 class RecipesTest {
 

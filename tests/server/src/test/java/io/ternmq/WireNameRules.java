@@ -42,7 +42,7 @@ final class WireNameRules {
                 .withFailMessage(
                         "Released nodes and clients use these names and types:%n%s%nAfter a rename, add "
                                 + "@WireName(\"the old name\") to the renamed type, component, constant or method. Undo "
-                                + "any other change, and the rename of a 'string'. Do not edit %s. See docs/wire.md.",
+                                + "any other change, and the rename of a 'string'. Do not edit %s. See docs/internals/wire.md.",
                         String.join("\n", missing), RELEASED)
                 .isEmpty();
     }
@@ -56,7 +56,7 @@ final class WireNameRules {
         assertThat(List.copyOf(added))
                 .as(
                         "names added since the last release. Check that older nodes can do without them "
-                                + "(docs/wire.md), then copy %s to %s",
+                                + "(docs/internals/wire.md), then copy %s to %s",
                         PROPOSED.toAbsolutePath(), UNRELEASED.toAbsolutePath())
                 .containsExactlyElementsOf(Files.readAllLines(UNRELEASED));
     }

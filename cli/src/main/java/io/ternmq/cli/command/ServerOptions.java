@@ -241,7 +241,7 @@ public final class ServerOptions {
     private String address() {
         if (isDatabase()) {
             throw new UsageException(
-                    "only for a server, and --connect names a database (docs/databases.md lists the commands "
+                    "only for a server, and --connect names a database (docs/operate/databases.md lists the commands "
                             + "for databases)");
         }
         if (isHttp()) {

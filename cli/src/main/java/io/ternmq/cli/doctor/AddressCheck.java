@@ -10,7 +10,7 @@ import java.time.Duration;
 public final class AddressCheck {
     private static final String CHECK = "address";
     private static final String REMEDY = "set server.advertise to a name that clients can reach, and open its port;"
-            + " behind a load balancer, see docs/deploy.md";
+            + " behind a load balancer, see docs/operate/deploy.md";
 
     private AddressCheck() {}
 

@@ -49,11 +49,12 @@ public final class NodeChecks {
         report.certificates().forEach(certificate -> findings.add(certificate(certificate, report.ended())));
         if (report.listener().isRemotelyReachable()
                 && Boolean.FALSE.equals(report.listener().authenticatesNodes())) {
-            findings.add(Finding.warn(
-                    "node TLS",
-                    "anyone who can reach port " + (report.listener().port() + 1)
-                            + " can read messages and change the cluster",
-                    "set cluster.secret-file, and end with cluster.tls-mode=required; see docs/cluster-tls.md"));
+            findings.add(
+                    Finding.warn(
+                            "node TLS",
+                            "anyone who can reach port " + (report.listener().port() + 1)
+                                    + " can read messages and change the cluster",
+                            "set cluster.secret-file, and end with cluster.tls-mode=required; see docs/operate/cluster-tls.md"));
         }
         return findings;
     }

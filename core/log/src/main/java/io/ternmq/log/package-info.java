@@ -13,7 +13,7 @@
  *   index/        queue index (offset to position) and key index
  *   checkpoint-P  state and index tables at P; two are kept; recovery replays the log after the newest
  * </pre>
- * Start at {@link io.ternmq.log.CommitLog}. The files are listed in {@code docs/storage-format.md}.
+ * Start at {@link io.ternmq.log.CommitLog}. The files are listed in {@code docs/internals/storage-format.md}.
  */
 @NullMarked
 package io.ternmq.log;

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * The options of {@code TernMQ.at(…).set(name, value)}. See {@code docs/client.md}.
+ * The options of {@code TernMQ.at(…).set(name, value)}. See {@code docs/clients/client.md}.
  *
  * @param compressionThreshold bodies of at least this many bytes are compressed
  * @param compression the codec for batches

@@ -24,7 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A DBA makes the tables, and the application has no more rights than docs/databases.md says. */
+/** A DBA makes the tables, and the application has no more rights than docs/operate/databases.md says. */
 class FewRightsTest {
 
     private static final Duration KEPT = Duration.ofMillis(600);
@@ -65,7 +65,7 @@ class FewRightsTest {
         }
     }
 
-    /** As docs/databases.md has it. */
+    /** As docs/operate/databases.md has it. */
     private static void grant(DatabaseServer database, boolean isPostgres) {
         if (isPostgres) {
             database.execute("CREATE DATABASE few", "CREATE ROLE few LOGIN");

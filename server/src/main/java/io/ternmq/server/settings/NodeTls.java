@@ -29,7 +29,7 @@ public final class NodeTls {
         if (!isRequired(node.settings()) && !ListenAddress.of(node.listenHost()).isLoopbackAddress()) {
             LOG.warn(
                     "Anyone who can reach the inter-node port {} can read messages and change the cluster. Set "
-                            + "cluster.secret-file, and end with cluster.tls-mode=required; see docs/cluster-tls.md",
+                            + "cluster.secret-file, and end with cluster.tls-mode=required; see docs/operate/cluster-tls.md",
                     node.cluster().own().peerAddress());
         }
     }

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * All server settings, each with its key, default, unit, range and description. {@code docs/settings.md} and
+ * All server settings, each with its key, default, unit, range and description. {@code docs/reference/settings.md} and
  * {@code tern server --help} are generated from this list.
  */
 public final class ServerSetting {

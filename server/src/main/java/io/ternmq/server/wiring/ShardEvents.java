@@ -151,7 +151,7 @@ public final class ShardEvents implements ShardListener {
                     "The system clock is {} behind the newest timestamp in the log. The server's time never "
                             + "goes back, so it runs one eighth slower until the clock catches up, and delays last longer"
                             + " meanwhile. If the clock is wrong, correct it. If the log's timestamps are far in the "
-                            + "future, move the data to a new directory with 'tern copy' (docs/backup.md, 'Reset the clock').",
+                            + "future, move the data to a new directory with 'tern copy' (docs/operate/backup.md, 'Reset the clock').",
                     Duration.ofMillis(aheadMs));
         }
     }

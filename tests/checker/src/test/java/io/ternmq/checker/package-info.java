@@ -1,5 +1,5 @@
 /**
- * Checks TernMQ's guarantees under random faults; see {@code docs/checker.md}.
+ * Checks TernMQ's guarantees under random faults; see {@code docs/internals/checker.md}.
  *
  * <pre>
  *   workload (real clients) --&gt; history --&gt; rule

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The differences between engines, as the table in {@code docs/api.md} states them. */
+/** The differences between engines, as the table in {@code docs/clients/api.md} states them. */
 enum EngineFeature {
     SHARING("several instances"),
     ALLOCATION("`allocate`"),
@@ -25,7 +25,7 @@ enum EngineFeature {
 
     /** Fails if the table has a row without a constant. */
     static Set<EngineFeature> documentedFor(String scheme) {
-        try (Stream<String> lines = Files.lines(Path.of("../../docs/api.md"))) {
+        try (Stream<String> lines = Files.lines(Path.of("../../docs/clients/api.md"))) {
             List<List<String>> rows = lines.dropWhile(line -> !line.startsWith("| feature |"))
                     .takeWhile(line -> line.startsWith("|"))
                     .map(line -> List.of(line.split(" *\\| *", -1)))

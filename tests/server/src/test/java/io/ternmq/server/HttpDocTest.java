@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code docs/http.md} tells people to type is typed here. */
+/** What {@code docs/clients/http.md} tells people to type is typed here. */
 class HttpDocTest {
     private static final Pattern EXAMPLE = Pattern.compile("```bash\\n(.*?)```", Pattern.DOTALL);
     /** Each answer must be a good one. */
@@ -24,7 +24,7 @@ class HttpDocTest {
     @Test
     void theExamplesWorkAsTheyStandThere() throws IOException, InterruptedException {
         Programs.assumeInstalled("curl");
-        String page = Files.readString(Path.of("..", "..", "docs", "http.md"));
+        String page = Files.readString(Path.of("..", "..", "docs", "clients", "http.md"));
         String script =
                 EXAMPLE.matcher(page).results().map(example -> example.group(1)).collect(Collectors.joining("\n"));
         try (var fixture = ServerFixture.start(folder.resolve("data"))) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Real nginx with TLS in front of the server: under /mq/ with the recipe of docs/http.md, under /bare/ with nothing but
+ * Real nginx with TLS in front of the server: under /mq/ with the recipe of docs/clients/http.md, under /bare/ with nothing but
  * proxy_pass. The client is curl, from another loopback address than the proxy's.
  */
 @Tag("soak")
@@ -54,7 +54,7 @@ class ReverseProxyTest {
                         + " -addext subjectAltName=IP:127.0.0.1 -keyout key.pem -out cert.pem")
                 .split(" ")));
         Matcher recipe = Pattern.compile("```nginx\\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("..", "..", "docs", "http.md")));
+                .matcher(Files.readString(Path.of("..", "..", "docs", "clients", "http.md")));
         assertThat(recipe.find()).isTrue();
         Files.writeString(folder.resolve("nginx.conf"), """
                 daemon off; master_process off; pid pid; error_log error.log; events {}

@@ -118,7 +118,7 @@ class StoreServerTest {
                 application.send(Message.to("orders").key("k" + i).body("order " + i));
             }
         }
-        String page = Files.readString(Path.of("..", "..", "docs", "databases.md"));
+        String page = Files.readString(Path.of("..", "..", "docs", "operate", "databases.md"));
         String script =
                 page.split("```python\n", 2)[1].split("```", 2)[0].replace("localhost:8080", "127.0.0.1:" + a.port());
         Path output = folder.resolve("output");

@@ -10,7 +10,7 @@ import org.agrona.concurrent.NanoClock;
  *
  * <p>Ratis applies the no-vote rule only to pre-votes. A heartbeat that arrives between a pre-vote and the real vote
  * can therefore let the leases of two leaders overlap. For that reason the lease is relied on only for responses that
- * write no record; see docs/decisions.md.
+ * write no record; see docs/internals/decisions.md.
  */
 public final class LeaderLease {
     private final NanoClock clock;

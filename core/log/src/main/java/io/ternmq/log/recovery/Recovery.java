@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Recovers a log from its directory: restores the newest valid checkpoint, replays the entries after it and truncates
- * a torn tail. See {@code docs/storage-format.md}.
+ * a torn tail. See {@code docs/internals/storage-format.md}.
  */
 public final class Recovery {
     /**

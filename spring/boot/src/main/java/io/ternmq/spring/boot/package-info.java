@@ -1,5 +1,5 @@
 /**
- * Spring Boot auto-configuration; see {@code docs/spring.md}. Start at
+ * Spring Boot auto-configuration; see {@code docs/clients/spring.md}. Start at
  * {@link io.ternmq.spring.boot.TernMQAutoConfiguration}.
  */
 @NullMarked

@@ -9,7 +9,7 @@ import io.ternmq.checker.testbed.Version;
 import java.time.Duration;
 import java.util.List;
 
-/** The procedures of {@code docs/upgrade.md}. */
+/** The procedures of {@code docs/operate/upgrade.md}. */
 final class Upgrades {
     private Upgrades() {}
 

@@ -47,7 +47,7 @@ final class DatabaseRules {
         });
     }
 
-    /** An acknowledgement can outlive its handler's commit in an asynchronous failover; see docs/databases.md. */
+    /** An acknowledgement can outlive its handler's commit in an asynchronous failover; see docs/operate/databases.md. */
     private static boolean areCommitsLost(History history, List<Operation> deliveries) {
         return !deliveries.isEmpty()
                 && deliveries.stream()

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Mutual TLS between nodes, set up as in {@code docs/cluster-tls.md}. */
+/** Mutual TLS between nodes, set up as in {@code docs/operate/cluster-tls.md}. */
 final class NodeCertificates {
     private final Path directory;
 

@@ -20,7 +20,7 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 
 /**
- * The procedures of {@code docs/nodes.md} and {@code docs/backup.md}. Each one is interrupted at crash points, and
+ * The procedures of {@code docs/operate/nodes.md} and {@code docs/operate/backup.md}. Each one is interrupted at crash points, and
  * then repeated as the manual says. Not thread-safe.
  */
 public final class Procedures {

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
-/** Compares the commit logs of running replicas, entry by entry, as {@code docs/storage-format.md} lays them out. */
+/** Compares the commit logs of running replicas, entry by entry, as {@code docs/internals/storage-format.md} lays them out. */
 final class ReplicaComparison {
     private static final int MAGIC = 0x5445524E;
     private static final int HEADER_BYTES = 68;

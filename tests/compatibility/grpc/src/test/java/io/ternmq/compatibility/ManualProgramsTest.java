@@ -55,22 +55,22 @@ class ManualProgramsTest {
     @ParameterizedTest
     @CsvSource({
         "README.md, A first program",
-        "docs/concepts.md, Example",
-        "docs/messages.md, Example",
-        "docs/lanes.md, Example",
-        "docs/migrating.md, 'Global order, hooks and selectors'",
-        "docs/schedules.md, Example",
-        "docs/api.md, Example",
-        "docs/client.md, Example",
-        "docs/command-line.md, Example",
-        "docs/backup.md, Example",
-        "docs/rocketmq.md, Example",
-        "docs/grpc.md, Example",
-        "docs/kafka.md, Example",
-        "docs/kafka-groups.md, Example",
-        "docs/kafka-share-groups.md, Example",
-        "docs/mqtt.md, Example",
-        "docs/http.md, Example"
+        "docs/learn/concepts.md, Example",
+        "docs/learn/messages.md, Example",
+        "docs/learn/lanes.md, Example",
+        "docs/learn/migrating.md, 'Global order, hooks and selectors'",
+        "docs/learn/schedules.md, Example",
+        "docs/clients/api.md, Example",
+        "docs/clients/client.md, Example",
+        "docs/reference/command-line.md, Example",
+        "docs/operate/backup.md, Example",
+        "docs/clients/rocketmq.md, Example",
+        "docs/clients/grpc.md, Example",
+        "docs/clients/kafka.md, Example",
+        "docs/clients/kafka-groups.md, Example",
+        "docs/clients/kafka-share-groups.md, Example",
+        "docs/clients/mqtt.md, Example",
+        "docs/clients/http.md, Example"
     })
     void exampleRunsAndPrintsTheDocumentedOutput(String page, String heading) throws Exception {
         ManualSection section = ManualSection.read(page, heading);
@@ -96,9 +96,11 @@ class ManualProgramsTest {
     void chinesePagesHaveTheSameExamples() throws IOException {
         assertThat(ManualSection.read("README.zh-CN.md", "第一个程序"))
                 .isEqualTo(ManualSection.read("README.md", "A first program"));
-        assertThat(ManualSection.read("docs/concepts.zh-CN.md", "示例"))
-                .isEqualTo(ManualSection.read("docs/concepts.md", "Example"));
-        assertThat(codeBlocks("docs/migrating.zh-CN.md")).isNotEmpty().isEqualTo(codeBlocks("docs/migrating.md"));
+        assertThat(ManualSection.read("docs/learn/concepts.zh-CN.md", "示例"))
+                .isEqualTo(ManualSection.read("docs/learn/concepts.md", "Example"));
+        assertThat(codeBlocks("docs/learn/migrating.zh-CN.md"))
+                .isNotEmpty()
+                .isEqualTo(codeBlocks("docs/learn/migrating.md"));
     }
 
     private static List<String> codeBlocks(String page) throws IOException {
@@ -113,7 +115,7 @@ class ManualProgramsTest {
     @Test
     void goExampleMatchesItsSourceFile() throws IOException {
         assertThat(Files.readString(ROOT.resolve("examples/go/orders.go")))
-                .endsWith(ManualSection.read("docs/mqtt.md", "In Go").first("go"));
+                .endsWith(ManualSection.read("docs/clients/mqtt.md", "In Go").first("go"));
     }
 
     private ProcessBuilder process(Block block) throws IOException, InterruptedException {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Follows the manual's steps for a move from Kafka, with the settings as they are written there. */
 @Tag("soak")
 class MirrorMakerTest {
-    private static final Path PAGE = Path.of("..", "..", "..", "docs", "migrating-from-kafka.md");
+    private static final Path PAGE = Path.of("..", "..", "..", "docs", "learn", "migrating-from-kafka.md");
     private static final String TOPIC = "shop.orders";
     private static final String GROUP = "connect-warehouse";
     private static final String LARGE = "large.replica";

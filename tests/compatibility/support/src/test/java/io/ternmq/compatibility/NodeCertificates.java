@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 
 /** Certificates of a cluster's nodes, made by the commands that its page in the docs shows. */
 final class NodeCertificates {
-    private static final Path PAGE = Path.of("../../../docs/cluster-tls.md");
+    private static final Path PAGE = Path.of("../../../docs/operate/cluster-tls.md");
     private static final Pattern COMMANDS = Pattern.compile("```bash\\n(openssl req .*?)```", Pattern.DOTALL);
     /** A node whose clock is behind takes no certificate that is newer. */
     private static final Duration AGE = Duration.ofDays(1);

@@ -196,7 +196,7 @@ final class MqttInBrowserTest {
     void theDocumentedNginxRecipePassesWebSockets() throws Exception {
         assumeTrue(Files.exists(NGINX), "nginx is not installed");
         Matcher recipe = Pattern.compile("```nginx\\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("..", "..", "docs", "http.md")));
+                .matcher(Files.readString(Path.of("..", "..", "docs", "clients", "http.md")));
         assertThat(recipe.find()).isTrue();
         int port = FreePorts.take();
         Files.writeString(folder.resolve("nginx.conf"), """

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The procedures of docs/nodes.md, with one shard and three. By default the nodes run in this JVM; {@code bench/soak --cluster}
+ * The procedures of docs/operate/nodes.md, with one shard and three. By default the nodes run in this JVM; {@code bench/soak --cluster}
  * repeats the procedures with processes and SIGKILL.
  */
 @Tag("soak")

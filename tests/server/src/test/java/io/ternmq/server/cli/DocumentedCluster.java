@@ -38,7 +38,7 @@ final class DocumentedCluster implements AutoCloseable {
     /** How often procedures are repeated, or 0 for their short forms; set by {@code bench/soak --cluster}. */
     static final int SOAK_ROUNDS = Integer.getInteger("ternmq.cluster.rounds", 0);
 
-    private static final Path DOCS = Path.of("..", "..", "docs");
+    private static final Path DOCS = Path.of("..", "..", "docs", "operate");
     private static final List<String> PAGES = List.of("cluster.md", "scaling.md", "nodes.md", "cluster-tls.md");
     private static final Pattern PORT = Pattern.compile("\\b1([0-3])911\\b");
     private static final Pattern BODY = Pattern.compile("order-\\d+-end");

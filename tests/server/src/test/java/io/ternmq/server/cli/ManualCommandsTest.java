@@ -38,7 +38,7 @@ class ManualCommandsTest {
         webhook.start();
         try (var server = ServerFixture.start(directory)) {
             String address = "127.0.0.1:" + webhook.getAddress().getPort();
-            DocumentedExample.run("docs/alerts.md", server.address(), Map.of("localhost:9000", address));
+            DocumentedExample.run("docs/operate/alerts.md", server.address(), Map.of("localhost:9000", address));
         } finally {
             webhook.stop(0);
         }
@@ -49,7 +49,7 @@ class ManualCommandsTest {
     void securityExampleAllowsOnlyTheGrantedTopic() throws Exception {
         try (var server = ServerFixture.start(directory.resolve("data"))) {
             DocumentedExample.run(
-                    "docs/security.md",
+                    "docs/operate/security.md",
                     server.address(),
                     Map.of(
                             "admin.credentials", "'" + directory.resolve("admin") + "'",
@@ -61,7 +61,7 @@ class ManualCommandsTest {
     void monitoringExamplePrintsHealthAndMetrics() throws Exception {
         try (var server = ServerFixture.start(directory)) {
             String http = "127.0.0.1:" + server.server().httpPorts().get(0);
-            DocumentedExample.run("docs/monitoring.md", server.address(), Map.of("localhost:8080", http));
+            DocumentedExample.run("docs/operate/monitoring.md", server.address(), Map.of("localhost:8080", http));
         }
     }
 
@@ -70,13 +70,15 @@ class ManualCommandsTest {
         String url = DatabaseServer.shared(DatabaseKind.POSTGRESQL).createDatabase("migrating_example");
         try (var server = ServerFixture.start(directory)) {
             DocumentedExample.run(
-                    "docs/migrating.md", server.address(), Map.of(DATABASE, url, "localhost:9876", server.address()));
+                    "docs/learn/migrating.md",
+                    server.address(),
+                    Map.of(DATABASE, url, "localhost:9876", server.address()));
         }
     }
 
     @Test
     void databasesExampleDeliversOnlyTheCommittedMessage() throws Exception {
-        ManualSection example = ManualSection.read("docs/databases.md", "Example");
+        ManualSection example = ManualSection.read("docs/operate/databases.md", "Example");
         String url = DatabaseServer.shared(DatabaseKind.POSTGRESQL).createDatabase("databases_example");
         Path source = Files.writeString(
                 directory.resolve("DatabaseExample.java"), example.first("java").replace(DATABASE, url));

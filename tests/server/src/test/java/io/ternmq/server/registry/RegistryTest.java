@@ -108,7 +108,7 @@ class RegistryTest {
                 sendUntilReceived(mq, "first", received);
                 if (kind == Kind.CONSUL) {
                     DocumentedExample.run(
-                            "docs/registry.md",
+                            "docs/operate/registry.md",
                             old.address(),
                             Map.of("consul://localhost:8500/ternmq", registry.address("shop")));
                 }

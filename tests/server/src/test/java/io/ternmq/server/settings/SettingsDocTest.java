@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Run with {@code -Dtern.docs.write=true} to write the page anew. */
 class SettingsDocTest {
 
-    private static final Path PAGE = Path.of("..", "..", "docs", "settings.md");
+    private static final Path PAGE = Path.of("..", "..", "docs", "reference", "settings.md");
     private static final String HEAD = """
         # Settings
 
@@ -20,7 +20,8 @@ class SettingsDocTest {
         Each of these sources overrides the ones before it:
 
         1. the default
-        2. `--config`, in the order given: properties files, and [a key in a registry](registry.md#settings-from-a-registry)
+        2. `--config`, in the order given: properties files, and
+           [a key in a registry](../operate/registry.md#settings-from-a-registry)
         3. `--set KEY=VALUE`
         4. the flags `--data`, `--port` (the broker's, and all others that `--set` does not name), `--host`, `--advertise`,
            `--cluster` and `--join`

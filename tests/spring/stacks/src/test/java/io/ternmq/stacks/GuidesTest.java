@@ -50,7 +50,7 @@ class GuidesTest {
 
     @Test
     void springExamplePrintsTheDocumentedOutput(CapturedOutput output) throws Exception {
-        run(ManualSection.read("docs/spring.md", "Example"), "spring_example", output, database -> {
+        run(ManualSection.read("docs/clients/spring.md", "Example"), "spring_example", output, database -> {
             assertThat(database.queryForList("SELECT id FROM placed", String.class))
                     .containsExactly("42");
         });
@@ -58,12 +58,16 @@ class GuidesTest {
 
     @Test
     void myBatisGuideShipsTheOrder(CapturedOutput output) throws Exception {
-        run(ManualSection.read("docs/stacks.md", "Spring Boot with MyBatis"), "mybatis_guide", output, database -> {
-            assertThat(database.queryForList("SELECT id FROM placed", String.class))
-                    .containsExactly("42");
-            assertThat(database.queryForList("SELECT id FROM shipment", String.class))
-                    .containsExactly("42");
-        });
+        run(
+                ManualSection.read("docs/learn/stacks.md", "Spring Boot with MyBatis"),
+                "mybatis_guide",
+                output,
+                database -> {
+                    assertThat(database.queryForList("SELECT id FROM placed", String.class))
+                            .containsExactly("42");
+                    assertThat(database.queryForList("SELECT id FROM shipment", String.class))
+                            .containsExactly("42");
+                });
     }
 
     @ParameterizedTest
@@ -75,8 +79,9 @@ class GuidesTest {
                 .replace("setup.orders()", "\"orders\"")
                 .replace("setup.shipped()", "\"shipped\"");
 
-        for (String paragraph :
-                ManualSection.read("docs/stacks.md", heading).first("java").split("\n\n", -1)) {
+        for (String paragraph : ManualSection.read("docs/learn/stacks.md", heading)
+                .first("java")
+                .split("\n\n", -1)) {
             assertThat(tested).contains(compact(paragraph).replace(".start()", ""));
         }
     }

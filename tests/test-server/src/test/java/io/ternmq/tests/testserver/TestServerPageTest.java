@@ -31,7 +31,7 @@ class TestServerPageTest {
 
     @Test
     void everyJavaBlockCompiles(@TempDir Path directory) throws IOException {
-        List<String> members = JAVA.matcher(Files.readString(Path.of("../../../docs/test-server.md")))
+        List<String> members = JAVA.matcher(Files.readString(Path.of("../../../docs/clients/test-server.md")))
                 .results()
                 .map(block -> block.group(1))
                 .map(code -> code.startsWith("@") ? code : "{" + code + "}")

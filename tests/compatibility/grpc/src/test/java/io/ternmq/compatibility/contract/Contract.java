@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The scenarios with their outcomes, and where protocols differ on purpose. docs/protocols.md tells users the same. */
+/** The scenarios with their outcomes, and where protocols differ on purpose. docs/reference/protocols.md tells users the same. */
 enum Contract {
     MESSAGES_OF_EVERY_PROTOCOL(DeliveryScenarios::fromEveryProtocol, "intact and acknowledged"),
     BACKLOG_OF_A_NEW_GROUP(DeliveryScenarios::backlog, "delivered"),

@@ -82,7 +82,7 @@ class ManualExamplesTest {
     /** A block that starts with an annotation is a declaration; any other becomes the body of a method. */
     private static List<String> members() throws IOException {
         List<String> members = new ArrayList<>();
-        try (Stream<Path> files = Files.list(DOCS)) {
+        try (Stream<Path> files = Files.walk(DOCS)) {
             for (Path page : files.filter(file -> file.toString().endsWith(".md"))
                     .filter(file -> !file.endsWith("recipes.md") && !file.endsWith("stacks.md"))
                     .filter(file -> !file.endsWith("test-server.md"))
