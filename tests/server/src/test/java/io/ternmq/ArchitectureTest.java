@@ -34,6 +34,7 @@ import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardLeader;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.node.ShardRouter;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.server.settings.ServerConfig;
 import java.time.Clock;
 import java.time.Instant;
@@ -278,6 +279,16 @@ class ArchitectureTest {
                     "protocol");
 
     /** What elects leaders and orders batches can be replaced. */
+    @ArchTest
+    static final ArchRule codeAsksForFeaturesAndNotForLevels = noClasses()
+            .that()
+            .resideOutsideOfPackages("..legacy", FeatureLevel.class.getPackageName())
+            .should()
+            .accessFieldWhere(DescribedPredicate.describe(
+                    "a particular feature level is named",
+                    access -> access.getTargetOwner().isEquivalentTo(FeatureLevel.class)
+                            && !Set.of("OLDEST", "NEWEST").contains(access.getName())));
+
     @ArchTest
     static final ArchRule onlyTheClusterKnowsRatis = noClasses()
             .that()

@@ -40,7 +40,7 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.OwnerOnly;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.tail.FoundRecord;
 import io.ternmq.shard.tail.LogTail;
@@ -210,7 +210,7 @@ public final class ClusterNode implements AutoCloseable {
      * replicas.
      */
     public @Nullable String olderReplica() {
-        if (catalog().featureLevel().isAtLeast(FeatureLevel.V0_2)) {
+        if (catalog().featureLevel().has(Feature.STORED_LEVEL)) {
             return null;
         }
         ClockMonitor.Nodes nodes = local.nodes();

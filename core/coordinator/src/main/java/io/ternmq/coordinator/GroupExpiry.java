@@ -10,7 +10,7 @@ import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.state.StateType;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.command.Decision;
@@ -71,7 +71,7 @@ final class GroupExpiry {
 
     /** Writes a row that expiry needs. Without the level or the room for a new one, the group stays. */
     static <V> void note(Decision decision, StateKey<V> key, V value) {
-        if (decision.featureLevel().isAtLeast(FeatureLevel.V0_2)) {
+        if (decision.featureLevel().has(Feature.GROUP_EXPIRY)) {
             var write = new StateWrite(decision.state(), key, value);
             if (write.fitsForClient()) {
                 decision.requireSpace(Decision.RECORDS_BYTES);

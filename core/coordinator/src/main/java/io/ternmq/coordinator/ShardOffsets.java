@@ -9,7 +9,7 @@ import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.EpochPage;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
@@ -160,7 +160,7 @@ sealed interface ShardOffsets {
             }
             client.submit(
                     StateCommand.write(outcome, decision -> {
-                        if (decision.featureLevel().isAtLeast(FeatureLevel.V0_2)
+                        if (decision.featureLevel().has(Feature.GROUP_EXPIRY)
                                 && decision.hasSpace(Decision.RECORDS_BYTES)) {
                             LeaderBarrier.append(
                                     shard, decision); // a stale offset would repeat a committed transaction

@@ -9,7 +9,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateTable;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.command.Decision;
 import java.util.HashMap;
 import java.util.List;
@@ -74,7 +74,7 @@ final class StoredGroup {
 
     /** Returns false if the group was deleted since it was last stored. */
     boolean refresh(Decision decision) {
-        mayMixProtocols = decision.featureLevel().isAtLeast(FeatureLevel.V0_2);
+        mayMixProtocols = decision.featureLevel().has(Feature.MIXED_GROUPS);
         exists = decision.state().groups().get(name) != null;
         return Objects.equals(groupRow, decision.state().table().get(CoordinatedMembers.GROUP_STATE.key(name)));
     }

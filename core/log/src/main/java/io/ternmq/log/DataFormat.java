@@ -5,6 +5,7 @@ import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;
 import io.ternmq.log.storage.StorageFile;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +27,7 @@ public final class DataFormat {
     public static final String RESCUING = "rescue.incomplete";
 
     /** The highest format that this version opens. A directory without the file has format 1. */
-    public static final int CURRENT = 2;
+    public static final int CURRENT = 3;
 
     private static final int BYTES_MAX = 16;
 
@@ -34,7 +35,7 @@ public final class DataFormat {
 
     /** Returns the format of data at this level. */
     public static int of(FeatureLevel level) {
-        return level.isAtLeast(FeatureLevel.V0_2) ? CURRENT : 1;
+        return level.has(Feature.FREED_RANGES) ? CURRENT : level.has(Feature.STORED_LEVEL) ? 2 : 1;
     }
 
     /** Stores the level's format in a directory that has passed {@link #check}, atomically. Thread-safe. */

@@ -7,7 +7,7 @@ import io.ternmq.protocol.state.StateId;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateType;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.EpochPage;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
@@ -68,7 +68,7 @@ public final class PartitionEpochs {
      * @param hasGaps whether messages before the log's end may be missing too
      */
     public static void markTruncated(ShardLog opened, boolean hasGaps) {
-        if (opened.featureLevel().isAtLeast(FeatureLevel.V0_2)) {
+        if (opened.featureLevel().has(Feature.PARTITION_EPOCHS)) {
             OfflineSettings.put(opened, UNCERTAIN_END, hasGaps);
         } else {
             OfflineSettings.deleteAll(opened, StateKind.GROUP_MEMBER);
@@ -81,7 +81,7 @@ public final class PartitionEpochs {
      * @return whether there are records, which must be durable before any later message is visible
      */
     boolean begin(Consumer<Command> executor) {
-        if (hasBegun || !state.featureLevel().isAtLeast(FeatureLevel.V0_2)) {
+        if (hasBegun || !state.featureLevel().has(Feature.PARTITION_EPOCHS)) {
             return false;
         }
         boolean isTruncated = wasCorrupt || state.table().contains(UNCERTAIN_END);
@@ -183,7 +183,7 @@ public final class PartitionEpochs {
     }
 
     private boolean hasEpochs(String topic) {
-        return state.featureLevel().isAtLeast(FeatureLevel.V0_2) && !Names.isInternalTopic(topic);
+        return state.featureLevel().has(Feature.PARTITION_EPOCHS) && !Names.isInternalTopic(topic);
     }
 
     private int highest() {

@@ -8,7 +8,7 @@ import io.ternmq.node.ShardHandle;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.admin.local.ShardAlerts;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 
 /** Runs alerts on the metadata shard's leader. */
 public final class NodeAlerts {
@@ -17,7 +17,7 @@ public final class NodeAlerts {
             new LoggedSettings(new ShardAccess(shard.broker())),
             shard.broker().authentication(),
             shard.broker().clock(),
-            () -> shard.broker().catalog().featureLevel().isAtLeast(FeatureLevel.V0_2)));
+            () -> shard.broker().catalog().featureLevel().has(Feature.KAFKA_TRANSACTIONS)));
 
     private NodeAlerts() {}
 

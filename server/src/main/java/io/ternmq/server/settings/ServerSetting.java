@@ -48,9 +48,9 @@ public final class ServerSetting {
 
     public static final Setting<Integer> FEATURE_LEVEL = define(
             "feature.level",
-            WholeNumber.of(FeatureLevel.V0_1.number(), FeatureLevel.NEWEST.number()),
+            WholeNumber.of(FeatureLevel.OLDEST.number(), FeatureLevel.NEWEST.number()),
             Integer.toString(FeatureLevel.NEWEST.number()),
-            "Feature level of a new server or cluster. Version 0.1 can open level 2. Existing data keeps its level "
+            "Feature level of a new server or cluster. Version 0.2 can open level 3, and 0.1 level 2. Existing data keeps its level "
                     + "until 'tern upgrade finalize'.");
 
     public static final Setting<String> STORE_URL = define(

@@ -13,7 +13,7 @@ import io.ternmq.protocol.access.SecretKeys;
 import io.ternmq.protocol.access.SettingStore;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -174,14 +174,14 @@ public final class AccountRecords {
                             ErrorCode.ILLEGAL, "user: " + prepared.name + " (expected: one that does not exist yet)");
         }
         String old = before == null ? null : before.sealedSecret();
-        boolean keepsOld = prepared.box != null && edit.featureLevel().isAtLeast(FeatureLevel.V0_2);
+        boolean keepsOld = prepared.box != null && edit.featureLevel().has(Feature.SECRET_ROTATION);
         // Expires at time 0, so that a node whose clock is behind rejects it too.
         return put(edit, prepared, before, old != null && keepsOld ? new Account.PreviousSecret(old, 0) : null);
     }
 
     /** Replaces a user's secret, and keeps the old one valid for the overlap. A repeat can only shorten the overlap. */
     public Account rotate(SettingStore.Edit edit, Prepared prepared, Duration overlap) {
-        edit.featureLevel().require(FeatureLevel.V0_2, "rotating a secret");
+        edit.featureLevel().require(Feature.SECRET_ROTATION, "rotating a secret");
         Account before = requireExisting(edit, prepared.name);
         String old = before.sealedSecret();
         if (old == null) {
@@ -281,14 +281,14 @@ public final class AccountRecords {
 
     /** Adds or removes the operations of a Kafka ACL. */
     public Account changeAcl(SettingStore.Edit edit, String name, Acl change, boolean isAdded) {
-        edit.featureLevel().require(FeatureLevel.V0_2, "changing an ACL");
+        edit.featureLevel().require(Feature.KAFKA_ACCESS, "changing an ACL");
         Account before = isAdded ? existingOrNew(edit, name) : requireExisting(edit, name);
         return store(edit, AclMapping.changed(before, change, isAdded));
     }
 
     public Account changeScram(
             SettingStore.Edit edit, String name, List<ScramKeys> added, List<Integer> removedHashBits) {
-        edit.featureLevel().require(FeatureLevel.V0_2, "changing a SCRAM credential");
+        edit.featureLevel().require(Feature.KAFKA_ACCESS, "changing a SCRAM credential");
         Account before = existingOrNew(edit, name);
         if (before.sealedSecret() != null) {
             throw new RejectedException(
@@ -337,7 +337,7 @@ public final class AccountRecords {
     private Account store(SettingStore.Edit edit, Account account) {
         for (Grant grant : account.grants()) {
             if (AccountText.isUnknownToLevel2(grant)) {
-                edit.featureLevel().require(FeatureLevel.V0_2, "grant: " + grant);
+                edit.featureLevel().require(Feature.KAFKA_ACCESS, "grant: " + grant);
             }
         }
         requireAdministrator(edit, account.name(), account);

@@ -24,6 +24,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.GroupConfig;
@@ -321,7 +322,7 @@ public final class ProduceService {
                 || (Names.isRetryTopic(topic.name()) && routing != null && routing.writeQueues() > 0);
         int destination = stays ? -1 : ForwardQueues.destination(properties, routing, level);
         if (destination < 0 && isOutsidePartitionMap.test(topic.name())) {
-            level.require(FeatureLevel.V0_2, "a send to '" + topic.name() + "' from a shard without its partitions");
+            level.require(Feature.FORWARDING, "a send to '" + topic.name() + "' from a shard without its partitions");
             requirePartitions(produceRequest, topic);
         }
         return destination;
@@ -365,7 +366,7 @@ public final class ProduceService {
         BatchSummary summary = batch.summary();
         FeatureLevel level = shard.featureLevel();
         long nowMs = shard.timeMs();
-        return level.isAtLeast(FeatureLevel.V0_2)
+        return level.has(Feature.STORED_BATCHES)
                 && batch.isStorableWhole(shard.limits().recordBytesMax())
                 && (batch.isAppend() || topic.sendRules().sizeProblem(summary.largestBytes()) == null)
                 && batch.queueId() >= 0
@@ -407,8 +408,8 @@ public final class ProduceService {
         long[] sendHashes = new long[shard.retriedSends() == null || produceRequest.isAppend() ? 0 : count];
         UnsafeBuffer records = new UnsafeBuffer(0, 0);
         answer.allocate(records, (int) expectedBytes);
-        boolean usesIdRanges = shard.featureLevel().isAtLeast(FeatureLevel.V0_1);
-        boolean ordersByKey = produceRequest.isAppend() && shard.featureLevel().isAtLeast(FeatureLevel.V0_2);
+        boolean usesIdRanges = shard.featureLevel().has(Feature.DELTAS);
+        boolean ordersByKey = produceRequest.isAppend() && shard.featureLevel().has(Feature.STORED_BATCHES);
         int[] queueIds = produceRequest.queueIds();
         if (queueIds != null && queueIds.length != count) {
             throw new RejectedException(

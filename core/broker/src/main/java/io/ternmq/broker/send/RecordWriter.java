@@ -16,6 +16,7 @@ import io.ternmq.protocol.message.WideRecords;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
@@ -56,7 +57,7 @@ final class RecordWriter {
     private AppendRule alongside = AppendRule.NONE;
     private boolean allowsWide;
 
-    private FeatureLevel level = FeatureLevel.EARLY;
+    private FeatureLevel level = FeatureLevel.OLDEST;
 
     /** Call for each request. A writer must not refer to its shard, because its thread may outlive that. */
     RecordWriter at(FeatureLevel shardLevel) {
@@ -79,7 +80,7 @@ final class RecordWriter {
 
     void begin(ProduceRequest produceRequest, String sentTo) {
         topic = sentTo;
-        allowsWide = produceRequest.allowsWide() && level.isAtLeast(FeatureLevel.V0_2);
+        allowsWide = produceRequest.allowsWide() && level.has(Feature.WIDE_RECORDS);
         producerGroup = produceRequest.producerGroup();
         alongside = produceRequest instanceof AtomicProduceRequest atomic ? atomic.alongside() : AppendRule.NONE;
         if (template != null) {
@@ -101,7 +102,7 @@ final class RecordWriter {
         try {
             WideRecords.check(fields);
             level.require(
-                    FeatureLevel.V0_2,
+                    Feature.WIDE_RECORDS,
                     "a message with " + fields.propertiesBytes().capacity()
                             + " bytes of keys and headers (over " + MessageRecordLayout.PROPERTIES_BYTES_MAX
                             + ")");

@@ -7,7 +7,7 @@ import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceRequest;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Topic;
@@ -104,7 +104,7 @@ final class RouteCheck {
         return !metadata.equals(catalog)
                 && metadata.shardCount() == 0
                 && isReplicated
-                && ReplicaVersions.levelOf(catalog).isAtLeast(FeatureLevel.V0_1)
+                && ReplicaVersions.levelOf(catalog).has(Feature.PARTITION_FENCES)
                 && shared.partitioning().isUnified();
     }
 

@@ -2,6 +2,7 @@ package io.ternmq.cluster.peer;
 
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Deletions;
@@ -62,7 +63,7 @@ public final class CatalogImage {
 
     byte[] encode() {
         var out = new RecordOutput();
-        if (level.isAtLeast(FeatureLevel.V0_2)) {
+        if (level.has(Feature.STORED_LEVEL)) {
             out.intValue(LEVEL_MARKER).intValue(level.number());
         }
         encode(deletedTopics, out); // deletions precede anything re-created under the same name
@@ -90,7 +91,7 @@ public final class CatalogImage {
      */
     public static void apply(byte[] image, Catalog target) {
         var in = new RecordInput(new UnsafeBuffer(image), 0, image.length);
-        FeatureLevel level = in.trySkip(LEVEL_MARKER) ? FeatureLevel.of(in.intValue()) : FeatureLevel.V0_1;
+        FeatureLevel level = in.trySkip(LEVEL_MARKER) ? FeatureLevel.of(in.intValue()) : FeatureLevel.OLDEST;
         target.publishFeatureLevel(level);
         applyDeletions(in, target.deletedTopics(), target::topicDeleted);
         applyDeletions(in, target.deletedGroups(), target::groupDeleted);

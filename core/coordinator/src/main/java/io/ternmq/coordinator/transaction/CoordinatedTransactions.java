@@ -10,7 +10,7 @@ import io.ternmq.node.messaging.PartitionDirectory;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.command.Decision;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +82,7 @@ public final class CoordinatedTransactions {
     public @Nullable String unavailableReason() {
         try {
             if (topics.knowsFeatureLevel() && router.metadata().isCatalogCurrent()) {
-                topics.featureLevel().require(FeatureLevel.V0_2, FEATURE);
+                topics.featureLevel().require(Feature.KAFKA_TRANSACTIONS, FEATURE);
             }
             return null;
         } catch (RejectedException tooLow) {

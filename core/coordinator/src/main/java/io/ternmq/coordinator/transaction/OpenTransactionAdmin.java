@@ -12,7 +12,7 @@ import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProducerTransaction;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -30,7 +30,7 @@ public record OpenTransactionAdmin(LocalShard metadata, Principal principal) imp
         if (!topic.isEmpty()) {
             principal.requireViewTopic(topic);
         }
-        if (!metadata.broker().catalog().featureLevel().isAtLeast(FeatureLevel.V0_2)) {
+        if (!metadata.broker().catalog().featureLevel().has(Feature.KAFKA_TRANSACTIONS)) {
             return List.of();
         }
         return value(ShardAccess.await(call(new TransactionRequest.ListIds(true, "")))).values().stream()
@@ -72,7 +72,7 @@ public record OpenTransactionAdmin(LocalShard metadata, Principal principal) imp
 
     @Override
     public void abort(String transactionalId, long number) {
-        metadata.broker().catalog().featureLevel().require(FeatureLevel.V0_2, CoordinatedTransactions.FEATURE);
+        metadata.broker().catalog().featureLevel().require(Feature.KAFKA_TRANSACTIONS, CoordinatedTransactions.FEATURE);
         var unused = value(ShardAccess.awaitChange(call(new TransactionRequest.ForceAbort(transactionalId, number))));
     }
 

@@ -9,7 +9,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateValue;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommand;
@@ -75,7 +75,7 @@ final class TransactionStore {
 
     private TransactionReply<TransactionalId> decide(
             Decision decision, String id, Step step, BiConsumer<Decision, TransactionalId> effect) {
-        decision.featureLevel().require(FeatureLevel.V0_2, CoordinatedTransactions.FEATURE);
+        decision.featureLevel().require(Feature.KAFKA_TRANSACTIONS, CoordinatedTransactions.FEATURE);
         TransactionalId stored = decision.state().table().get(TransactionalId.STORED.key(id));
         TransactionalId next;
         try {

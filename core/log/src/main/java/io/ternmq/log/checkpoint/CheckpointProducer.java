@@ -3,7 +3,7 @@ package io.ternmq.log.checkpoint;
 import io.ternmq.log.append.Indexes;
 import io.ternmq.log.entry.ChainLink;
 import io.ternmq.log.storage.SliceOutput;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,7 +74,7 @@ public final class CheckpointProducer {
     }
 
     private int format() {
-        if (state.featureLevel().isAtLeast(FeatureLevel.V0_2)) {
+        if (state.featureLevel().has(Feature.STORED_LEVEL)) {
             return CheckpointLayout.FORMAT_VALUE;
         }
         return indexes.mayHoldDeltas() ? CheckpointLayout.FORMAT_DELTAS : CheckpointLayout.FORMAT_PLAIN;

@@ -25,6 +25,6 @@ public interface CheckpointedState {
 
     /** Returns the level of the formats that the log may write. */
     default FeatureLevel featureLevel() {
-        return FeatureLevel.V0_1;
+        return FeatureLevel.OLDEST;
     }
 }

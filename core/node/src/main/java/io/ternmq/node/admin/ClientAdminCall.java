@@ -7,7 +7,7 @@ import io.ternmq.admin.ServerAdmin;
 import io.ternmq.protocol.codec.RecordCodec;
 import io.ternmq.protocol.remoting.AdminCallRequest;
 import io.ternmq.protocol.remoting.AdminCallResponse;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
@@ -69,7 +69,10 @@ public final class ClientAdminCall {
             if (!request.operation().isEmpty()) {
                 Object value = decode().applyTo(request.broker().isEmpty() ? admin : admin.shard(request.broker()));
                 result = RecordCodec.encode(
-                        request.featureLevel() < FeatureLevel.V0_2.number() ? OldClientResults.of(value) : value);
+                        request.featureLevel()
+                                        < Feature.STORED_LEVEL.firstLevel().number()
+                                ? OldClientResults.of(value)
+                                : value);
             }
         } catch (RuntimeException failure) {
             AdminException rejected = AdminThreads.translate(failure);

@@ -18,7 +18,7 @@ import io.ternmq.protocol.send.Appended;
 import io.ternmq.protocol.send.BatchLink;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Topic;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,7 @@ public record AppendBatch(
             // count the send here, because the node that stores it cannot apply this connection's rate limit
             caller.onSent(request.count(), request.sentBytes(), nowMs);
             // This node's catalog may lag, and the older request would drop the transaction.
-            if (shard.catalog().featureLevel().isAtLeast(FeatureLevel.V0_2) || request.isTransactional()) {
+            if (shard.catalog().featureLevel().has(Feature.STORED_BATCHES) || request.isTransactional()) {
                 var append = new AppendBatch(request.topic(), request.queueId(), request.copyOfBytes(), request.link());
                 var unused = shard.call(caller, append, callback);
             } else {

@@ -37,7 +37,7 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.Appended;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
@@ -122,7 +122,7 @@ public final class Messaging {
 
     /** Returns whether the shard stores batches whole. Every later leader then accepts them too. */
     public boolean storesBatches(LocalShard shard) {
-        return shard.broker().shard().featureLevel().isAtLeast(FeatureLevel.V0_2);
+        return shard.broker().shard().featureLevel().has(Feature.STORED_BATCHES);
     }
 
     public String brokerName(int shard) {

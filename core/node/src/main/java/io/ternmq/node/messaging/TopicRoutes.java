@@ -12,7 +12,7 @@ import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.partition.PartitionMap;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
@@ -162,7 +162,7 @@ public final class TopicRoutes {
     }
 
     private static boolean isUpgraded(ShardHandle shard) {
-        return !shard.isReplicated() || ReplicaVersions.levelOf(shard.catalog()).isAtLeast(FeatureLevel.V0_1);
+        return !shard.isReplicated() || ReplicaVersions.levelOf(shard.catalog()).has(Feature.PARTITION_FENCES);
     }
 
     /** Returns the configuration that a topic has, or will soon have, in a shard. */

@@ -1,6 +1,7 @@
 package io.ternmq.protocol.legacy;
 
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 
 /** Rejects, at feature level 2, the stored names that are too long for version 0.1. */
@@ -23,7 +24,7 @@ public final class LegacyNames {
     private static void require(String kind, String stored, int charsMax, FeatureLevel level) {
         if (stored.length() > charsMax) {
             level.require(
-                    FeatureLevel.V0_2,
+                    Feature.LONG_NAMES,
                     kind + ": a name of " + stored.length() + " characters after percent-encoding, more than "
                             + charsMax + ",");
         }

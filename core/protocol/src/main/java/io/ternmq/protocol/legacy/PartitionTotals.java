@@ -1,6 +1,7 @@
 package io.ternmq.protocol.legacy;
 
 import io.ternmq.protocol.partition.PartitionMap;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 
 /**
@@ -48,7 +49,8 @@ public final class PartitionTotals {
         int shards = shardsFor(total, map.shardCount(), map.queuesMax(), shardsMax);
         if (shards == 0) {
             level.require(
-                    FeatureLevel.V0_2, "partitions: " + total + ", which the topic's shards cannot share equally,");
+                    Feature.PARTITION_MAPS,
+                    "partitions: " + total + ", which the topic's shards cannot share equally,");
         }
         return map.filledTo(shards, total / shards);
     }

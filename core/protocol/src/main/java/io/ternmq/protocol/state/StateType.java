@@ -4,6 +4,7 @@ import io.ternmq.protocol.codec.RecordCodec;
 import io.ternmq.protocol.legacy.LegacyKeys;
 import io.ternmq.protocol.legacy.LegacyText;
 import io.ternmq.protocol.legacy.LegacyWords;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -52,11 +53,11 @@ public final class StateType<V> {
 
     /** @throws io.ternmq.protocol.request.RejectedException if the level lacks this kind */
     public StateValue encode(V value, FeatureLevel level) {
-        if (level.isAtLeast(FeatureLevel.V0_2)) {
+        if (level.has(Feature.TYPED_STATE)) {
             return StateValue.ofRecord(value);
         }
         if (!LegacyKeys.has(kind)) {
-            level.require(FeatureLevel.V0_2, "state of the kind " + kind);
+            level.require(Feature.TYPED_STATE, "state of the kind " + kind);
         }
         return StateValue.ofText(legacy().format(value));
     }

@@ -5,7 +5,7 @@ import io.ternmq.protocol.request.RejectedException;
 
 /**
  * The set of formats that a server or cluster may write. It rises only when an operator finalizes an upgrade, so that
- * the previous version can open the data until then.
+ * the previous version can open the data until then. Code asks for a {@link Feature}, and not for a level.
  */
 public enum FeatureLevel {
     /** Without record batches, producer state and fences. A cluster leaves it by itself, once all replicas can. */
@@ -13,9 +13,14 @@ public enum FeatureLevel {
     /** The formats of version 0.1. */
     V0_1(2),
     /** The formats of version 0.2. */
-    V0_2(3);
+    V0_2(3),
+    /** The formats of version 0.3. */
+    V0_3(4);
 
-    public static final FeatureLevel NEWEST = V0_2;
+    /** The level of data that stores none. */
+    public static final FeatureLevel OLDEST = V0_1;
+
+    public static final FeatureLevel NEWEST = V0_3;
 
     private final int number;
 
@@ -43,16 +48,20 @@ public enum FeatureLevel {
         return number >= other.number;
     }
 
+    public boolean has(Feature feature) {
+        return isAtLeast(feature.firstLevel());
+    }
+
     /**
      * Rejects a feature that needs a higher level than this one.
      *
      * @param feature what the user asked for, with its value, such as {@code partitions: 5}
      */
-    public void require(FeatureLevel needed, String feature) {
-        if (!isAtLeast(needed)) {
+    public void require(Feature needed, String feature) {
+        if (!has(needed)) {
             throw new RejectedException(
                     ErrorCode.ILLEGAL,
-                    feature + " needs feature level " + needed.number + ", but the level is " + number
+                    feature + " needs feature level " + needed.firstLevel().number + ", but the level is " + number
                             + "; upgrade every node, and run 'tern upgrade finalize'");
         }
     }

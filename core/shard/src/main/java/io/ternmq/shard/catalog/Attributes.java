@@ -11,6 +11,7 @@ import io.ternmq.protocol.attribute.ShareGroupAttributes;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +76,7 @@ public final class Attributes {
                     ? !value.chars().allMatch(Character::isLetter)
                     : TopicSetting.find(name) != null;
             if (isNew && !value.equals(current.get(name))) {
-                level.require(FeatureLevel.V0_2, name + ": " + value);
+                level.require(Feature.KAFKA_TOPIC_SETTINGS, name + ": " + value);
             }
         });
         attributes.replaceAll(PortableAttributes::value);

@@ -7,6 +7,7 @@ import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.state.StateId;
 import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.state.StateValue;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.Collection;
 import java.util.Collections;
@@ -37,7 +38,7 @@ public final class Catalog {
 
     private volatile ShardCount shardCount = new ShardCount(0, 0);
     private volatile long position;
-    private volatile FeatureLevel featureLevel = FeatureLevel.V0_1;
+    private volatile FeatureLevel featureLevel = FeatureLevel.OLDEST;
 
     /** Returns the shard's committed level. The metadata shard's is the cluster's, and the other shards follow it. */
     public FeatureLevel featureLevel() {
@@ -125,7 +126,7 @@ public final class Catalog {
 
     /** Returns what other shards store of the topic; null at a level at which they cannot. */
     public Partitioning.@Nullable EncodedPartitioning sharedPartitioning(Topic topic) {
-        return featureLevel().isAtLeast(FeatureLevel.V0_2)
+        return featureLevel().has(Feature.PARTITION_MAPS)
                 ? topic.partitioning().withMap(storedPartitionMap(topic)).encode()
                 : null;
     }
@@ -151,7 +152,7 @@ public final class Catalog {
 
     /** Returns the epochs of one of this shard's queues. */
     public EpochHistory epochs(String topic, int queueId) {
-        return featureLevel().isAtLeast(FeatureLevel.V0_2)
+        return featureLevel().has(Feature.PARTITION_EPOCHS)
                 ? EpochPage.history(table, topic, queueId)
                 : EpochHistory.NONE;
     }

@@ -7,6 +7,7 @@ import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.Fences;
 import io.ternmq.protocol.partition.PartitionMap;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +70,7 @@ public final class Topic {
 
     /** Returns whether the log cleaner compacts the topic. Other compacted topics wait for the server's retention. */
     public boolean isCleaned(FeatureLevel level) {
-        return compaction != null && level.isAtLeast(FeatureLevel.V0_2) && !Names.isInternalTopic(name());
+        return compaction != null && level.has(Feature.LOG_CLEANER) && !Names.isInternalTopic(name());
     }
 
     public SendRules sendRules() {

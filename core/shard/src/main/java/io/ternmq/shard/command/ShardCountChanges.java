@@ -3,7 +3,7 @@ package io.ternmq.shard.command;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.AddedShard;
 import io.ternmq.shard.catalog.ShardCount;
 import io.ternmq.shard.catalog.Topic;
@@ -32,7 +32,7 @@ public final class ShardCountChanges {
         decision.requireSpace(Decision.RECORDS_BYTES);
         if (stored.latest() == 0
                 && count > 1
-                && decision.featureLevel().isAtLeast(FeatureLevel.V0_1)
+                && decision.featureLevel().has(Feature.ONLINE_GROWTH)
                 && !spread(decision, count)) {
             return false;
         }

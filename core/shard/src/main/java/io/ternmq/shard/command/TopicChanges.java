@@ -5,7 +5,7 @@ import io.ternmq.protocol.partition.Fences;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.Partitioning;
 import io.ternmq.shard.catalog.ShardCount;
@@ -71,7 +71,7 @@ public final class TopicChanges {
                         && map != null
                         && before.activeCount(config.writeQueues()) != map.activeCount(config.writeQueues()));
         boolean isFenced = movesKeys && definesTopic(decision, existing);
-        if (isFenced && !decision.featureLevel().isAtLeast(FeatureLevel.V0_1)) {
+        if (isFenced && !decision.featureLevel().has(Feature.PARTITION_FENCES)) {
             throw new RejectedException(
                     ErrorCode.BUSY,
                     "the partition count of the topic '" + config.name() + "' cannot change while a node runs an"
@@ -209,7 +209,7 @@ public final class TopicChanges {
 
     /** Returns whether a topic's record holds its {@link TopicPart}. */
     static boolean hasRecords(Decision decision) {
-        return decision.featureLevel().isAtLeast(FeatureLevel.V0_2);
+        return decision.featureLevel().has(Feature.PARTITION_MAPS);
     }
 
     /** Appends as many of the topics as fit one command, and returns whether those were all. */

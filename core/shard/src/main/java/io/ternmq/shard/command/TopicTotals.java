@@ -6,6 +6,7 @@ import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -64,7 +65,7 @@ public final class TopicTotals {
                     + " partitions in at most " + shardsMax + " shards)");
         }
         if (PartitionFormula.of(map) == null) {
-            decision.featureLevel().require(FeatureLevel.V0_2, "partition map: " + text);
+            decision.featureLevel().require(Feature.PARTITION_MAPS, "partition map: " + text);
         }
         return map;
     }
@@ -124,7 +125,7 @@ public final class TopicTotals {
     public static PartitionMap grown(PartitionMap map, int total, long[] loads, FeatureLevel level) {
         requireMore(total, map.count());
         PartitionMap grown = checked(() -> map.grownTo(total, loads));
-        return level.isAtLeast(FeatureLevel.V0_2) ? grown : PartitionTotals.grow(map, total, loads.length, level);
+        return level.has(Feature.PARTITION_MAPS) ? grown : PartitionTotals.grow(map, total, loads.length, level);
     }
 
     private static void requireMore(int total, int present) {

@@ -8,7 +8,7 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateType;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Destination;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
@@ -72,7 +72,7 @@ public record ForwardedBatch(
         if (records.isEmpty() || !mark.equals(expected)) {
             return new ForwardResult(mark, List.of());
         }
-        decision.featureLevel().require(FeatureLevel.V0_2, "a message from another shard");
+        decision.featureLevel().require(Feature.FORWARDING, "a message from another shard");
         decision.requireSpace(Decision.RECORDS_BYTES
                 + records.stream().mapToLong(bytes -> bytes.length).sum());
         routes.forEach((name, route) -> {

@@ -4,7 +4,7 @@ import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProducerSequence;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.record.ProducerBatchStored;
@@ -61,7 +61,7 @@ public final class ProducerSequences {
      */
     private void checkUnknown(Decision decision, ProducerSequence sequence, boolean isRetry) {
         // Existing state proves the upgrade even if a replica is down.
-        if (decision.state().producers().isEmpty() && !decision.featureLevel().isAtLeast(FeatureLevel.V0_1)) {
+        if (decision.state().producers().isEmpty() && !decision.featureLevel().has(Feature.PRODUCER_STATE)) {
             throw new RejectedException(
                     ErrorCode.BUSY,
                     "idempotent producers: a replica is down or runs an earlier version; upgrade all replicas, and let them run at the same time once");

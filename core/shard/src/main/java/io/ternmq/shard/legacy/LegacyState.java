@@ -3,6 +3,7 @@ package io.ternmq.shard.legacy;
 import io.ternmq.protocol.legacy.LegacyKeys;
 import io.ternmq.protocol.state.StateId;
 import io.ternmq.protocol.state.StateValue;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.SettingDeleted;
@@ -35,8 +36,6 @@ public final class LegacyState {
     }
 
     public static ControlRecord delete(StateId id, FeatureLevel level) {
-        return level.isAtLeast(FeatureLevel.V0_2)
-                ? new StateChanged(id, null)
-                : new SettingDeleted(LegacyKeys.keyOf(id));
+        return level.has(Feature.TYPED_STATE) ? new StateChanged(id, null) : new SettingDeleted(LegacyKeys.keyOf(id));
     }
 }

@@ -2,6 +2,7 @@ package io.ternmq.shard.legacy;
 
 import io.ternmq.log.append.EntryCommitter;
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.command.Decision;
@@ -33,7 +34,7 @@ public final class ReplicaVersions implements EntryCommitter {
     public static FeatureLevel levelOf(Catalog catalog) {
         boolean isUpgraded = catalog.setting(KEY) != null; // first, because it is removed after the level has risen
         FeatureLevel level = catalog.featureLevel();
-        return isUpgraded || level.isAtLeast(FeatureLevel.V0_2) ? level : FeatureLevel.EARLY;
+        return isUpgraded || level.has(Feature.STORED_LEVEL) ? level : FeatureLevel.EARLY;
     }
 
     /** Returns the level of the formats that this leader may write. Thread-safe. */
@@ -53,7 +54,7 @@ public final class ReplicaVersions implements EntryCommitter {
 
     @Override
     public boolean areReplicasUpgraded() {
-        return state.featureLevel().isAtLeast(FeatureLevel.V0_2)
+        return state.featureLevel().has(Feature.STORED_LEVEL)
                 || (isStored ? !committer.hasOlderReplica() : committer.areReplicasUpgraded());
     }
 

@@ -7,7 +7,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProducerSequence;
 import io.ternmq.protocol.send.ProducerTransaction;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.record.TransactionBegun;
 import io.ternmq.shard.record.TransactionEnded;
@@ -28,7 +28,7 @@ public final class Participant {
      * @throws RejectedException if a later one is open, or memory or disk space is short
      */
     public static void begin(Decision decision, ProducerTransaction transaction) {
-        decision.featureLevel().require(FeatureLevel.V0_2, "a Kafka transaction");
+        decision.featureLevel().require(Feature.KAFKA_TRANSACTIONS, "a Kafka transaction");
         OpenTransaction open = decision.state().producerTransactions().get(transaction.producerId());
         if (open != null) {
             long number = open.transaction().number();

@@ -4,6 +4,7 @@ import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.state.StateId;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.ShardCount;
@@ -82,7 +83,7 @@ public final class ShardState {
     private final Map<String, Long> deletedTopics = new LinkedHashMap<>();
     private final Map<String, Long> deletedGroups = new LinkedHashMap<>();
     private final StateEffects effects;
-    private volatile FeatureLevel featureLevel = FeatureLevel.V0_1;
+    private volatile FeatureLevel featureLevel = FeatureLevel.OLDEST;
 
     public ShardState(StateEffects effects) {
         this.effects = effects;
@@ -104,12 +105,12 @@ public final class ShardState {
 
     /** Returns whether any topic {@linkplain Topic#isCleaned is cleaned}. */
     public boolean hasCleanedTopics() {
-        return featureLevel.isAtLeast(FeatureLevel.V0_2) && topics.hasCleaned();
+        return featureLevel.has(Feature.LOG_CLEANER) && topics.hasCleaned();
     }
 
     /** Returns whether the queue is compacted only when its segments are deleted, which needs its keys in the key index. */
     public boolean isCompactedOnTrim(int queueNo) {
-        return topics.isCompacted(queueNo) && !(featureLevel.isAtLeast(FeatureLevel.V0_2) && topics.isCleaned(queueNo));
+        return topics.isCompacted(queueNo) && !(featureLevel.has(Feature.LOG_CLEANER) && topics.isCleaned(queueNo));
     }
 
     public GroupTable groups() {
@@ -338,10 +339,10 @@ public final class ShardState {
         } else if (slice < PROGRESS_SLICES) {
             groups.write(slice - GROUP_SLICES, out);
         } else if (slice < CURSOR_SLICE) {
-            progress.write(slice - PROGRESS_SLICES, out, featureLevel.isAtLeast(FeatureLevel.V0_2));
+            progress.write(slice - PROGRESS_SLICES, out, featureLevel.has(Feature.COMPACT_OFFSETS));
         } else if (slice == CURSOR_SLICE) {
             delayCursors.write(out);
-            if (featureLevel.isAtLeast(FeatureLevel.V0_2)) {
+            if (featureLevel.has(Feature.STORED_LEVEL)) {
                 new FeatureLevelRaised(featureLevel).encode(out);
                 producerTransactions.write(out);
             }

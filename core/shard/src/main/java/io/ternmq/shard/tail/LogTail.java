@@ -10,7 +10,7 @@ import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordPlaceholders;
 import io.ternmq.protocol.message.RecordSink;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
@@ -160,7 +160,7 @@ public final class LogTail {
         }
         queues.clear();
         // Below this level, a cursor with queues that are behind can be neither stored nor sent.
-        boolean mayFallBehind = catalog.featureLevel().isAtLeast(FeatureLevel.V0_2);
+        boolean mayFallBehind = catalog.featureLevel().has(Feature.LAGGING_CURSORS);
         for (Topic topic : catalog.topics()) {
             boolean isReadable = Permission.isReadable(topic.config().permission());
             if (selection.include(topic.name()) && (isReadable || mayFallBehind)) {

@@ -1,5 +1,6 @@
 package io.ternmq.shard.upgrade;
 
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
@@ -28,7 +29,7 @@ public final class Upgrade {
         if (decision.state().featureLevel().isAtLeast(level)) {
             return false;
         }
-        if (level.isAtLeast(FeatureLevel.V0_2)) {
+        if (level.has(Feature.LOG_CLEANER) && !decision.state().featureLevel().has(Feature.LOG_CLEANER)) {
             CompactionLags.preserve(decision);
         }
         decision.append(new FeatureLevelRaised(level));
@@ -47,7 +48,7 @@ public final class Upgrade {
 
     /** Returns when the next step is due, in epoch milliseconds. */
     public long nextMs() {
-        return unfinished.isEmpty() || state.featureLevel() != FeatureLevel.NEWEST ? Long.MAX_VALUE : dueMs;
+        return unfinished.isEmpty() || !state.featureLevel().has(Feature.PARTITION_MAPS) ? Long.MAX_VALUE : dueMs;
     }
 
     private void step(Decision decision) {

@@ -14,6 +14,7 @@ import io.ternmq.protocol.attribute.RetentionAliases;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -83,8 +84,9 @@ final class TopicConfigs implements ConfigResource {
     /** Lists every setting of Kafka 4, because tools such as Spring's KafkaAdmin change only those that are listed. */
     private Map<String, String> defaults() {
         Map<String, String> defaults = new HashMap<>();
-        List<TopicSetting> listed =
-                level.get().isAtLeast(FeatureLevel.V0_2) ? List.of(TopicSetting.values()) : LegacyTopicSettings.LISTED;
+        List<TopicSetting> listed = level.get().has(Feature.KAFKA_TOPIC_SETTINGS)
+                ? List.of(TopicSetting.values())
+                : LegacyTopicSettings.LISTED;
         listed.stream()
                 .filter(setting -> !setting.isObsolete())
                 .forEach(setting -> defaults.put(setting.key(), setting.value(Map.of())));
@@ -150,7 +152,7 @@ final class TopicConfigs implements ConfigResource {
 
     private Wanted atLevel(Wanted wanted, Map<String, String> current) {
         FeatureLevel now = level.get();
-        if (now.isAtLeast(FeatureLevel.V0_2)) {
+        if (now.has(Feature.KAFKA_TOPIC_SETTINGS)) {
             return wanted;
         }
         try {
@@ -187,7 +189,7 @@ final class TopicConfigs implements ConfigResource {
     private void checkAgainstServer(TopicSetting setting, String value, List<String> ignored) {
         if (setting == TopicSetting.MIN_INSYNC_REPLICAS && Long.parseLong(value) > broker.quorum()) {
             String problem = TopicSetting.quorumProblem(value, broker.replicationFactor());
-            if (problem != null && level.get().isAtLeast(FeatureLevel.V0_2)) {
+            if (problem != null && level.get().has(Feature.KAFKA_TOPIC_SETTINGS)) {
                 throw new AdminRejection(KafkaError.INVALID_CONFIG, problem);
             }
             ignored.add(setting.key() + " (a partition has one replica)");

@@ -4,6 +4,7 @@ import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.attribute.SendRules;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.attribute.TopicSetting;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,12 +40,13 @@ public record LegacyTopicSettings(Map<String, String> attributes, List<String> i
             ignored.add("compact in " + CleanupPolicy.ATTRIBUTE + UNTIL);
         }
         if (CleanupPolicy.of(current).compacts() && policy.deletes() && !wanted.containsKey(TopicRetention.TIME)) {
-            level.require(FeatureLevel.V0_2, "adding the policy delete without retention.ms in the same request");
+            level.require(
+                    Feature.KAFKA_TOPIC_SETTINGS, "adding the policy delete without retention.ms in the same request");
         }
         for (TopicSetting setting : TopicSetting.values()) {
             String value = attributes.remove(setting.key());
             if (value != null && isEssential(setting, wanted, uncompactedMs)) {
-                level.require(FeatureLevel.V0_2, setting.key() + ": " + value);
+                level.require(Feature.KAFKA_TOPIC_SETTINGS, setting.key() + ": " + value);
             }
             boolean isRetention = setting == TopicSetting.RETENTION_MS || setting == TopicSetting.RETENTION_BYTES;
             if (value != null && !(isRetention && policy.deletes())) {

@@ -120,7 +120,7 @@ final class DatabaseSettings implements SettingStore {
 
     /** A database has no feature level, so it keeps the forms that every released process reads. */
     private static <V> String text(StateKey<V> key, V value) {
-        return key.type().encode(value, FeatureLevel.V0_1).text();
+        return key.type().encode(value, FeatureLevel.OLDEST).text();
     }
 
     private static StateTable tableOf(Map<SettingKey, String> entries) {

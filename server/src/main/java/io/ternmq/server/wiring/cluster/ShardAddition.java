@@ -6,7 +6,7 @@ import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.node.LocalShard;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.server.settings.DataDirectory;
 import io.ternmq.server.settings.NewShard;
 import io.ternmq.server.settings.NodeConfig;
@@ -156,7 +156,7 @@ public final class ShardAddition implements AutoCloseable {
     private boolean canAddShards(NodeAddress node) {
         return shards.stream()
                 .anyMatch(shard -> shard.members().contains(node)
-                        && ReplicaVersions.levelOf(shard.catalog()).isAtLeast(FeatureLevel.V0_1));
+                        && ReplicaVersions.levelOf(shard.catalog()).has(Feature.ONLINE_GROWTH));
     }
 
     /** Returns why the node cannot take the shard; null if it can. */

@@ -141,8 +141,8 @@ class DoctorCommandTest {
     @Test
     void nothingTouchesTheDirectoryOfANewerVersion() throws Exception {
         Path data = Files.createDirectory(folder.resolve("data"));
-        Files.writeString(data.resolve("format"), "3\n");
-        String reason = "has format 3 (expected: at most 2; it was written by a newer TernMQ)";
+        Files.writeString(data.resolve("format"), "4\n");
+        String reason = "has format 4 (expected: at most 3; it was written by a newer TernMQ)";
         var tern = new CommandRun();
 
         assertThat(tern.run("server", "--data", data.toString())).isEqualTo(ExitStatus.FAILED);

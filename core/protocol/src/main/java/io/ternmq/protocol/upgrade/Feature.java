@@ -1,0 +1,53 @@
+package io.ternmq.protocol.upgrade;
+
+/** A format or behaviour that the previous version cannot read or follow, with the first level that has it. */
+public enum Feature {
+    /** Single records that share their fields, and ids that share an entry of the key index. */
+    DELTAS(FeatureLevel.V0_1),
+    PRODUCER_STATE(FeatureLevel.V0_1),
+    /** A key's order survives a change of the partition count. */
+    PARTITION_FENCES(FeatureLevel.V0_1),
+    /** Shards and replicas can be added to a running cluster. */
+    ONLINE_GROWTH(FeatureLevel.V0_1),
+
+    /** The level itself is stored, in the log, in checkpoints and in the data directory. */
+    STORED_LEVEL(FeatureLevel.V0_2),
+    /** The server's state is typed rows, and not key-value entries with text. */
+    TYPED_STATE(FeatureLevel.V0_2),
+    /** A checkpoint names a group and a topic only in the first of their offsets. */
+    COMPACT_OFFSETS(FeatureLevel.V0_2),
+    /** A topic's record lists its partitions in all shards, so a topic can have any number of them. */
+    PARTITION_MAPS(FeatureLevel.V0_2),
+    PARTITION_EPOCHS(FeatureLevel.V0_2),
+    /** A shard sends the messages that it releases to the shard of their key. */
+    FORWARDING(FeatureLevel.V0_2),
+    /** A producer's batch is one record, and a Kafka record's key is its ordering key. */
+    STORED_BATCHES(FeatureLevel.V0_2),
+    WIDE_RECORDS(FeatureLevel.V0_2),
+    LONG_NAMES(FeatureLevel.V0_2),
+    /** Compaction removes messages by the topic's settings, and not only when their segments expire. */
+    LOG_CLEANER(FeatureLevel.V0_2),
+    /** A cursor across queues can have queues that are behind. */
+    LAGGING_CURSORS(FeatureLevel.V0_2),
+    KAFKA_TOPIC_SETTINGS(FeatureLevel.V0_2),
+    KAFKA_TRANSACTIONS(FeatureLevel.V0_2),
+    GROUP_EXPIRY(FeatureLevel.V0_2),
+    /** A Kafka group can have members of both rebalance protocols. */
+    MIXED_GROUPS(FeatureLevel.V0_2),
+    /** Kafka's ACLs and SCRAM credentials, and the rights that they need. */
+    KAFKA_ACCESS(FeatureLevel.V0_2),
+    SECRET_ROTATION(FeatureLevel.V0_2),
+
+    /** Any full segment can be freed, so the log can have gaps, and the leader decides where segments end. */
+    FREED_RANGES(FeatureLevel.V0_3);
+
+    private final FeatureLevel firstLevel;
+
+    Feature(FeatureLevel firstLevel) {
+        this.firstLevel = firstLevel;
+    }
+
+    public FeatureLevel firstLevel() {
+        return firstLevel;
+    }
+}
