@@ -405,8 +405,8 @@ public interface Admin {
     }
 
     /**
-     * Returns the feature level, which decides the formats that are written: 2 for those of version 0.1, and 3 for
-     * those of version 0.2. A database queue has none.
+     * Returns the feature level, which decides the formats that are written: 2 for those of version 0.1, 3 for those
+     * of 0.2, and 4 for those of 0.3. A database queue has none.
      */
     default int featureLevel() {
         throw unsupported("featureLevel");

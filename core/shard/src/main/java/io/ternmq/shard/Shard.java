@@ -139,15 +139,20 @@ public final class Shard implements AutoCloseable {
         }
     }
 
-    /**
-     * Raises the only shard of an unreplicated queue to the newest feature level, unless it cannot be written. Call
-     * before {@link #start}.
-     */
+    /** Like {@link #raiseFeatureLevel}, to the newest level. */
     public void finalizeUpgrade() {
-        if (!catalog.featureLevel().isAtLeast(FeatureLevel.NEWEST)
+        raiseFeatureLevel(FeatureLevel.NEWEST);
+    }
+
+    /**
+     * Raises the only shard of an unreplicated queue to at least this level, unless it cannot be written. Call before
+     * {@link #start}.
+     */
+    public void raiseFeatureLevel(FeatureLevel level) {
+        if (!catalog.featureLevel().isAtLeast(level)
                 && log.readOnlyReason() == null
                 && log.hasSpace(Decision.RECORDS_BYTES, true)) {
-            loop.commitNow(new InternalCommand(decision -> Upgrade.raise(decision, FeatureLevel.NEWEST)));
+            loop.commitNow(new InternalCommand(decision -> Upgrade.raise(decision, level)));
         }
     }
 

@@ -3,6 +3,7 @@ package io.ternmq.embedded;
 import io.ternmq.TernMQ;
 import io.ternmq.UnavailableException;
 import io.ternmq.broker.request.CommittedReplies;
+import io.ternmq.embedded.EmbeddedSettings.Finalizing;
 import io.ternmq.embedded.memory.MemoryDirectory;
 import io.ternmq.log.DataFormat;
 import io.ternmq.log.fault.LogOpenException;
@@ -80,12 +81,17 @@ public final class EmbeddedProvider implements EngineProvider {
         try {
             Path directory = inMemory ? null : FileAddress.directory(address);
             EmbeddedEvents events = new EmbeddedEvents(address, directory, callbacks, replies);
+            PendingUpgrade upgrade = directory != null && settings.finalizing() == Finalizing.AFTER_A_WEEK
+                    ? new PendingUpgrade(directory, directory.resolve(SHARD), time)
+                    : null;
             Shard shard = openShard(address, settings, time, events);
             handleCorruption(shard, address, settings);
-            if (settings.finalizesUpgrade()) {
+            EmbeddedShardAccess access = new EmbeddedShardAccess(shard, time, callbacks);
+            if (upgrade != null) {
+                upgrade.begin(access);
+            } else if (settings.finalizing() == Finalizing.AT_ONCE) {
                 shard.finalizeUpgrade();
             }
-            EmbeddedShardAccess access = new EmbeddedShardAccess(shard, time, callbacks);
             var readers = new ReaderThreads();
             var node = new EmbeddedNode(access, replies, readers, time, options.instance(), directory, settings);
             return EngineMQ.of(new EmbeddedEngine(access, node, readers, settings, options, time), options);

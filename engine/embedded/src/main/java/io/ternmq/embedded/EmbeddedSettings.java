@@ -28,7 +28,7 @@ import java.util.TreeSet;
  * @param transactionTimeout {@code transaction.timeout}: the delay before the first transaction check of a prepared
  *     message, such as {@code 6s}. A transaction that is still open is not checked
  * @param acceptCorruption {@code accept-damage}: whether a log with corruption may be written again
- * @param finalizesUpgrade {@code upgrade.finalize}: whether opening raises the feature level of existing data
+ * @param finalizing {@code upgrade.finalize}: when existing data takes the newest feature level
  * @param backups {@code backup.destination}, {@code backup.interval}, {@code backup.keep} and {@code backup.rate}, as
  * for a server
  * @param grace {@code backup.grace}, as for a server; 0 by default for {@code mem:}
@@ -44,9 +44,14 @@ record EmbeddedSettings(
         long memoryBytes,
         Duration transactionTimeout,
         boolean acceptCorruption,
-        boolean finalizesUpgrade,
+        Finalizing finalizing,
         BackupSettings backups,
         Duration grace) {
+    enum Finalizing {
+        AT_ONCE,
+        AFTER_A_WEEK,
+        NEVER
+    }
 
     private static final Set<String> NAMES = Set.of(
             "flush",
@@ -111,8 +116,8 @@ record EmbeddedSettings(
                 inMemory ? memoryPart / CHECKPOINTS_PER_PART : log.checkpoint().bytes(),
                 memoryBytes,
                 duration(settings, "transaction.timeout", TRANSACTION_TIMEOUT),
-                flag(settings, "accept-damage", false),
-                flag(settings, "upgrade.finalize", true),
+                flag(settings, "accept-damage"),
+                finalizing(settings),
                 new BackupSettings(
                         settings.getOrDefault("backup.destination", ""),
                         duration(settings, "backup.interval", Duration.ZERO).toMillis(),
@@ -153,8 +158,15 @@ record EmbeddedSettings(
         };
     }
 
-    private static boolean flag(Map<String, String> settings, String name, boolean defaultValue) {
-        String value = settings.getOrDefault(name, Boolean.toString(defaultValue));
+    private static Finalizing finalizing(Map<String, String> settings) {
+        if (!settings.containsKey("upgrade.finalize")) {
+            return Finalizing.AFTER_A_WEEK;
+        }
+        return flag(settings, "upgrade.finalize") ? Finalizing.AT_ONCE : Finalizing.NEVER;
+    }
+
+    private static boolean flag(Map<String, String> settings, String name) {
+        String value = settings.getOrDefault(name, "false");
         return switch (value.toLowerCase(Locale.ROOT)) {
             case "true" -> true;
             case "false" -> false;

@@ -81,7 +81,7 @@ class UpgradeCommandTest {
     }
 
     @Test
-    void anEmbeddedQueueFinalizesUnlessItIsHeldBackOrOnlyCopied() {
+    void anEmbeddedQueueTakesLevelThreeUnlessItIsHeldBackOrOnlyCopied() {
         Path data = folder.resolve("data");
         try (var server = ServerFixture.start(data, "feature.level=2")) {
             new ServerCommands(server.address()).succeed("pub orders --body hello");
@@ -94,7 +94,9 @@ class UpgradeCommandTest {
         assertThat(data.resolve("format")).doesNotExist();
 
         try (TernMQ mq = TernMQ.open("file:" + data)) {
-            assertThat(mq.admin().featureLevel()).isEqualTo(4);
+            assertThat(mq.admin().featureLevel()).isEqualTo(3);
+            assertThat(data.resolve("format")).hasContent("2");
+            assertThat(mq.admin().finalizeUpgrade()).isTrue();
         }
         assertThat(data.resolve("format")).hasContent("3");
     }

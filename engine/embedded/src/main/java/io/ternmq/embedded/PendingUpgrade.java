@@ -1,0 +1,86 @@
+package io.ternmq.embedded;
+
+import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.StateCommand;
+import io.ternmq.shard.upgrade.Upgrade;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finalizes the upgrade of a {@code file:} queue a week after this version first opened it, so that the application can
+ * be rolled back until then. The file {@value #FILE} holds the level and the start of the week. If it is missing or
+ * corrupt, or another program has opened the queue since it was written, the week starts again.
+ */
+final class PendingUpgrade {
+    private static final Logger LOG = LoggerFactory.getLogger(PendingUpgrade.class);
+    private static final String FILE = "upgrade-pending";
+    private static final String PREFIX = FeatureLevel.NEWEST.number() + " ";
+    private static final Duration WAIT = Duration.ofDays(7);
+
+    /** Version 0.2 took this level at once, and programs rely on its features. */
+    private static final FeatureLevel IMMEDIATE = FeatureLevel.V0_2;
+
+    private final Path file;
+    private final EmbeddedTime time;
+    private final long sinceMs;
+
+    /** Reads the start of the week. Call before the shard is opened, which rewrites its lock file. */
+    PendingUpgrade(Path directory, Path shardDirectory, EmbeddedTime time) {
+        this.file = directory.resolve(FILE);
+        this.time = time;
+        this.sinceMs = Math.min(time.clock().time(), storedSinceMs(file, shardDirectory.resolve("lock")));
+    }
+
+    private static long storedSinceMs(Path file, Path lock) {
+        try {
+            boolean isCurrent = Files.exists(file)
+                    && Files.getLastModifiedTime(lock).compareTo(Files.getLastModifiedTime(file)) <= 0;
+            String text = isCurrent ? Files.readString(file, StandardCharsets.US_ASCII) : "";
+            return text.matches(PREFIX + "[0-9]{1,18}\n")
+                    ? Long.parseLong(text.substring(PREFIX.length()).strip())
+                    : Long.MAX_VALUE;
+        } catch (IOException e) {
+            return Long.MAX_VALUE;
+        }
+    }
+
+    /** Raises the level as far as it is due, and schedules the rest. Call before the shard starts. */
+    void begin(EmbeddedShardAccess access) {
+        Shard shard = access.shard();
+        long dueMs = sinceMs + WAIT.toMillis();
+        long leftMs = dueMs - time.clock().time();
+        shard.raiseFeatureLevel(leftMs > 0 ? IMMEDIATE : FeatureLevel.NEWEST);
+        try {
+            if (shard.catalog().featureLevel() == FeatureLevel.NEWEST) {
+                Files.deleteIfExists(file);
+                return;
+            }
+            Files.writeString(file, PREFIX + sinceMs + "\n", StandardCharsets.US_ASCII);
+        } catch (IOException e) {
+            LOG.warn("Failed to update {}, so the upgrade may be finalized later: {}", file, e.toString());
+        }
+        if (leftMs > 0) {
+            LOG.info(
+                    "The previous version of TernMQ can open {} until {}; see the setting upgrade.finalize",
+                    file.getParent(),
+                    Instant.ofEpochMilli(dueMs));
+            var unused = time.schedule(Duration.ofMillis(leftMs), () -> finalizeUpgrade(access));
+        }
+    }
+
+    /** A queue that is read-only or full rejects this, and is finalized when it is next opened. */
+    private static void finalizeUpgrade(EmbeddedShardAccess access) {
+        access.submitEventually(StateCommand.write(new CommandFuture<>(), decision -> {
+            decision.requireSpace(Decision.RECORDS_BYTES);
+            return Upgrade.raise(decision, FeatureLevel.NEWEST);
+        }));
+    }
+}
