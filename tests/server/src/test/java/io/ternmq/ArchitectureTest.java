@@ -367,7 +367,7 @@ class ArchitectureTest {
             .layer("tools")
             .definedBy("io.ternmq.cli.copy", "io.ternmq.cli.doctor", "io.ternmq.cli.load")
             .layer("connections")
-            .definedBy("io.ternmq.cli.client", "io.ternmq.cli.database", "io.ternmq.cli.rest", "io.ternmq.cli.mqtt")
+            .definedBy("io.ternmq.cli.client", "io.ternmq.cli.rest", "io.ternmq.cli.mqtt")
             .layer("text")
             .definedBy("io.ternmq.cli.argument", "io.ternmq.cli.terminal", "io.ternmq.cli.text")
             .whereLayer("tree")

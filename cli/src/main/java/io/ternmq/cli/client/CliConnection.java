@@ -2,7 +2,7 @@ package io.ternmq.cli.client;
 
 import io.netty.buffer.ByteBuf;
 import io.ternmq.Credentials;
-import io.ternmq.Filter;
+import io.ternmq.Health;
 import io.ternmq.Partition;
 import io.ternmq.Tls;
 import io.ternmq.UnavailableException;
@@ -10,7 +10,6 @@ import io.ternmq.admin.ServerAdmin;
 import io.ternmq.client.admin.Brokers;
 import io.ternmq.client.admin.RemotingAdmin;
 import io.ternmq.client.offset.OffsetClient;
-import io.ternmq.client.offset.PullClient;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.route.ServerList;
@@ -18,7 +17,6 @@ import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.ConnectionLimits;
 import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
-import io.ternmq.engine.ReadRequest;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
@@ -29,7 +27,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -39,15 +36,7 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class CliConnection implements AutoCloseable {
 
-    /** The number of messages per read when browsing. */
-    public static final int TOOLS_COUNT_MAX = 32;
-
     private static final int IO_THREADS = 1;
-    /**
-     * The connection's limit on in-flight requests. The limit is never reached, because each command applies a lower
-     * limit of its own.
-     */
-    private static final int REQUESTS_MAX = 1 << 17;
     /**
      * The timeout for waiting on a future. It is never reached, because each request has a shorter timeout of its own.
      */
@@ -55,11 +44,8 @@ public final class CliConnection implements AutoCloseable {
 
     private final Options options;
     private final Connections connections;
-    private final NameServers nameServers;
     private final Brokers brokers;
     private final RouteCache routeCache;
-    private final OffsetClient offsetClient;
-    private final PullClient pullClient;
     private final RemotingAdmin admin;
 
     /**
@@ -71,7 +57,7 @@ public final class CliConnection implements AutoCloseable {
     public record Options(
             ServerList nameServers,
             Duration timeout,
-            EpochClock clock,
+
             NanoClock nanoClock,
             Optional<Credentials> credentials,
             Optional<Tls> tls) {
@@ -85,18 +71,18 @@ public final class CliConnection implements AutoCloseable {
     public CliConnection(Options options) {
         this.options = options;
         this.connections = new Connections(settings(options), options.nanoClock());
-        this.nameServers = new NameServers(connections, options.nameServers());
+        var nameServers = new NameServers(connections, options.nameServers());
         this.brokers = new Brokers(nameServers, connections, options.timeoutMs());
         this.routeCache = new RouteCache(nameServers, connections, options.nanoClock(), options.timeoutMs());
-        this.offsetClient = new OffsetClient(routeCache, options.timeoutMs());
-        this.pullClient = new PullClient(routeCache, options.clock(), options.nanoClock(), options.timeoutMs());
+        var offsetClient = new OffsetClient(routeCache, options.timeoutMs());
+
         this.admin = new RemotingAdmin(nameServers, connections, routeCache, offsetClient, options.timeoutMs());
     }
 
     private static ConnectionSettings settings(Options options) {
         ConnectionLimits defaults = ConnectionLimits.DEFAULT;
         ConnectionLimits limits = new ConnectionLimits(
-                REQUESTS_MAX,
+                defaults.requestsMax(),
                 Long.MAX_VALUE,
                 defaults.frames(),
                 (int) options.timeoutMs(),
@@ -107,26 +93,6 @@ public final class CliConnection implements AutoCloseable {
 
     public Options options() {
         return options;
-    }
-
-    public OffsetClient offsets() {
-        return offsetClient;
-    }
-
-    public RouteCache routes() {
-        return routeCache;
-    }
-
-    RemotingAdmin admin() {
-        return admin;
-    }
-
-    Connections connections() {
-        return connections;
-    }
-
-    Call call(int code, String what) {
-        return new Call(code, what, options.timeoutMs());
     }
 
     public ServerAdmin serverAdmin(Duration timeout) {
@@ -144,6 +110,10 @@ public final class CliConnection implements AutoCloseable {
         return new TreeMap<>(await(brokers.find())).firstEntry().getValue();
     }
 
+    public Health health() {
+        return await(admin.health());
+    }
+
     /** Returns the names of the applications' topics. */
     public List<String> topics() {
         return await(admin.topics());
@@ -159,27 +129,8 @@ public final class CliConnection implements AutoCloseable {
         if (address == null) {
             throw new UnavailableException(broker + " is not registered with the name servers");
         }
-        return await(call(code, "send request " + code + " to " + broker)
+        return await(new Call(code, "send request " + code + " to " + broker, options.timeoutMs())
                 .expect(connections.to(address), response -> decoder.apply(response.body())));
-    }
-
-    /** Returns a queue's partition number in the latest route, without waiting; negative if it is not listed. */
-    int number(Partition queue) {
-        return routeCache.numbers(queue.broker()).of(queue.topic(), queue.id());
-    }
-
-    List<String> brokersOf(String topic) {
-        return await(routeCache.route(topic)).readable().stream()
-                .map(Partition::broker)
-                .distinct()
-                .toList();
-    }
-
-    /** Reads up to {@code countMax} messages without waiting and without affecting any group. */
-    public PullClient.Found<MessageDetails> read(Partition queue, long offset, int countMax) {
-        var request = new ReadRequest(ReadRequest.TOOLS_GROUP, queue, offset, Filter.all(), countMax, Duration.ZERO);
-        return await(pullClient.read(
-                request, body -> MessageDetails.read(queue.topic(), body, (topic, queueId) -> number(queue))));
     }
 
     public <T> T await(CompletableFuture<T> future) {

@@ -1,8 +1,4 @@
-/**
- * Connects the commands {@code pub}, {@code sub} and {@code list} to a server. These commands show offset ids and
- * system properties, which the public API hides, so they use the client library's internal classes directly. Start at
- * {@link io.ternmq.cli.client.QueueAccess}.
- */
+/** A connection to a server, for the admin interface and for RocketMQ's own requests; credentials files. */
 @NullMarked
 package io.ternmq.cli.client;
 

@@ -13,7 +13,7 @@ import io.ternmq.admin.TimerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.admin.common.NumberedPartition;
-import io.ternmq.cli.client.QueueAccess;
+import io.ternmq.cli.text.NearestWord;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
@@ -40,7 +40,7 @@ public final class Lookups {
         Supplier<List<String>> known =
                 () -> topics(admin, false).stream().map(TopicView::name).toList();
         return AdminException.ifFound(() -> admin.topics().get(name))
-                .orElseThrow(() -> QueueAccess.missing("topic", name, ifPermitted(known, List.of())));
+                .orElseThrow(() -> missing("topic", name, ifPermitted(known, List.of())));
     }
 
     /** @throws InvalidRequestException with a spelling suggestion, if there is no such group */
@@ -48,7 +48,15 @@ public final class Lookups {
         Supplier<List<String>> known =
                 () -> groups(admin).stream().map(GroupView::name).toList();
         return AdminException.ifFound(() -> admin.groups().get(name))
-                .orElseThrow(() -> QueueAccess.missing("group", name, ifPermitted(known, List.of())));
+                .orElseThrow(() -> missing("group", name, ifPermitted(known, List.of())));
+    }
+
+    private static InvalidRequestException missing(String kind, String name, List<String> known) {
+        String suggestion = NearestWord.of(name, known)
+                .map(nearest -> "; did you mean '" + nearest + "'?")
+                .orElse("");
+        return new InvalidRequestException(kind + " '" + name + "' does not exist" + suggestion
+                + " (expected: one that 'tern " + kind + " list' shows)");
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.ternmq.cli.command;
 
 import io.ternmq.admin.MessageKeys;
-import io.ternmq.admin.NameEscaping;
-import io.ternmq.cli.client.MessageDetails;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.cli.terminal.Fields;
 import io.ternmq.client.json.JsonText;
@@ -12,11 +12,11 @@ import io.ternmq.protocol.message.PropertyNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -25,24 +25,24 @@ public final class MessageFormat {
 
     private MessageFormat() {}
 
-    public static String json(MessageDetails message) {
+    public static String json(MessageView message) {
         return JsonText.line(fields(message));
     }
 
-    public static Map<String, Object> fields(MessageDetails message) {
+    public static Map<String, Object> fields(MessageView message) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("topic", NameEscaping.unescape(message.topic()));
-        fields.put("queue", message.queueId());
-        fields.put("offset", message.queueOffset());
+        fields.put("topic", message.topic());
+        fields.put("queue", message.partition());
+        fields.put("offset", message.offset());
         fields.put("id", message.id());
         fields.put("offsetId", message.offsetId());
-        fields.put("tag", message.tag());
-        fields.put("keys", MessageKeys.unescape(message.keys()));
-        fields.put("keyList", MessageKeys.split(message.keys()));
-        fields.put("bornMs", message.bornMs());
-        fields.put("storedMs", message.storedMs());
-        fields.put("reconsumeTimes", message.reconsumeTimes());
-        fields.put("partition", message.partition());
+        fields.put("tag", tag(message));
+        fields.put("keys", keys(message));
+        fields.put("keyList", message.keys());
+        fields.put("bornMs", message.sent().toEpochMilli());
+        fields.put("storedMs", message.stored().toEpochMilli());
+        fields.put("reconsumeTimes", message.attempts());
+        fields.put("partition", NumberedPartition.numberOf(message));
         fields.put("properties", message.properties());
         if (Stream.of(PropertyNames.BINARY_KEY, PropertyNames.BINARY_HEADERS, PropertyNames.NULL_BODY)
                 .anyMatch(message.properties()::containsKey)) {
@@ -52,8 +52,16 @@ public final class MessageFormat {
         return fields;
     }
 
+    private static String tag(MessageView message) {
+        return Objects.requireNonNullElse(message.tag(), "");
+    }
+
+    private static String keys(MessageView message) {
+        return MessageKeys.unescape(Objects.requireNonNullElse(message.key(), ""));
+    }
+
     /** Has the same form as in the REST API. */
-    private static Map<String, Object> binary(MessageDetails message) {
+    private static Map<String, Object> binary(MessageView message) {
         Map<String, Object> fields = new LinkedHashMap<>();
         BinaryProperties.key(message.properties())
                 .ifPresent(key -> fields.put("key", Base64.getEncoder().encodeToString(key)));
@@ -76,7 +84,7 @@ public final class MessageFormat {
         return Fields.of("name", header.name(), "encoding", text.isPresent() ? "text" : "base64", "value", shown);
     }
 
-    private static boolean isBodyNull(MessageDetails message) {
+    private static boolean isBodyNull(MessageView message) {
         return BinaryProperties.isBodyNull(message.body(), message.properties());
     }
 
@@ -95,24 +103,24 @@ public final class MessageFormat {
         return JsonText.line(fields);
     }
 
-    public static String line(MessageDetails message, boolean hex) {
+    public static String line(MessageView message, boolean hex) {
         var line = new StringBuilder();
-        line.append(message.partition() < 0 ? message.queueId() : message.partition())
+        line.append(NumberedPartition.numberOf(message) < 0 ? message.partition() : NumberedPartition.numberOf(message))
                 .append('/')
-                .append(message.queueOffset());
-        line.append("  ").append(Instant.ofEpochMilli(message.storedMs()));
+                .append(message.offset());
+        line.append("  ").append(message.stored());
         line.append("  ").append(message.id());
-        if (!message.tag().isEmpty()) {
-            line.append("  tag=").append(field(message.tag()));
+        if (!tag(message).isEmpty()) {
+            line.append("  tag=").append(field(tag(message)));
         }
-        if (!message.keys().isEmpty()) {
-            line.append("  keys=").append(field(MessageKeys.unescape(message.keys())));
+        if (!keys(message).isEmpty()) {
+            line.append("  keys=").append(field(keys(message)));
         } else if (message.properties().containsKey(PropertyNames.BINARY_KEY)) {
             Optional.ofNullable(BinaryFields.of(message.properties()).key())
                     .ifPresent(key -> line.append("  keys=").append(body(key, true)));
         }
-        if (message.reconsumeTimes() > 0) {
-            line.append("  retries=").append(message.reconsumeTimes());
+        if (message.attempts() > 0) {
+            line.append("  retries=").append(message.attempts());
         }
         return line.append("  ")
                 .append(isBodyNull(message) ? "(null)" : body(message.body(), hex))

@@ -12,12 +12,8 @@ import io.ternmq.cli.argument.Amounts;
 import io.ternmq.cli.argument.DatabaseUrl;
 import io.ternmq.cli.client.CliConnection;
 import io.ternmq.cli.client.CredentialsFile;
-import io.ternmq.cli.client.QueueAccess;
-import io.ternmq.cli.client.ServerQueue;
-import io.ternmq.cli.database.DatabaseQueueAccess;
 import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.cli.rest.RestConnection;
-import io.ternmq.cli.rest.RestQueue;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.client.ServerAddress;
 import io.ternmq.client.route.ServerList;
@@ -141,6 +137,10 @@ public final class ServerOptions {
         } catch (IllegalArgumentException invalid) {
             throw new UsageException(option + ": " + invalid.getMessage());
         }
+    }
+
+    public RestConnection http() {
+        return http("--connect", connect(), timeout());
     }
 
     public boolean isMqtt() {
@@ -275,8 +275,13 @@ public final class ServerOptions {
      * @throws UsageException if the address is not a server address
      */
     public TernMQ api(CommandContext context, Map<String, String> settings) {
+        return api(context, false, settings);
+    }
+
+    /** @param settings for a server; ignored for a database */
+    public TernMQ api(CommandContext context, boolean createTables, Map<String, String> settings) {
         if (isDatabase()) {
-            return database(context, false).queue();
+            return database(createTables).queue();
         }
         TernMQBuilder queue = TernMQ.at(address());
         String timeoutMs = Math.min(timeout().toMillis(), CLIENT_TIMEOUT_MS_MAX) + "ms";
@@ -329,22 +334,11 @@ public final class ServerOptions {
         return Amounts.duration("--timeout", timeout, TIMEOUT_MIN, TIMEOUT_MAX);
     }
 
-    public QueueAccess queue(CommandContext context, boolean createTables) {
-        if (isHttp()) {
-            return new RestQueue(http("--connect", connect(), timeout()), context.clock(), context.nanoClock());
-        }
-        return isDatabase()
-                ? database(context, createTables)
-                : new ServerQueue(open(context), () -> api(context, Map.of("io.threads", "1")));
-    }
-
-    private DatabaseQueueAccess database(CommandContext context, boolean createTables) {
-        Duration requestTimeout = timeout();
+    private DatabaseTools database(boolean createTables) {
         DatabaseUrl.requireDriver(connect());
         Map<String, String> settings = Map.of("prefix", prefix, "schema", createTables ? "auto" : "check");
         try {
-            return new DatabaseQueueAccess(
-                    DatabaseTools.open(connect(), settings), requestTimeout, context.nanoClock());
+            return DatabaseTools.open(connect(), settings);
         } catch (IllegalArgumentException invalid) {
             throw new UsageException(String.valueOf(invalid.getMessage()));
         }
@@ -373,27 +367,41 @@ public final class ServerOptions {
 
     public <T, E extends Exception> T administer(
             CommandContext context, boolean createTables, Duration callTimeout, AdminWork<T, E> work) throws E {
+        return connected(context, createTables, callTimeout, admin -> requireComplete(admin, work.run(admin)));
+    }
+
+    /** Like {@link #administerOrCreate}, for work that copes with shards that do not respond. */
+    public <T, E extends Exception> T administerPartly(CommandContext context, AdminWork<T, E> work) throws E {
+        return connected(context, true, timeout(), work);
+    }
+
+    private <T, E extends Exception> T connected(
+            CommandContext context, boolean createTables, Duration callTimeout, AdminWork<T, E> work) throws E {
         if (isDatabase()) {
-            try (DatabaseQueueAccess database = database(context, createTables)) {
-                return work.run(EscapingAdmin.of(database.serverAdmin()));
+            Duration statementTimeout = timeout();
+            try (DatabaseTools database = database(createTables)) {
+                return work.run(EscapingAdmin.of(database.admin(statementTimeout)));
             }
         }
         if (isHttp()) {
-            return complete(
-                    patient(context, http("--connect", connect(), callTimeout).admin()), work);
+            return work.run(
+                    patient(context, http("--connect", connect(), callTimeout).admin()));
         }
         try (CliConnection connection = open(context)) {
-            return complete(patient(context, connection.serverAdmin(callTimeout)), work);
+            return work.run(patient(context, connection.serverAdmin(callTimeout)));
         }
     }
 
     private ServerAdmin patient(CommandContext context, ServerAdmin admin) {
-        return new PatientAdmin(admin, timeout(), context.nanoClock());
+        return EscapingAdmin.of(new PatientAdmin(admin, timeout(), context.nanoClock()));
     }
 
     /** Runs the work, and fails if a shard did not respond. */
     public static <T, E extends Exception> T complete(ServerAdmin admin, AdminWork<T, E> work) throws E {
-        T result = work.run(EscapingAdmin.of(admin));
+        return requireComplete(admin, work.run(EscapingAdmin.of(admin)));
+    }
+
+    private static <T> T requireComplete(ServerAdmin admin, T result) {
         if (!admin.missingShards().isEmpty()) {
             throw new UnavailableException("the result is incomplete: " + String.join(", ", admin.missingShards())
                     + " has no reachable leader; see 'tern cluster status'");
@@ -402,8 +410,7 @@ public final class ServerOptions {
     }
 
     public CliConnection open(CommandContext context) {
-        var options = new CliConnection.Options(
-                servers(context), timeout(), context.clock(), context.nanoClock(), credentials(), tls());
+        var options = new CliConnection.Options(servers(context), timeout(), context.nanoClock(), credentials(), tls());
         return readingTlsFiles(() -> new CliConnection(options));
     }
 

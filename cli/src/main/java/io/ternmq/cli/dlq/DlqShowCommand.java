@@ -1,8 +1,9 @@
 package io.ternmq.cli.dlq;
 
 import io.ternmq.admin.DeadLetterAdmin;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.cli.argument.NameArguments;
-import io.ternmq.cli.client.MessageDetails;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.MessageFormat;
 import io.ternmq.cli.command.QueueCommand;
@@ -76,16 +77,15 @@ final class DlqShowCommand extends QueueCommand {
 
         boolean redriven = letter.isRedriven();
         String origin = Objects.requireNonNullElse(letter.originTopic(), "");
-        // for a database, show the original topic instead of the dead-letter topic, for compatibility
-        MessageDetails message = MessageDetails.of(
-                letter.message(),
-                server.isDatabase() && !origin.isEmpty()
-                        ? origin
-                        : letter.message().topic());
+        MessageView message = letter.message();
         String failure = message.properties().getOrDefault(PropertyNames.FAILURE, "");
         long failedMs = Long.parseLong(message.properties().getOrDefault(PropertyNames.FAILURE_MS, "0"));
         if (common.json()) {
             Map<String, Object> fields = MessageFormat.fields(message);
+            if (server.isDatabase()
+                    && !origin.isEmpty()) { // as released: the original topic, whose partition is unknown
+                fields.putAll(Fields.of("topic", origin, "partition", NumberedPartition.UNKNOWN));
+            }
             fields.putAll(
                     Fields.of("originTopic", origin, "redriven", redriven, "failure", failure, "failedMs", failedMs));
             context.out().println(JsonText.line(fields));

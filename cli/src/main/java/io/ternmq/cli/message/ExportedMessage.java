@@ -3,7 +3,6 @@ package io.ternmq.cli.message;
 import io.netty.buffer.Unpooled;
 import io.ternmq.UnavailableException;
 import io.ternmq.admin.MessageKeys;
-import io.ternmq.cli.client.CliMessage;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.engine.BinaryProperties;
 import io.ternmq.protocol.message.BinaryFields;
@@ -19,7 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /** A line of {@code tern sub --json}, {@code tern list --json} or a JSON Lines export, as a message to send again. */
-final class ExportedMessage {
+@SuppressWarnings("ArrayRecordComponent") // messages are never compared
+record ExportedMessage(Map<String, String> properties, byte[] body) {
     /** The maximum line length: twice the largest body, in case every byte is escaped, plus room for the properties. */
     static final int LINE_BYTES_MAX = 2 * BodyOptions.SIZE_MAX + (256 << 10);
 
@@ -33,8 +33,6 @@ final class ExportedMessage {
             PropertyNames.SHARDING_KEY,
             PropertyNames.LANE,
             PropertyNames.PRIORITY);
-
-    private ExportedMessage() {}
 
     /** Returns the line's fields; empty if the line is anything but an exported message. */
     static Optional<JsonObject> fields(byte[] line) {
@@ -54,7 +52,7 @@ final class ExportedMessage {
      * @param overrides properties that replace the message's own
      * @throws IllegalArgumentException if the line is not a whole exported message
      */
-    static CliMessage read(byte[] line, String topic, Map<String, String> overrides, BinaryFields added) {
+    static ExportedMessage read(byte[] line, Map<String, String> overrides, BinaryFields added) {
         JsonObject fields = fields(line).orElseThrow(() -> new IllegalArgumentException(NO_MESSAGE));
         if (fields.text("truncated", "").equals("true")) {
             throw new IllegalArgumentException("truncated: true (expected: a whole body)");
@@ -80,8 +78,8 @@ final class ExportedMessage {
                         "property: '" + name + "=" + value + "' (expected: neither empty nor with control characters)");
             }
         });
-        return new CliMessage(
-                topic, FieldEdits.with(FieldEdits.edited(properties, overrides, null), added), body(fields));
+        return new ExportedMessage(
+                FieldEdits.with(FieldEdits.edited(properties, overrides, null), added), body(fields));
     }
 
     private static void putIfSet(Map<String, String> properties, String name, String value) {

@@ -1,27 +1,28 @@
 package io.ternmq.cli.message;
 
 import io.ternmq.InvalidRequestException;
-import io.ternmq.Partition;
-import io.ternmq.admin.NameEscaping;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.PartitionView;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.TopicView;
 import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.cli.argument.MessageTexts;
 import io.ternmq.cli.argument.NameArguments;
 import io.ternmq.cli.argument.TimeArgument;
-import io.ternmq.cli.client.CliConnection;
-import io.ternmq.cli.client.MessageDetails;
-import io.ternmq.cli.client.QueueAccess;
 import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.command.Lookups;
 import io.ternmq.cli.command.MessageFormat;
 import io.ternmq.cli.command.QueueCommand;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
-import io.ternmq.engine.OffsetRange;
 import io.ternmq.protocol.message.KeyLookup;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.function.ToIntFunction;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -41,6 +42,8 @@ import picocli.CommandLine.Parameters;
             "  tern list orders --key 42"
         })
 final class ListCommand extends QueueCommand {
+
+    private static final int SEARCH_BODY_BYTES_MAX = 4 << 10;
 
     @Parameters(paramLabel = "TOPIC", description = "topic name")
     private String topic = "";
@@ -96,73 +99,81 @@ final class ListCommand extends QueueCommand {
         if (partition != null && queueId != null) {
             throw new UsageException("--partition and --queue together (expected: one of them)");
         }
-        try (QueueAccess queue = server.queue(context, false)) {
-            String stored = NameEscaping.escape(topic);
-            List<Partition> all = queue.get(stored);
-            if (id != null) {
-                MessageDetails message = queue.byId(stored, id)
-                        .orElseThrow(
-                                () -> new InvalidRequestException("no message with id '" + id + "' in topic " + topic));
-                show(message);
-            } else if (wanted != null) {
-                queue.byKey(stored, wanted, countMax).stream().limit(countMax).forEach(this::show);
-            } else {
-                Map<Partition, Integer> numbers = queue.partitionNumbers(stored);
-                browse(queue, queues(all, each -> numbers.getOrDefault(each, NumberedPartition.UNKNOWN)));
+        return server.administer(context, admin -> {
+            var browser = new TopicBrowser(admin, topic);
+            List<PartitionView> all = browser.partitions();
+            if (all.isEmpty()) {
+                TopicView unused = Lookups.topic(admin, topic);
             }
-        }
-        return ExitStatus.OK;
+            if (id != null) {
+                show(byId(admin, id)
+                        .orElseThrow(() ->
+                                new InvalidRequestException("no message with id '" + id + "' in topic " + topic)));
+            } else if (wanted != null) {
+                byKey(admin, wanted).limit(countMax).forEach(this::show);
+            } else {
+                browse(browser, chosen(all));
+            }
+            return ExitStatus.OK;
+        });
     }
 
-    private List<Partition> queues(List<Partition> all, ToIntFunction<Partition> numbers) {
-        if (partition != null) {
-            return List.of(numbered(all, numbers, partition));
+    private Optional<MessageView> byId(ServerAdmin admin, String wanted) {
+        return server.isDatabase()
+                ? scan(admin)
+                        .filter(message -> message.id().equals(wanted)
+                                || message.offsetId().equals(wanted))
+                        .findFirst()
+                : AdminException.ifFound(() -> admin.messages().get(topic, wanted));
+    }
+
+    /** The result of a search is limited in size, so large bodies are fetched one by one. */
+    private Stream<MessageView> byKey(ServerAdmin admin, String wanted) {
+        if (server.isDatabase()) {
+            return scan(admin).filter(message -> KeyLookup.matches(message.properties(), wanted));
         }
-        List<Partition> chosen = all.stream()
-                .filter(queue -> queueId == null || queue.id() == queueId)
+        return admin.messages().byKey(topic, wanted, Math.min(countMax, Page.LIMIT_MAX), SEARCH_BODY_BYTES_MAX).stream()
+                .map(found -> found.body().length < found.bodyBytes()
+                        ? admin.messages().get(topic, found.offsetId())
+                        : found);
+    }
+
+    /** A database has no key index, and its searches examine only the newest messages. */
+    private Stream<MessageView> scan(ServerAdmin admin) {
+        var browser = new TopicBrowser(admin, topic);
+        return browser.partitions().stream().flatMap(each -> browser.read(each, 0, null, Page.LIMIT_MAX));
+    }
+
+    private List<PartitionView> chosen(List<PartitionView> all) {
+        List<PartitionView> chosen = all.stream()
+                .filter(each -> queueId == null || each.partition() == queueId)
+                .filter(each -> partition == null || (partition >= 0 && NumberedPartition.numberOf(each) == partition))
                 .toList();
-        if (chosen.isEmpty()) {
+        if (chosen.isEmpty() && partition != null) {
+            throw new UsageException("--partition: '" + partition + "' (expected: "
+                    + NumberedPartition.expected(
+                            all.stream().map(NumberedPartition::numberOf).toList()) + ")");
+        }
+        if (chosen.isEmpty() && queueId != null) {
             throw new UsageException("--queue: '" + queueId + "' (expected: 0.." + (all.size() - 1) + ")");
         }
         return chosen;
     }
 
-    private static Partition numbered(List<Partition> all, ToIntFunction<Partition> numbers, int number) {
-        return all.stream()
-                .filter(each -> number >= 0 && numbers.applyAsInt(each) == number)
-                .findFirst()
-                .orElseThrow(() -> new UsageException("--partition: '" + number + "' (expected: "
-                        + NumberedPartition.expected(
-                                all.stream().map(numbers::applyAsInt).toList()) + ")"));
+    private void browse(TopicBrowser browser, List<PartitionView> partitions) {
+        Instant from = fromTime == null
+                ? null
+                : Instant.ofEpochMilli(TimeArgument.any(
+                        "--from-time", fromTime, context.clock().time()));
+        long offset = fromOffset == null ? 0 : Ranges.check("--from-offset", fromOffset, 0, Long.MAX_VALUE);
+        partitions.stream()
+                .filter(each -> offset < each.endOffset())
+                .flatMap(each -> browser.read(each, offset, from, countMax))
+                .limit(countMax)
+                .forEach(this::show);
     }
 
-    private void browse(QueueAccess access, List<Partition> queues) {
-        int left = countMax;
-        for (Partition queue : queues) {
-            OffsetRange range = access.range(queue);
-            long offset = Math.max(first(access, queue), range.begin());
-            while (offset < range.end() && left > 0) {
-                var response = access.read(queue, offset, Math.min(left, CliConnection.TOOLS_COUNT_MAX));
-                response.messages().forEach(this::show);
-                left -= response.messages().size();
-                if (response.nextOffset() <= offset) {
-                    break;
-                }
-                offset = response.nextOffset();
-            }
-        }
-    }
-
-    private long first(QueueAccess access, Partition queue) {
-        if (fromTime != null) {
-            Instant time = Instant.ofEpochMilli(
-                    TimeArgument.any("--from-time", fromTime, context.clock().time()));
-            return access.offsetAt(queue, time);
-        }
-        return fromOffset == null ? 0 : Ranges.check("--from-offset", fromOffset, 0, Long.MAX_VALUE);
-    }
-
-    private void show(MessageDetails message) {
+    private void show(MessageView message) {
         context.out().println(common.json() ? MessageFormat.json(message) : MessageFormat.line(message, hex));
     }
 }

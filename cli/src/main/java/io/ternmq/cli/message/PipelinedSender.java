@@ -5,24 +5,23 @@ import io.ternmq.OutcomeUnknownException;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
-import io.ternmq.admin.NameEscaping;
-import io.ternmq.cli.client.CliMessage;
-import io.ternmq.cli.client.OutageReporter;
-import io.ternmq.cli.client.QueueAccess;
+import io.ternmq.admin.AdminException;
 import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.terminal.OutageReporter;
 import io.ternmq.cli.terminal.ProgressLine;
 import io.ternmq.client.json.JsonText;
-import io.ternmq.client.send.RawSendResult;
-import io.ternmq.engine.StaleRouteException;
+import io.ternmq.engine.RawSendResult;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.runtime.message.Awaiting;
+import io.ternmq.runtime.message.MessageIds;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -45,13 +44,10 @@ final class PipelinedSender {
 
     private static final long RETRY_INTERVAL_NS = 500_000_000;
 
-    private static final long REDIRECT_INTERVAL_NS = 25_000_000;
-
-    /** After this many redirects of one attempt, the server counts as unavailable. */
-    private static final int REDIRECTS_MAX = 200;
-
     private final CommandContext context;
-    private final Function<CliMessage, QueueAccess.PreparedSend> sender;
+    private final Transport transport;
+    private final Function<String, Optional<RawSendResult>> lookup;
+    private final MessageIds ids;
     private final Options options;
     private final ProgressLine progress;
     private final OutageReporter outageReporter;
@@ -60,15 +56,6 @@ final class PipelinedSender {
     private long sentCount;
     private long inFlightBytes;
 
-    /** Whether an attempt to send the oldest message has ended without an outcome. */
-    private boolean mayBeStored;
-
-    /**
-     * The routes that their shards have accepted. Each shard learns of a change at its own time, so a message with another
-     * route is sent alone: a later one could overtake it while it is redirected.
-     */
-    private final Set<QueueAccess.PreparedSend.Route> confirmed = new HashSet<>();
-
     /**
      * @param timeout the timeout of one attempt
      * @param retryDuration how long to retry while the server is unavailable; may be zero
@@ -76,11 +63,53 @@ final class PipelinedSender {
      */
     record Options(Duration timeout, Duration retryDuration, Duration busyDuration, boolean json) {}
 
-    private record InFlight(QueueAccess.PreparedSend message, int bytes, CompletableFuture<RawSendResult> future) {}
+    /** Makes one attempt to send a message. */
+    interface Transport {
+        /** @param properties under their wire names, without the id */
+        CompletableFuture<RawSendResult> send(String id, Map<String, String> properties, byte[] body);
+    }
 
-    PipelinedSender(CommandContext context, Function<CliMessage, QueueAccess.PreparedSend> sender, Options options) {
+    private final class InFlight {
+        final String id;
+        final Map<String, String> properties;
+        final byte[] body;
+        CompletableFuture<RawSendResult> attempt;
+
+        /** Whether an attempt has ended without an outcome. */
+        boolean mayBeStored;
+
+        InFlight(Map<String, String> withId, byte[] body) {
+            this.properties = new LinkedHashMap<>(withId);
+            this.id = Objects.requireNonNullElseGet(properties.remove(PropertyNames.UNIQUE_KEY), ids::next);
+            this.body = body;
+            this.attempt = transport.send(id, properties, body);
+        }
+
+        /** Sends the message again, unless a lookup shows that an earlier attempt did store it. */
+        void retry() {
+            mayBeStored |= attempt.handle((sent, failure) ->
+                            failure == null || Awaiting.cause(failure) instanceof OutcomeUnknownException)
+                    .getNow(true);
+            try {
+                attempt = (mayBeStored ? lookup.apply(id) : Optional.<RawSendResult>empty())
+                        .map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> transport.send(id, properties, body));
+            } catch (TernMQException | AdminException failure) {
+                attempt = CompletableFuture.failedFuture(failure);
+            }
+        }
+    }
+
+    /** @param lookup finds a stored message by its id */
+    PipelinedSender(
+            CommandContext context,
+            Transport transport,
+            Function<String, Optional<RawSendResult>> lookup,
+            Options options) {
         this.context = context;
-        this.sender = sender;
+        this.transport = transport;
+        this.lookup = lookup;
+        this.ids = new MessageIds(() -> Instant.ofEpochMilli(context.clock().time()));
         this.options = options;
         this.progress = new ProgressLine(context.console(), context.nanoClock());
         this.outageReporter = new OutageReporter(this::notice, context.nanoClock());
@@ -94,18 +123,9 @@ final class PipelinedSender {
     }
 
     /** @throws TernMQException if a message passed to a previous call was rejected */
-    void send(CliMessage message) {
-        QueueAccess.PreparedSend prepared = sender.apply(message);
-        boolean isProbe = prepared.route() != null && !confirmed.contains(prepared.route());
-        if (isProbe) {
-            flush();
-        }
-        inFlight.add(new InFlight(prepared, message.body().length, prepared.send()));
-        inFlightBytes += message.body().length;
-        if (isProbe) {
-            flush();
-            confirmed.add(Objects.requireNonNull(prepared.route()));
-        }
+    void send(Map<String, String> properties, byte[] body) {
+        inFlight.add(new InFlight(properties, body));
+        inFlightBytes += body.length;
         while (inFlight.size() >= IN_FLIGHT_MAX || inFlightBytes >= IN_FLIGHT_BYTES_MAX || isOldestDone()) {
             awaitOldest();
         }
@@ -113,7 +133,7 @@ final class PipelinedSender {
 
     private boolean isOldestDone() {
         InFlight oldest = inFlight.peek();
-        return oldest != null && oldest.future().isDone();
+        return oldest != null && oldest.attempt.isDone();
     }
 
     /** Waits for all in-flight sends and prints their results. */
@@ -136,66 +156,58 @@ final class PipelinedSender {
 
     private void awaitOldest() {
         InFlight oldest = inFlight.remove();
-        inFlightBytes -= oldest.bytes();
-        mayBeStored = false;
-        Optional<RawSendResult> stored = outcome(oldest.message(), oldest.future(), 0);
+        inFlightBytes -= oldest.body.length;
+        Optional<RawSendResult> stored = outcome(oldest);
         if (stored.isEmpty()) {
             while (stored.isEmpty()) {
                 LockSupport.parkNanos(RETRY_INTERVAL_NS);
-                stored = outcome(oldest.message(), oldest.message().sendUnlessStored(), 0);
+                oldest.retry();
+                stored = outcome(oldest);
             }
             outageReporter.onSuccess();
-            retryFailed();
+            inFlight.stream()
+                    .filter(later -> later.attempt.isCompletedExceptionally())
+                    .forEach(InFlight::retry);
         }
         report(stored.get());
     }
 
-    /** Called when an outage has ended. Retries the remaining in-flight sends that failed during the outage. */
-    private void retryFailed() {
-        for (int i = inFlight.size(); i > 0; i--) {
-            InFlight next = inFlight.remove();
-            boolean failed = next.future().isCompletedExceptionally();
-            inFlight.add(
-                    failed
-                            ? new InFlight(
-                                    next.message(), next.bytes(), next.message().sendUnlessStored())
-                            : next);
-        }
-    }
-
     /** Returns empty if the send should be retried. */
-    private Optional<RawSendResult> outcome(
-            QueueAccess.PreparedSend message, CompletableFuture<RawSendResult> future, int redirectCount) {
+    private Optional<RawSendResult> outcome(InFlight message) {
         try {
-            return Optional.of(future.get(options.timeout().toMillis(), TimeUnit.MILLISECONDS));
+            return Optional.of(message.attempt.get(options.timeout().toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException failed) {
             Throwable cause = failed.getCause() == null ? failed : failed.getCause();
-            if (cause instanceof StaleRouteException && redirectCount < REDIRECTS_MAX) {
-                confirmed.clear();
-                LockSupport.parkNanos(redirectCount == 0 ? 0 : REDIRECT_INTERVAL_NS);
-                return outcome(message, message.redirect(), redirectCount + 1);
-            }
-            boolean isUnknown = cause instanceof OutcomeUnknownException;
-            Duration patience = cause instanceof BusyException
-                    ? options.busyDuration()
-                    : isUnknown || cause instanceof UnavailableException ? options.retryDuration() : Duration.ZERO;
-            return retryOrFail(String.valueOf(cause.getMessage()), patience, isUnknown, failed);
+            message.mayBeStored |= cause instanceof OutcomeUnknownException;
+            return retryOrFail(message, String.valueOf(cause.getMessage()), patience(cause), failed);
         } catch (TimeoutException timedOut) {
+            message.mayBeStored = true;
             String reason = "no response within " + options.timeout().toMillis() + " ms";
-            return retryOrFail(reason, options.retryDuration(), true, timedOut);
+            return retryOrFail(message, reason, options.retryDuration(), timedOut);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            return retryOrFail("interrupted", Duration.ZERO, true, interrupted);
+            message.mayBeStored = true;
+            return retryOrFail(message, "interrupted", Duration.ZERO, interrupted);
         }
     }
 
-    private Optional<RawSendResult> retryOrFail(String reason, Duration patience, boolean isUnknown, Exception cause) {
-        mayBeStored |= isUnknown;
+    private Duration patience(Throwable cause) {
+        AdminException.Kind kind = cause instanceof AdminException rejection ? rejection.kind() : null;
+        if (cause instanceof BusyException || kind == AdminException.Kind.BUSY) {
+            return options.busyDuration();
+        }
+        boolean isTransient = cause instanceof OutcomeUnknownException
+                || cause instanceof UnavailableException
+                || kind == AdminException.Kind.UNAVAILABLE;
+        return isTransient ? options.retryDuration() : Duration.ZERO;
+    }
+
+    private Optional<RawSendResult> retryOrFail(InFlight message, String reason, Duration patience, Exception cause) {
         if (outageReporter.elapsedSeconds() < patience.toSeconds()) {
             outageReporter.onFailure(reason);
             return Optional.empty();
         }
-        long unknownCount = (mayBeStored ? 1 : 0) + drain();
+        long unknownCount = (message.mayBeStored ? 1 : 0) + drain();
         progress.clear();
         context.out().flush();
         String sent = sentCount == 0 ? "" : " (after " + sentCount + " messages that are stored)";
@@ -210,7 +222,7 @@ final class PipelinedSender {
         while (!inFlight.isEmpty()) {
             try {
                 report(inFlight.remove()
-                        .future()
+                        .attempt
                         .get(deadlineNs - context.nanoClock().nanoTime(), TimeUnit.NANOSECONDS));
             } catch (ExecutionException failed) {
                 unknownCount += failed.getCause() instanceof OutcomeUnknownException ? 1 : 0;
@@ -232,7 +244,7 @@ final class PipelinedSender {
         } else if (sentCount <= SHOWN_MAX) {
             context.out()
                     .println("sent " + receipt.id() + " to "
-                            + NameEscaping.unescape(receipt.partition().toString()) + " at offset " + receipt.offset()
+                            + receipt.partition() + " at offset " + receipt.offset()
                             + numberText(result));
         } else {
             progress.show(() -> String.format("%,d sent", sentCount));
@@ -242,7 +254,7 @@ final class PipelinedSender {
     private static Map<String, Object> fields(RawSendResult result) {
         SendReceipt receipt = result.receipt();
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("topic", NameEscaping.unescape(receipt.partition().topic()));
+        fields.put("topic", receipt.partition().topic());
         fields.put("broker", receipt.partition().broker());
         fields.put("queue", receipt.partition().id());
         fields.put("offset", receipt.offset());

@@ -1,20 +1,26 @@
 package io.ternmq.cli.message;
 
 import io.ternmq.InvalidRequestException;
+import io.ternmq.Partition;
+import io.ternmq.SendReceipt;
+import io.ternmq.TernMQ;
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.NameEscaping;
+import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.cli.argument.Amounts;
 import io.ternmq.cli.argument.MessageTexts;
 import io.ternmq.cli.argument.NameArguments;
 import io.ternmq.cli.argument.TimeArgument;
-import io.ternmq.cli.client.CliMessage;
-import io.ternmq.cli.client.QueueAccess;
 import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.command.Lookups;
 import io.ternmq.cli.command.QueueCommand;
 import io.ternmq.cli.mqtt.CliMqttClient;
+import io.ternmq.cli.rest.RestTopic;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.engine.RawSendResult;
 import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.FieldEdits;
 import io.ternmq.protocol.message.PropertyNames;
@@ -24,6 +30,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -135,13 +142,18 @@ final class PubCommand extends QueueCommand {
             return publishWithMqtt();
         }
         NameArguments.checkTopic(topic);
+        topic = NameEscaping.unescape(
+                NameEscaping.escape(topic)); // the stored spelling is accepted too, but never shown
         Ranges.check("--delay-level", delayLevel, 0, DELAY_LEVEL_MAX);
         Map<String, String> allProperties = messageProperties();
         BinaryFields fields = binaryFields();
         var options = new PipelinedSender.Options(server.timeout(), retryDuration(), busyDuration(), common.json());
-        try (QueueAccess queue = server.queue(context, true);
+        try (TernMQ queue = server.isHttp() ? null : server.api(context, true, ApiSender.SETTINGS);
                 MessageBodies source = bodies.open(context.console().in(), common.json())) {
-            var sender = new PipelinedSender(context, queue.sender(NameEscaping.escape(topic)), options);
+            PipelinedSender.Transport transport = queue == null
+                    ? new RestTopic(server.http(), topic)::send
+                    : new ApiSender(queue, topic, server.isDatabase(), server.timeout());
+            var sender = new PipelinedSender(context, transport, this::findStored, options);
             try {
                 publish(source, allProperties, fields, sender);
             } catch (InvalidRequestException notSent) {
@@ -151,6 +163,20 @@ final class PubCommand extends QueueCommand {
             sender.finish();
         }
         return ExitStatus.OK;
+    }
+
+    private Optional<RawSendResult> findStored(String messageId) {
+        return server.administerPartly(
+                context,
+                admin -> AdminException.ifFound(() -> admin.messages().get(topic, messageId))
+                        .map(stored -> {
+                            var partition =
+                                    new Partition(topic, Lookups.broker(admin, stored.broker()), stored.partition());
+                            return new RawSendResult(
+                                    new SendReceipt(messageId, partition, stored.offset(), Optional.empty()),
+                                    stored.offsetId(),
+                                    NumberedPartition.numberOf(stored));
+                        }));
     }
 
     private int publishWithMqtt() throws IOException {
@@ -200,14 +226,14 @@ final class PubCommand extends QueueCommand {
                 return;
             }
             try {
-                CliMessage message = source.isExport()
-                        ? ExportedMessage.read(body, NameEscaping.escape(topic), allProperties, fields)
-                        : new CliMessage(NameEscaping.escape(topic), withFields, body);
+                ExportedMessage message = source.isExport()
+                        ? ExportedMessage.read(body, allProperties, fields)
+                        : new ExportedMessage(withFields, body);
                 if (message.body().length > BodyOptions.SIZE_MAX) {
                     throw new IllegalArgumentException(
                             "too long for a message (expected: at most " + BodyOptions.SIZE_MAX + " bytes)");
                 }
-                sender.send(message);
+                sender.send(message.properties(), message.body());
             } catch (IllegalArgumentException invalid) {
                 throw bodies.areLines()
                         ? new InvalidRequestException(

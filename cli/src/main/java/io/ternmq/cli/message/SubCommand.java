@@ -1,29 +1,49 @@
 package io.ternmq.cli.message;
 
+import io.ternmq.AllocationStrategies;
 import io.ternmq.Filter;
+import io.ternmq.OutcomeUnknownException;
+import io.ternmq.Partition;
+import io.ternmq.Receiver;
 import io.ternmq.StartAt;
+import io.ternmq.Subscription;
+import io.ternmq.TernMQ;
+import io.ternmq.TernMQException;
+import io.ternmq.UnavailableException;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.EscapingAdmin;
+import io.ternmq.admin.MessageView;
 import io.ternmq.admin.NameEscaping;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.TopicView;
 import io.ternmq.cli.argument.Amounts;
 import io.ternmq.cli.argument.NameArguments;
-import io.ternmq.cli.argument.TimeArgument;
-import io.ternmq.cli.client.OutageReporter;
-import io.ternmq.cli.client.QueueAccess;
 import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.command.Lookups;
 import io.ternmq.cli.command.MessageFormat;
 import io.ternmq.cli.command.QueueCommand;
 import io.ternmq.cli.mqtt.CliMqttClient;
-import io.ternmq.cli.terminal.ExitStatus;
-import io.ternmq.cli.terminal.OutputReader;
+import io.ternmq.cli.rest.RestConnection;
+import io.ternmq.cli.rest.RestTopic;
+import io.ternmq.cli.terminal.OutageReporter;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.StopSignal;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.cli.text.NearestWord;
+import io.ternmq.engine.Engine;
 import io.ternmq.protocol.mqtt.TopicFilter;
+import io.ternmq.runtime.EngineMQ;
+import io.ternmq.runtime.consume.HandlerStoppedException;
+import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,8 +71,11 @@ final class SubCommand extends QueueCommand {
 
     private static final Duration FOREVER = Duration.ofDays(3_650);
     private static final Duration WAIT_MIN = Duration.ofMillis(1);
-    /** How often to check whether the process that reads standard output has exited. */
-    private static final long POLL_INTERVAL_MS = 500;
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+    private static final int BATCH_MAX = 32;
+
+    /** A leased message is redelivered if the next program in the pipe has not read it within this time. */
+    private static final Duration LEASE = Duration.ofMinutes(5);
 
     @Mixin
     private final MqttOptions mqtt = new MqttOptions();
@@ -89,128 +112,198 @@ final class SubCommand extends QueueCommand {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
         Ranges.check("--count", countMax, 0, Long.MAX_VALUE);
-        waitTime();
-        if (mqtt.isSelected(server)) {
-            return subscribeWithMqtt();
+        Duration waitTime = waitTime();
+        try (var signal = new StopSignal()) {
+            var printer = new MessagePrinter(context, signal, countMax, waitTime);
+            if (mqtt.isSelected(server)) {
+                subscribeWithMqtt(printer);
+            } else {
+                subscribe(printer);
+            }
+            return printer.status();
         }
+    }
+
+    private void subscribe(MessagePrinter printer) throws InterruptedException {
         NameArguments.checkTopic(topic);
         if (group != null) {
             NameArguments.checkGroup(group);
         }
         Filter filter = filter();
         StartAt startAt = startAt();
-        try (var signal = new StopSignal();
-                QueueAccess queue = server.queue(context, true);
-                QueueAccess.Member member = member(queue, filter, startAt)) {
-            signal.onStop(member::wakeUp);
-            warnIfTopicMissing(queue);
-            member.join();
-            if (group == null) {
-                notice("following '" + topic + "' without a group");
+        if (group == null) {
+            follow(startAt, printer);
+        } else if (server.isHttp()) {
+            leaseOverHttp(group, filter, startAt, printer);
+        } else {
+            try (TernMQ queue = server.api(context, true, Map.of("io.threads", "1"))) {
+                if (await(EngineMQ.engineOf(queue).readable(NameEscaping.escape(topic)))
+                        .isEmpty()) {
+                    warnOfMissingTopic(queue.admin().topics(), printer);
+                }
+                if (server.isDatabase()) {
+                    lease(queue, group, filter, startAt, printer);
+                } else {
+                    consume(queue, group, filter, startAt, printer);
+                }
             }
-            int status = consume(
-                    member::next,
-                    message -> common.json() ? MessageFormat.json(message) : MessageFormat.line(message, false),
-                    message -> member.acknowledge(),
-                    signal);
-            signal.setExitStatus(status);
-            return status;
         }
     }
 
-    private QueueAccess.Member member(QueueAccess queue, Filter filter, StartAt startAt) {
-        String stored = NameEscaping.escape(topic);
-        if (group != null) {
-            return queue.member(
-                    new QueueAccess.Subscription(NameEscaping.escapeGroup(group), stored, filter, startAt),
-                    this::notice);
-        }
+    private void follow(StartAt startAt, MessagePrinter printer) {
         List<String> wanted = wantedTags();
-        return new TopicTail(
-                queue,
-                stored,
-                startAt.equals(StartAt.LATEST),
-                message -> wanted.isEmpty() || wanted.contains(message.tag()),
-                new OutageReporter(this::notice, context.nanoClock()));
+        Predicate<MessageView> isWanted =
+                message -> wanted.isEmpty() || (message.tag() != null && wanted.contains(message.tag()));
+        int unused = server.administerPartly(context, admin -> {
+            var browser = new TopicBrowser(admin, topic);
+            warnIfTopicMissing(admin, printer);
+            if (startAt == StartAt.LATEST) {
+                browser.skipExisting();
+            }
+            printer.notice("following '" + topic + "' without a group");
+            printer.printAll(
+                    patiently(timeout -> browser.follow(isWanted, timeout), printer),
+                    this::format,
+                    (message, isConsumed) -> {});
+            return 0;
+        });
     }
 
-    private int subscribeWithMqtt() {
-        try (var signal = new StopSignal();
-                CliMqttClient client = mqtt.connect(
-                        context, server, TopicFilter.validate(topic), List.of("--group", "--tag", "--from"))) {
+    /** Consumes assigned partitions, as RocketMQ's own clients do, so that the command can join their groups. */
+    private void consume(TernMQ queue, String name, Filter filter, StartAt startAt, MessagePrinter printer)
+            throws InterruptedException {
+        var views = new ReceivedViews(queue.admin());
+        // A dead letter reports its original partition, so the consumer cannot commit part of a batch of them.
+        int batchMax = NameEscaping.isReserved(NameEscaping.escape(topic)) ? 1 : BATCH_MAX;
+
+        synchronized (printer) { // nothing is consumed before the first offsets are committed
+            Subscription unused = queue.consumer(name)
+                    .onBatch(topic, filter, batchMax, batch -> {
+                        for (int i = 0; i < batch.size(); i++) {
+                            if (!printer.print(format(views.of(batch.get(i))))) {
+                                throw new HandlerStoppedException(i);
+                            }
+                        }
+                    })
+                    .allocate(AllocationStrategies.average())
+                    .concurrency(1)
+                    .startAt(startAt)
+                    .start();
+            if (startAt == StartAt.EARLIEST) {
+                commitFirstOffsets(EngineMQ.engineOf(queue), NameEscaping.escapeGroup(name));
+            }
+        }
+        printer.awaitEnd();
+    }
+
+    /** Gives a new group its lag even if the command consumes nothing. The consumer does that only for LATEST. */
+    private void commitFirstOffsets(Engine engine, String storedGroup) {
+        Map<Partition, Long> first = new HashMap<>();
+        for (Partition partition : await(engine.readable(NameEscaping.escape(topic)))) {
+            if (await(engine.committed(storedGroup, partition)).isEmpty()) {
+                first.put(partition, await(engine.range(partition)).begin());
+            }
+        }
+        await(engine.commit(storedGroup, first));
+    }
+
+    private static <T> T await(CompletableFuture<T> response) {
+        return Awaiting.get(response, FOREVER); // each request times out
+    }
+
+    private void lease(TernMQ queue, String name, Filter filter, StartAt startAt, MessagePrinter printer) {
+        var views = new ReceivedViews(queue.admin());
+        try (Receiver receiver =
+                queue.receiver(name, topic).filter(filter).startAt(startAt).open()) {
+            printer.printAll(
+                    patiently(
+                            timeout -> receiver.receive(1, LEASE, timeout).stream()
+                                    .findFirst()
+                                    .orElse(null),
+                            printer),
+                    lease -> format(views.of(lease.message())),
+                    (lease, isConsumed) -> settle(
+                            lease.message().id(), isConsumed ? lease::ack : () -> lease.nack(Duration.ZERO), printer));
+        }
+    }
+
+    private void leaseOverHttp(String name, Filter filter, StartAt startAt, MessagePrinter printer) {
+        RestConnection connection = server.http();
+        warnIfTopicMissing(EscapingAdmin.of(connection.admin()), printer);
+        var rest = new RestTopic(connection, topic);
+        if (startAt == StartAt.LATEST) {
+            rest.skipExisting(name);
+        }
+        printer.printAll(
+                patiently(timeout -> rest.take(name, filter, LEASE, timeout), printer),
+                leased -> format(leased.message()),
+                (leased, isConsumed) -> settle(leased.message().id(), () -> rest.settle(leased, isConsumed), printer));
+    }
+
+    private static void settle(String id, Runnable settling, MessagePrinter printer) {
+        try {
+            settling.run();
+        } catch (TernMQException failure) {
+            printer.notice("message " + id + " may be redelivered after " + LEASE.toMinutes() + " minutes: "
+                    + failure.getMessage());
+        }
+    }
+
+    /** Returns a source that reports an outage once, and keeps trying. */
+    private <M> Function<Duration, @Nullable M> patiently(
+            Function<Duration, @Nullable M> source, MessagePrinter printer) {
+        var outage = new OutageReporter(printer::notice, context.nanoClock());
+        return timeout -> {
+            try {
+                M message = source.apply(timeout);
+                outage.onSuccess();
+                return message;
+            } catch (UnavailableException | OutcomeUnknownException | AdminException failure) {
+                if (failure instanceof AdminException rejection && !rejection.isTransient()) {
+                    throw rejection;
+                }
+                outage.onFailure(String.valueOf(failure.getMessage()));
+                LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+                return null;
+            }
+        };
+    }
+
+    private String format(MessageView message) {
+        return common.json() ? MessageFormat.json(message) : MessageFormat.line(message, false);
+    }
+
+    private void subscribeWithMqtt(MessagePrinter printer) {
+        try (CliMqttClient client =
+                mqtt.connect(context, server, TopicFilter.validate(topic), List.of("--group", "--tag", "--from"))) {
             client.subscribe(topic, mqtt.qos(), mqtt.retains());
-            int status = consume(
-                    timeout -> client.next(timeout, () -> notice("subscribed to '" + topic + "'")),
+            printer.printAll(
+                    timeout -> client.next(timeout, () -> printer.notice("subscribed to '" + topic + "'")),
                     message -> common.json()
                             ? MessageFormat.json(message)
                             : message.topic() + "  " + MessageFormat.body(message.body(), false),
-                    client::acknowledge,
-                    signal);
-            signal.setExitStatus(status);
-            return status;
+                    (message, isConsumed) -> {
+                        if (isConsumed) {
+                            client.acknowledge(message);
+                        }
+                    });
         }
     }
 
-    /** Waits for a message; may return null before the timeout. */
-    private interface Source<M> {
-        @Nullable
-        M next(Duration timeout);
-    }
-
-    private void warnIfTopicMissing(QueueAccess queue) {
-        if (queue.find(NameEscaping.escape(topic)).isEmpty()) {
-            String nearest = NearestWord.of(topic, queue.shownTopics())
-                    .map(name -> " (did you mean '" + name + "'?)")
-                    .orElse("");
-            notice("topic '" + topic + "' does not exist" + nearest + "; waiting for it");
+    private void warnIfTopicMissing(ServerAdmin admin, MessagePrinter printer) {
+        if (new TopicBrowser(admin, topic).partitions().isEmpty()) {
+            warnOfMissingTopic(
+                    Lookups.topics(admin, false).stream().map(TopicView::name).toList(), printer);
         }
     }
 
-    private <M> int consume(Source<M> source, Function<M, String> format, Consumer<M> acknowledge, StopSignal signal) {
-        OutputReader reader = context.console().reader();
-        long count = 0;
-        while (!signal.isStopped() && (countMax == 0 || count < countMax)) {
-            M message = next(source, signal);
-            if (reader.isGone()) {
-                return ExitStatus.OK;
-            }
-            if (message == null) {
-                break;
-            }
-            context.out().println(format.apply(message));
-            if (context.out().checkError() && !reader.isGone()) {
-                notice("cannot write to standard output");
-                return ExitStatus.FAILED;
-            }
-            if (context.out().checkError() || !reader.hasRead(signal::isStopped)) {
-                return ExitStatus.OK; // the output was not read, so leave the message unacknowledged
-            }
-            acknowledge.accept(message);
-            count++;
-        }
-        if (count >= countMax) {
-            return ExitStatus.OK;
-        }
-        String until = signal.isStopped() ? "until it was stopped" : "within " + TimeArgument.length(waitTime());
-        notice(count + " messages " + until + " (expected: " + countMax + ")");
-        return ExitStatus.FAILED;
-    }
-
-    /** Returns null on timeout, on a stop signal, or if the process that reads standard output has exited. */
-    private <M> @Nullable M next(Source<M> source, StopSignal signal) {
-        OutputReader reader = context.console().reader();
-        long deadlineMs = context.clock().time() + waitTime().toMillis();
-        M message = null;
-        while (message == null && !signal.isStopped() && !reader.isGone()) {
-            long leftMs = deadlineMs - context.clock().time();
-            if (leftMs < 0) {
-                return null;
-            }
-            message = source.next(Duration.ofMillis(Math.min(leftMs, POLL_INTERVAL_MS)));
-        }
-        return message;
+    private void warnOfMissingTopic(List<String> known, MessagePrinter printer) {
+        String nearest = NearestWord.of(topic, known)
+                .map(name -> " (did you mean '" + name + "'?)")
+                .orElse("");
+        printer.notice("topic '" + topic + "' does not exist" + nearest + "; waiting for it");
     }
 
     private Duration waitTime() {
@@ -238,10 +331,5 @@ final class SubCommand extends QueueCommand {
             case "latest" -> StartAt.LATEST;
             default -> throw new UsageException("--from: '" + from + "' (expected: earliest or latest)");
         };
-    }
-
-    private void notice(String text) {
-        context.err().println("tern sub: " + NameEscaping.unescape(text));
-        context.err().flush();
     }
 }

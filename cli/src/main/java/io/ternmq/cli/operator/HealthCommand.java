@@ -1,14 +1,17 @@
 package io.ternmq.cli.operator;
 
 import io.ternmq.Health;
+import io.ternmq.TernMQ;
 import io.ternmq.TernMQException;
-import io.ternmq.cli.client.QueueAccess;
+import io.ternmq.admin.MonitorAdmin;
+import io.ternmq.cli.client.CliConnection;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.QueueCommand;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Fields;
 import io.ternmq.client.json.JsonText;
 import java.util.Locale;
+import java.util.Map;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -38,8 +41,19 @@ final class HealthCommand extends QueueCommand {
     }
 
     private Health health() {
-        try (QueueAccess queue = server.queue(context, false)) {
-            return queue.health();
+        try {
+            if (server.isHttp()) {
+                MonitorAdmin.Health health = server.http().admin().monitor().health();
+                return new Health(Health.Status.valueOf(health.status().name()), health.reasons());
+            }
+            if (server.isDatabase()) {
+                try (TernMQ queue = server.api(context, Map.of())) {
+                    return queue.admin().health();
+                }
+            }
+            try (CliConnection connection = server.open(context)) {
+                return connection.health();
+            }
         } catch (TernMQException unreachable) {
             String reason = String.valueOf(unreachable.getMessage());
             return Health.down(

@@ -119,7 +119,7 @@ public final class RestConnection {
     private byte[] send(String path, String type, byte[] body, boolean isChange) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + "/api/v1" + path))
                 .header("Content-Type", type)
-                .timeout(timeout.plus(RestMember.WAIT_MAX))
+                .timeout(timeout.plus(RestTopic.WAIT_MAX))
                 .POST(HttpRequest.BodyPublishers.ofByteArray(body));
         if (!token.isEmpty()) {
             request.header("Authorization", "Bearer " + token);

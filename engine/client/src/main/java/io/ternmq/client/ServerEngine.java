@@ -38,6 +38,7 @@ import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.ProtocolAdmin;
+import io.ternmq.engine.RawSendResult;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.RequestState;
@@ -219,6 +220,11 @@ final class ServerEngine implements Engine {
         return callbacks.isFull()
                 ? CompletableFuture.failedFuture(tooManyCallbacks())
                 : sendClient.send(partition, message);
+    }
+
+    @Override
+    public CompletableFuture<RawSendResult> sendAlone(Partition partition, OutgoingMessage message) {
+        return guarded(() -> sendClient.sendAlone(partition, message));
     }
 
     @Override

@@ -99,6 +99,13 @@ public interface Engine extends AutoCloseable {
     /** Stores a message in one of the {@link #writable} partitions. */
     CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message);
 
+    /** Like {@link #send(Partition, OutgoingMessage)}, but in a request of its own, whose response has more details. */
+    default CompletableFuture<RawSendResult> sendAlone(Partition partition, OutgoingMessage message) {
+        return send(partition, message)
+                .thenApply(receipt ->
+                        new RawSendResult(receipt, "", receipt.partition().id()));
+    }
+
     /**
      * Like {@link #send(Partition, OutgoingMessage)}, but needs no future. It either throws or notifies the listener.
      */

@@ -40,7 +40,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -83,7 +82,6 @@ class ClosedServerTest {
         try (CliConnection connection = new CliConnection(new CliConnection.Options(
                 ServerList.of(List.of(address())),
                 Duration.ofMillis(TIMEOUT_MS),
-                SystemEpochClock.INSTANCE,
                 SystemNanoClock.INSTANCE,
                 Optional.of(admin),
                 Optional.empty()))) {

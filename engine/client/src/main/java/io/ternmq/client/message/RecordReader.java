@@ -10,13 +10,10 @@ import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.PropertyScanner;
 import io.ternmq.protocol.message.SysFlag;
-import io.ternmq.protocol.remoting.FrameBody;
 import java.nio.ByteOrder;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -61,25 +58,6 @@ public final class RecordReader {
      */
     public boolean acceptsBatches() {
         return !holdsOtherTopics;
-    }
-
-    /**
-     * Maps all records of a body, in order.
-     *
-     * @param mapper receives a validated flyweight, which is reused after it returns
-     * @throws UnavailableException if a record is corrupt
-     */
-    public static <T> List<T> each(String topic, ByteBuf body, Function<MessageRecord, T> mapper) {
-        UnsafeBuffer view = new UnsafeBuffer(0, 0);
-        MessageRecord record = new MessageRecord();
-        FrameBody.wrap(view, body);
-        List<T> all = new ArrayList<>();
-        int at = 0;
-        while (at < view.capacity()) {
-            at += wrap(topic, record, view, at);
-            all.add(mapper.apply(record));
-        }
-        return all;
     }
 
     /** Wraps and validates the record at the index, and returns its length. */

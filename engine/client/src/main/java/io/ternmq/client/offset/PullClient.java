@@ -1,6 +1,5 @@
 package io.ternmq.client.offset;
 
-import io.netty.buffer.ByteBuf;
 import io.ternmq.UnavailableException;
 import io.ternmq.client.message.BatchCodecs;
 import io.ternmq.client.message.ExactTagFilter;
@@ -73,24 +72,7 @@ public final class PullClient {
      * @param queueNo see {@link OffsetReadResult#queueNo}
      * @param epoch the partition's, or {@link EpochHistory#NO_EPOCH}
      */
-    public record Found<M>(List<M> messages, long nextOffset, int queueNo, int epoch) {
-
-        public Found(List<M> messages, long nextOffset) {
-            this(messages, nextOffset, OffsetReadResult.UNKNOWN_QUEUE, EpochHistory.NO_EPOCH);
-        }
-    }
-
-    @FunctionalInterface
-    public interface Records<M> {
-
-        /** Decodes the matching records of a response body, in order. The body is valid only during the call. */
-        List<M> read(ByteBuf body);
-
-        /** Returns whether the records may come as {@linkplain RecordBatchLayout batches}. */
-        default boolean acceptsBatches() {
-            return false;
-        }
-    }
+    public record Found(List<StoredMessage> messages, long nextOffset, int queueNo, int epoch) {}
 
     public CompletableFuture<ReadResponse> read(ReadRequest request) {
         return read(request, OffsetReadResult.UNKNOWN_QUEUE)
@@ -98,42 +80,26 @@ public final class PullClient {
     }
 
     /** @param queueNo that of the reader's last response. If the topic was recreated since, it is read from its start. */
-    CompletableFuture<Found<StoredMessage>> read(ReadRequest request, int queueNo) {
+    CompletableFuture<Found> read(ReadRequest request, int queueNo) {
         ExactTagFilter tags = ExactTagFilter.of(request.filter());
         RecordReader records = new RecordReader(
                 request.partition().topic(), request.partition().broker());
-        return read(request, new MatchingMessages(records, tags), queueNo, deadlineNs(request));
+        return read(request, new Decoder(records, tags), queueNo, deadlineNs(request));
     }
 
-    private record MatchingMessages(RecordReader records, ExactTagFilter tags) implements Records<StoredMessage> {
-        @Override
-        public List<StoredMessage> read(ByteBuf body) {
-            return tags.matching(records.read(body));
-        }
-
-        @Override
-        public boolean acceptsBatches() {
-            return records.acceptsBatches();
-        }
-    }
-
-    /** Long-polls for messages and decodes them with the given decoder. */
-    public <M> CompletableFuture<Found<M>> read(ReadRequest request, Records<M> records) {
-        return read(request, records, OffsetReadResult.UNKNOWN_QUEUE, deadlineNs(request));
-    }
+    private record Decoder(RecordReader records, ExactTagFilter tags) {}
 
     private long deadlineNs(ReadRequest request) {
         return nanoClock.nanoTime() + request.waitAtMost().toNanos();
     }
 
-    private <M> CompletableFuture<Found<M>> read(
-            ReadRequest request, Records<M> records, int queueNo, long deadlineNs) {
-        return pull(request, records, deadlineNs).thenCompose(response -> {
+    private CompletableFuture<Found> read(ReadRequest request, Decoder decoder, int queueNo, long deadlineNs) {
+        return pull(request, decoder, deadlineNs).thenCompose(response -> {
             if (ReaderState.of(request.history()).isOutdatedBy(response.epoch())) {
                 return CompletableFuture.completedFuture(response); // the reader must learn its new offset first
             }
             if (OffsetReadResult.isRecreated(queueNo, response.queueNo())) {
-                return read(at(request, 0, response.epoch()), records, response.queueNo(), deadlineNs);
+                return read(at(request, 0, response.epoch()), decoder, response.queueNo(), deadlineNs);
             }
             boolean timedOut = nanoClock.nanoTime() - deadlineNs >= 0;
             if (!response.messages().isEmpty() || timedOut) {
@@ -141,34 +107,34 @@ public final class PullClient {
             }
             // Everything was filtered out, or the offset moved: continue from the offset that the server
             // returned.
-            return read(at(request, response.nextOffset(), response.epoch()), records, response.queueNo(), deadlineNs);
+            return read(at(request, response.nextOffset(), response.epoch()), decoder, response.queueNo(), deadlineNs);
         });
     }
 
     /** Pulls from the follower that the last response named, if any, and from the leader if that fails. */
-    private <M> CompletableFuture<Found<M>> pull(ReadRequest request, Records<M> records, long deadlineNs) {
+    private CompletableFuture<Found> pull(ReadRequest request, Decoder decoder, long deadlineNs) {
         HostPort follower = followers.next(request);
         if (follower == null) {
-            return pullFromLeader(request, records, deadlineNs);
+            return pullFromLeader(request, decoder, deadlineNs);
         }
         // Do not long-poll: the follower should have messages, and a short timeout detects a frozen follower sooner.
-        return pull(routeCache.connection(follower), request, records, nanoClock.nanoTime())
+        return pull(routeCache.connection(follower), request, decoder, nanoClock.nanoTime())
                 .exceptionallyCompose(failure -> {
                     if (WireErrors.cause(failure) instanceof UnavailableException) {
                         followers.onFailure(follower);
                     }
-                    return pullFromLeader(request, records, deadlineNs);
+                    return pullFromLeader(request, decoder, deadlineNs);
                 });
     }
 
-    private <M> CompletableFuture<Found<M>> pullFromLeader(ReadRequest request, Records<M> records, long deadlineNs) {
+    private CompletableFuture<Found> pullFromLeader(ReadRequest request, Decoder decoder, long deadlineNs) {
         return routeCache
                 .find(request.partition())
-                .thenCompose(serverConnection -> pull(serverConnection, request, records, deadlineNs));
+                .thenCompose(serverConnection -> pull(serverConnection, request, decoder, deadlineNs));
     }
 
-    private <M> CompletableFuture<Found<M>> pull(
-            ServerConnection serverConnection, ReadRequest request, Records<M> records, long deadlineNs) {
+    private CompletableFuture<Found> pull(
+            ServerConnection serverConnection, ReadRequest request, Decoder decoder, long deadlineNs) {
         long remainingMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - nanoClock.nanoTime());
         long waitMs = Math.max(0, Math.min(WAIT_MS_MAX, remainingMs));
         int flags = PullRequest.FLAG_SUBSCRIPTION | (waitMs > 0 ? PullRequest.FLAG_SUSPEND : 0);
@@ -182,7 +148,7 @@ public final class PullClient {
                 .field(EpochHistory.FIELD, ReaderState.of(request.history()).epoch())
                 .field("maxMsgNums", request.countMax())
                 .field("maxMsgBytes", BYTES_MAX)
-                .field(RecordBatchLayout.FIELD, records.acceptsBatches())
+                .field(RecordBatchLayout.FIELD, decoder.records.acceptsBatches())
                 .field(BatchCompression.FIELD, BatchCodecs.readable())
                 .field("sysFlag", flags)
                 .field("commitOffset", 0)
@@ -191,24 +157,28 @@ public final class PullClient {
                 .field("subVersion", clock.time())
                 .field("expressionType", ExactTagFilter.language(request.filter()))
                 .field("bname", request.partition().broker())
-                .to(serverConnection, response -> decode(request, records, response));
+                .to(serverConnection, response -> decode(request, decoder, response));
     }
 
     private static String what(ReadRequest request) {
         return "read " + request.partition();
     }
 
-    private <M> Found<M> decode(ReadRequest request, Records<M> records, RemotingFrame response) {
+    private Found decode(ReadRequest request, Decoder decoder, RemotingFrame response) {
         followers.onResponse(request, response.get(PullRedirect.ADDRESS));
         int queueNo = (int) response.getLong(OffsetReadResult.QUEUE_NO_FIELD, OffsetReadResult.UNKNOWN_QUEUE);
         int epoch = response.getInt(EpochHistory.FIELD, EpochHistory.NO_EPOCH);
         return switch (response.code()) {
             case ResponseCode.SUCCESS ->
-                new Found<>(records.read(response.body()), response.getLong("nextBeginOffset"), queueNo, epoch);
+                new Found(
+                        decoder.tags.matching(decoder.records.read(response.body())),
+                        response.getLong("nextBeginOffset"),
+                        queueNo,
+                        epoch);
             case ResponseCode.PULL_NOT_FOUND ->
-                new Found<>(List.of(), response.getLong("nextBeginOffset", request.offset()), queueNo, epoch);
+                new Found(List.of(), response.getLong("nextBeginOffset", request.offset()), queueNo, epoch);
             case ResponseCode.PULL_RETRY_IMMEDIATELY, ResponseCode.PULL_OFFSET_MOVED ->
-                new Found<>(List.of(), response.getLong("nextBeginOffset"), queueNo, epoch);
+                new Found(List.of(), response.getLong("nextBeginOffset"), queueNo, epoch);
             default -> {
                 routeCache.invalidate(request.partition().topic());
                 throw WireErrors.rejected(what(request), response);

@@ -98,7 +98,7 @@ public final class ValidatedReads implements ConnectionListener {
         });
     }
 
-    private ReadResponse withHistory(PullClient.Found<StoredMessage> response, @Nullable LastRead earlier, long count) {
+    private ReadResponse withHistory(PullClient.Found response, @Nullable LastRead earlier, long count) {
         List<StoredMessage> messages = response.messages();
         LastRead last = null;
         if (!messages.isEmpty()) {

@@ -1,11 +1,13 @@
 package io.ternmq.client.send;
 
+import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
+import io.ternmq.engine.RawSendResult;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends a message that the caller has already encoded, and reports where it was stored. */
+/** Sends a message in a request of its own, and reports where it was stored. */
 final class RawSend extends PendingSend {
 
     private final CompletableFuture<RawSendResult> result = new CompletableFuture<>();
@@ -21,7 +23,9 @@ final class RawSend extends PendingSend {
     @Override
     void onStored(SendReceipt receipt, RemotingFrame response) {
         String offsetId = response.get("msgId");
-        result.complete(new RawSendResult(receipt, offsetId == null ? "" : offsetId));
+        Partition stored = receipt.partition();
+        int number = context().routes().numbers(stored.broker()).of(stored.topic(), stored.id());
+        result.complete(new RawSendResult(receipt, offsetId == null ? "" : offsetId, number));
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.ternmq.client.message.PropertiesText;
 import io.ternmq.client.wire.Request;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.engine.RawSendResult;
 import io.ternmq.engine.SendListener;
 import io.ternmq.protocol.batch.BatchCompression;
 import io.ternmq.protocol.message.MessageRecordLayout;
@@ -112,15 +113,11 @@ public final class SendClient {
         };
     }
 
-    /** Sends an already encoded message, without batching. */
-    public CompletableFuture<RawSendResult> send(WireMessage encoded) {
-        try {
-            RawSend send = new RawSend(context, encoded);
-            submitAlone(connection(encoded.partition()), encoded.partition(), send, send.result());
-            return send.result();
-        } catch (TernMQException rejected) {
-            return CompletableFuture.failedFuture(rejected);
-        }
+    /** @throws TernMQException if the message is invalid or its broker unknown */
+    public CompletableFuture<RawSendResult> sendAlone(Partition partition, OutgoingMessage message) {
+        RawSend send = new RawSend(context, encode(partition, message, Map.of()));
+        submitAlone(connection(partition), partition, send, send.result());
+        return send.result();
     }
 
     /**

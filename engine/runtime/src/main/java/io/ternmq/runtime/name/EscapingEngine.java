@@ -20,6 +20,7 @@ import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.ProtocolAdmin;
+import io.ternmq.engine.RawSendResult;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.RequestState;
@@ -137,6 +138,17 @@ public final class EscapingEngine implements Engine {
     public CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message) {
         Partition to = stored(partition);
         return shown(engine.send(to, addressed(to, message)), partition.topic(), to.topic(), Spelling::shown);
+    }
+
+    @Override
+    public CompletableFuture<RawSendResult> sendAlone(Partition partition, OutgoingMessage message) {
+        Partition to = stored(partition);
+        return shown(
+                engine.sendAlone(to, addressed(to, message)),
+                partition.topic(),
+                to.topic(),
+                (spelling, sent) ->
+                        new RawSendResult(spelling.shown(sent.receipt()), sent.offsetId(), sent.partitionNumber()));
     }
 
     @Override

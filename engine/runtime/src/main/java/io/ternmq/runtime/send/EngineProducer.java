@@ -10,6 +10,7 @@ import io.ternmq.Transaction;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.HalfMessageHandle;
 import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.engine.RawSendResult;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.engine.TransactionOutbox;
 import io.ternmq.runtime.message.Awaiting;
@@ -135,6 +136,16 @@ public final class EngineProducer implements Producer {
         } catch (RuntimeException e) { // from an interceptor or a converter
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** Like {@link #sendAsync(Message)}, for a tool that sets system properties. It runs no interceptors. */
+    public CompletableFuture<RawSendResult> sendAlone(OutgoingMessage out) {
+        return new SendAttempts<>(
+                        sendGate,
+                        plan,
+                        out.message(),
+                        Dispatch.of((partition, routeSize) -> engine.sendAlone(partition, out.routedAmong(routeSize))))
+                .start();
     }
 
     private static SendReceipt itself(SendReceipt receipt, int index) {

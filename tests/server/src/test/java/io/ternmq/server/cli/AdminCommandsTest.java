@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -89,7 +88,6 @@ class AdminCommandsTest {
         var options = new CliConnection.Options(
                 ServerList.of(List.of(HostPort.parse(server.address()).orElseThrow())),
                 PATIENCE,
-                SystemEpochClock.INSTANCE,
                 SystemNanoClock.INSTANCE,
                 Optional.empty(),
                 Optional.empty());

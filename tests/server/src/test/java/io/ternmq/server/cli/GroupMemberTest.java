@@ -3,38 +3,21 @@ package io.ternmq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.Filter;
-import io.ternmq.StartAt;
-import io.ternmq.cli.client.CliConnection;
-import io.ternmq.cli.client.CliMessage;
-import io.ternmq.cli.client.MessageDetails;
-import io.ternmq.cli.client.MessageSender;
-import io.ternmq.cli.client.QueueAccess;
-import io.ternmq.cli.client.QueueAccess.Member;
-import io.ternmq.cli.client.ServerQueue;
-import io.ternmq.client.route.ServerList;
-import io.ternmq.protocol.remoting.HostPort;
-import io.ternmq.server.PatientClient;
+import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.server.ServerFixture;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import org.agrona.concurrent.SystemEpochClock;
-import org.agrona.concurrent.SystemNanoClock;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** The command {@code tern sub} as a member of a group on a server. */
 class GroupMemberTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
-    private static final Duration SHORT = Duration.ofMillis(300);
-    private static final Duration QUIET = SHORT.multipliedBy(4);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int QUEUES = 4;
 
@@ -42,171 +25,117 @@ class GroupMemberTest {
     private Path folder;
 
     private ServerFixture server;
-    private CliConnection connection;
+    private ServerCommands tern;
 
     @BeforeEach
     void start() {
         server = ServerFixture.startOnReservedPort(folder);
-        HostPort address = new HostPort("127.0.0.1", server.server().nameServerPort());
-        connection = new CliConnection(new CliConnection.Options(
-                ServerList.of(List.of(address)),
-                TIMEOUT,
-                SystemEpochClock.INSTANCE,
-                SystemNanoClock.INSTANCE,
-                Optional.empty(),
-                Optional.empty()));
-        new ServerCommands(server.address()).succeed("topic create T --queues " + QUEUES);
+        tern = new ServerCommands(server.address());
+        tern.succeed("topic create T --queues " + QUEUES);
     }
 
     @AfterEach
     void stop() {
-        connection.close();
         server.close();
     }
 
     @Test
     void twoMembersShareTheQueuesAndTheLastOneTakesAll() {
-        try (Member first = member()) {
-            first.join();
+        var first = new CommandRun();
+        CompletableFuture<Integer> last = sub(first, "--count", "1000", "--wait", "3");
+        var second = new CommandRun();
+        CompletableFuture<Integer> leaving = sub(second, "--count", "2");
+        await().atMost(PATIENCE).until(() -> {
             send(QUEUES);
-            assertThat(bodies(first, QUEUES)).hasSize(QUEUES);
-            try (Member second = member()) {
-                second.join();
-                await().atMost(PATIENCE).untilAsserted(() -> {
-                    send(QUEUES);
-                    List<String> atFirst = bodies(first);
-                    List<String> atSecond = bodies(second);
-                    assertThat(atFirst).hasSize(QUEUES / 2);
-                    assertThat(atSecond).hasSize(QUEUES / 2).doesNotContainAnyElementsOf(atFirst);
-                });
-            }
-            await().atMost(PATIENCE).untilAsserted(() -> {
-                send(QUEUES);
-                assertThat(bodies(first)).hasSize(QUEUES);
-            });
-        }
-    }
+            return leaving.isDone();
+        });
+        assertThat(leaving.join()).isEqualTo(ExitStatus.OK);
+        send(QUEUES);
 
-    @Test
-    void unacknowledgedMessagesAreRedelivered() {
-        send(1);
-        try (Member member = member()) {
-            member.join();
-            assertThat(member.next(TIMEOUT)).isNotNull();
-        }
-        try (Member member = member()) {
-            member.join();
-            assertThat(member.next(TIMEOUT)).isNotNull();
-            member.acknowledge();
-        }
-        try (Member member = member()) {
-            member.join();
-            assertThat(member.next(SHORT)).isNull();
-        }
+        assertThat(last).succeedsWithin(PATIENCE);
+        tern.succeed("list T --max 1000");
+        assertThat(second.out().lines()).hasSize(2);
+        assertThat((first.out() + second.out()).lines())
+                .containsAll(tern.out().lines().toList());
     }
 
     @Test
     void followsAResetWhileItRuns() {
         send(QUEUES);
-        try (Member member = member()) {
-            member.join();
-            assertThat(bodies(member, QUEUES)).hasSize(QUEUES);
-            new ServerCommands(server.address()).succeed("group reset G --topic T --to earliest");
-            assertThat(bodies(member, QUEUES)).hasSize(QUEUES);
-        }
-    }
+        var member = new CommandRun();
+        CompletableFuture<Integer> status = sub(member, "--count", Integer.toString(2 * QUEUES));
+        await().atMost(PATIENCE).until(() -> member.out().lines().count() == QUEUES);
 
-    @Test
-    void wakesUpForWhateverComesWhileItWaits() throws Exception {
-        try (Member member = member()) {
-            member.join();
-            assertThat(member.next(SHORT)).isNull();
-            var sender = new Thread(() -> send(1));
-            sender.start();
-            assertThat(member.next(TIMEOUT)).isNotNull();
-            sender.join();
-            member.wakeUp();
-            assertThat(member.next(TIMEOUT)).isNull();
-        }
+        tern.succeed("group reset G --topic T --to earliest");
+
+        assertThat(status).succeedsWithin(PATIENCE).isEqualTo(ExitStatus.OK);
     }
 
     @Test
     void goesOnAfterTheServerWasRestarted() {
-        try (Member member = member()) {
-            member.join();
-            assertThat(member.next(SHORT)).isNull();
-            int port = server.server().brokerPort();
-            server.close();
-            server = ServerFixture.start(folder, "broker.port=" + port);
-            send(1);
-            assertThat(member.next(PATIENCE)).isNotNull();
-        }
+        send(1);
+        var member = new CommandRun();
+        CompletableFuture<Integer> status = sub(member, "--count", "2");
+        var follower = new CommandRun();
+        CompletableFuture<Integer> following = start(follower, "--count", "2");
+        await().atMost(PATIENCE)
+                .until(() -> !member.out().isEmpty() && !follower.out().isEmpty());
+
+        int port = server.server().brokerPort();
+        server.close();
+        await().atMost(PATIENCE).until(() -> follower.err().contains("retrying until it succeeds"));
+        server = ServerFixture.start(folder, "broker.port=" + port);
+        send(1);
+
+        assertThat(status).succeedsWithin(PATIENCE).isEqualTo(ExitStatus.OK);
+        assertThat(following).succeedsWithin(PATIENCE).isEqualTo(ExitStatus.OK);
     }
 
     @Test
-    void commitsOnlyTheAcknowledgedPartOfABatch() {
+    void commitsOnlyThePrintedPartOfABatch() {
         send(3 * QUEUES);
-        List<String> seen = new ArrayList<>();
-        try (Member member = member()) {
-            member.join();
-            MessageDetails first = member.next(TIMEOUT);
-            seen.add(first.queueId() + "/" + first.queueOffset());
-            assertThat(member.next(TIMEOUT).reconsumeTimes()).isZero();
-        }
-        try (Member member = member()) {
-            member.join();
-            while (seen.size() < 3 * QUEUES) {
-                MessageDetails message = member.next(TIMEOUT);
-                assertThat(message.reconsumeTimes()).isZero();
-                seen.add(message.queueId() + "/" + message.queueOffset());
-            }
-        }
-        assertThat(seen).doesNotHaveDuplicates();
+        tern.succeed("sub T --group G --from earliest --count 1");
+        String first = tern.out();
+
+        tern.succeed("sub T --group G --count " + (3 * QUEUES - 1));
+
+        assertThat((first + tern.out()).lines()).doesNotHaveDuplicates().noneMatch(line -> line.contains("retries="));
     }
 
     @Test
     void aConsumedMessageHasTheFieldsOfABrowsedOne() {
-        var sender = new MessageSender(connection, "T");
-        Map<String, String> properties = Map.of("TAGS", "paid", "KEYS", "a b", "region", "east");
-        connection.await(sender.send(sender.prepare(new CliMessage("T", properties, new byte[] {1}))));
-        try (Member member = member()) {
-            member.join();
-            MessageDetails consumed = member.next(TIMEOUT);
-            assertThat(connection.readableQueues("T").stream()
-                            .flatMap(queue -> connection.read(queue, 0, 1).messages().stream()))
-                    .singleElement()
-                    .usingRecursiveComparison()
-                    .isEqualTo(consumed);
-        }
+        tern.succeed("pub T --tag paid --key a --key b --property region=east --body x");
+        tern.succeed("list T --json");
+        Map<String, Object> browsed = tern.json().toMap();
+
+        tern.succeed("sub T --group G --from earliest --count 1 --json");
+
+        assertThat(tern.json().toMap()).isEqualTo(browsed);
     }
 
-    private Member member() {
-        var subscription = new QueueAccess.Subscription("G", "T", Filter.all(), StartAt.EARLIEST);
-        return new ServerQueue(connection, () -> PatientClient.open("tern://" + server.address()))
-                .member(subscription, notice -> {});
+    @Test
+    void findsAllLargeMessagesOfAKey() {
+        tern.succeed("pub T --key large --size 1MiB --count 6");
+
+        tern.succeed("list T --key large --json");
+
+        assertThat(tern.bodies()).hasSize(6).allMatch(body -> body.length() == 1 << 20);
     }
 
-    /** Everything until nothing more comes for a while. */
-    private static List<String> bodies(Member member) {
-        return bodies(member, 0);
+    private CompletableFuture<Integer> sub(CommandRun run, String... options) {
+        return start(
+                run,
+                Stream.concat(Stream.of("--group", "G"), Stream.of(options)).toArray(String[]::new));
     }
 
-    /** Waits longer for the first {@code expected} messages. */
-    private static List<String> bodies(Member member, int expected) {
-        List<String> bodies = new ArrayList<>();
-        MessageDetails message = member.next(expected > 0 ? PATIENCE : QUIET);
-        while (message != null) {
-            bodies.add(message.queueId() + "/" + message.queueOffset());
-            message = member.next(bodies.size() < expected ? PATIENCE : QUIET);
-        }
-        return bodies;
+    private CompletableFuture<Integer> start(CommandRun run, String... options) {
+        String[] arguments = Stream.concat(
+                        Stream.of("sub", "T", "--from", "earliest", "--connect", server.address()), Stream.of(options))
+                .toArray(String[]::new);
+        return CompletableFuture.supplyAsync(() -> run.run(arguments), work -> new Thread(work).start());
     }
 
     private void send(int count) {
-        var sender = new MessageSender(connection, "T");
-        for (int i = 0; i < count; i++) {
-            connection.await(sender.send(
-                    sender.prepare(new CliMessage("T", Map.of(), ("m" + i).getBytes(StandardCharsets.UTF_8)))));
-        }
+        tern.succeed("pub T --body m --count " + count);
     }
 }

@@ -1,4 +1,4 @@
-package io.ternmq.cli.client;
+package io.ternmq.cli.terminal;
 
 import java.util.function.Consumer;
 import org.agrona.concurrent.NanoClock;

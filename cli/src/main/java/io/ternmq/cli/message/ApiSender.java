@@ -1,0 +1,109 @@
+package io.ternmq.cli.message;
+
+import io.ternmq.Message;
+import io.ternmq.Partition;
+import io.ternmq.ProducerBuilder;
+import io.ternmq.QueueSelector;
+import io.ternmq.QueueSelectors;
+import io.ternmq.TernMQ;
+import io.ternmq.admin.MessageKeys;
+import io.ternmq.admin.NameEscaping;
+import io.ternmq.client.lease.RetryDelayLevels;
+import io.ternmq.engine.BinaryProperties;
+import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.engine.RawSendResult;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.runtime.EngineMQ;
+import io.ternmq.runtime.message.Awaiting;
+import io.ternmq.runtime.send.EngineProducer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Sends the messages of {@code tern pub} to a server or a database, with a producer of the Java API. */
+final class ApiSender implements PipelinedSender.Transport {
+    /** Bodies are stored as they are given. The command has its own limits for the sends in flight. */
+    static final Map<String, String> SETTINGS = Map.of(
+            "io.threads",
+            "1",
+            "producer.group",
+            "TERN_CLI",
+            "compression.threshold",
+            Integer.toString(Integer.MAX_VALUE));
+
+    private final EngineProducer producer;
+    private final String topic;
+    private final boolean isDatabase;
+
+    /** @throws io.ternmq.TernMQException if the topic does not exist and cannot be auto-created, or is not writable */
+    ApiSender(TernMQ queue, String topic, boolean isDatabase, Duration timeout) {
+        var unused = Awaiting.get(
+                EngineMQ.engineOf(queue).writable(NameEscaping.escape(topic)),
+                Duration.ofDays(1)); // each request times out
+        // The command repeats a send itself, after it has looked for the message.
+        ProducerBuilder builder = queue.producer().attempts(1).timeout(timeout);
+        this.producer = (EngineProducer) (isDatabase ? builder : builder.selector(byKeyOrFromFirst())).open();
+        this.topic = topic;
+        this.isDatabase = isDatabase;
+    }
+
+    /** Starts with the first partition, so that the single messages of consecutive commands stay in order. */
+    private static QueueSelector byKeyOrFromFirst() {
+        QueueSelector byKey = QueueSelectors.byKey();
+        var turn = new AtomicInteger();
+        return new QueueSelector() {
+            @Override
+            public Partition select(Message message, List<Partition> partitions) {
+                return isBound(message)
+                        ? byKey.select(message, partitions)
+                        : partitions.get(Math.floorMod(turn.getAndIncrement(), partitions.size()));
+            }
+
+            @Override
+            public boolean isBound(Message message) {
+                return byKey.isBound(message);
+            }
+        };
+    }
+
+    @Override
+    public CompletableFuture<RawSendResult> send(String id, Map<String, String> properties, byte[] body) {
+        Message message = Message.to(topic).body(body);
+        Map<String, String> unchecked = new LinkedHashMap<>();
+        for (Map.Entry<String, String> each : properties.entrySet()) {
+            if (isDatabase || isRouting(each.getKey(), each.getValue())) {
+                message = with(message, each.getKey(), each.getValue());
+            } else { // a server also takes delay levels, system properties and whatever other protocols can store
+                unchecked.put(each.getKey(), each.getValue());
+            }
+        }
+        Map<String, String> checked = new HashMap<>(properties);
+        checked.keySet().removeAll(unchecked.keySet());
+        return producer.sendAlone(new OutgoingMessage(id, BinaryProperties.restore(message, checked), body, unchecked));
+    }
+
+    private static boolean isRouting(String name, String value) {
+        return name.equals(PropertyNames.SHARDING_KEY)
+                || name.equals(PropertyNames.BINARY_KEY)
+                || (name.equals(PropertyNames.KEYS)
+                        && MessageKeys.split(value).stream().allMatch(MessageKeys::isValid));
+    }
+
+    private static Message with(Message message, String name, String value) {
+        return switch (name) {
+            case PropertyNames.KEYS -> message.keys(MessageKeys.split(value));
+            case PropertyNames.TAGS -> message.tag(value);
+            case PropertyNames.SHARDING_KEY -> message.orderingGroup(value);
+            case PropertyNames.LANE -> message.lane(value);
+            case PropertyNames.PRIORITY -> message.priority(Integer.parseInt(value));
+            case PropertyNames.DELAY_LEVEL -> message.delay(RetryDelayLevels.delay(Integer.parseInt(value)));
+            case PropertyNames.TIMER_DELIVER_MS -> message.deliverAt(Instant.ofEpochMilli(Long.parseLong(value)));
+            default -> BinaryProperties.NAMES.contains(name) ? message : message.property(name, value);
+        };
+    }
+}

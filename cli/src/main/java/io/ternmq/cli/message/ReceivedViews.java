@@ -1,0 +1,83 @@
+package io.ternmq.cli.message;
+
+import io.ternmq.Admin;
+import io.ternmq.Partition;
+import io.ternmq.ReceivedMessage;
+import io.ternmq.TernMQException;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.NameEscaping;
+import io.ternmq.admin.common.NumberedPartition;
+import io.ternmq.client.message.Origin;
+import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.ReservedProperties;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.runtime.message.EngineReceivedMessage;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToIntFunction;
+
+/** Adds what the Java API hides to the received messages: offset ids and system properties. Thread-safe. */
+final class ReceivedViews {
+    private final Admin admin;
+    private final Map<Partition, Integer> numbers = new ConcurrentHashMap<>();
+
+    ReceivedViews(Admin admin) {
+        this.admin = admin;
+    }
+
+    MessageView of(ReceivedMessage message) {
+        return view(((EngineReceivedMessage) message).stored().asStored(), this::number);
+    }
+
+    private int number(Partition stored) {
+        var shown = new Partition(NameEscaping.unescape(stored.topic()), stored.broker(), stored.id());
+        try {
+            return numbers.computeIfAbsent(
+                    shown,
+                    added -> admin.partitionNumbers(shown.topic()).getOrDefault(shown, NumberedPartition.UNKNOWN));
+        } catch (TernMQException unavailable) {
+            return NumberedPartition.UNKNOWN; // the message is still delivered
+        }
+    }
+
+    /** A retried message shows its original topic, and a dead letter the dead-letter topic. */
+    static MessageView view(StoredMessage message, ToIntFunction<Partition> numbers) {
+        Partition partition = message.partition();
+        Origin origin = message.origin() instanceof Origin ofServer ? ofServer : null;
+        Map<String, String> properties = new LinkedHashMap<>(message.properties());
+        message.reserved().forEach((name, value) -> {
+            if (origin != null || ReservedProperties.isContent(name)) {
+                properties.put(name, value);
+            }
+        });
+        String topic = partition.topic();
+        int number = partition.id();
+        if (origin == null) {
+            properties.put(PropertyNames.UNIQUE_KEY, message.id());
+        } else {
+            number = origin.topic().equals(topic) ? numbers.applyAsInt(partition) : NumberedPartition.UNKNOWN;
+            topic = Names.isRetryTopic(origin.topic()) ? topic : origin.topic();
+        }
+        String offsetId = origin == null ? "" : origin.offsetId();
+        return new MessageView(
+                properties.getOrDefault(PropertyNames.UNIQUE_KEY, offsetId),
+                offsetId,
+                NameEscaping.unescape(topic),
+                origin == null ? partition.id() : origin.queueId(),
+                message.offset(),
+                properties.get(PropertyNames.KEYS),
+                properties.get(PropertyNames.TAGS),
+                message.sentAt(),
+                message.storedAt(),
+                "",
+                message.attempt() - 1,
+                properties,
+                message.body().length,
+                message.body(),
+                false,
+                null,
+                number);
+    }
+}

@@ -1,0 +1,115 @@
+package io.ternmq.cli.message;
+
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.MessageAdmin;
+import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.PartitionView;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.cli.command.Lookups;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a topic through the admin interface. It joins no consumer group, so it gets every message. */
+final class TopicBrowser {
+    private static final int PAGE_COUNT_MAX = 256;
+    private static final int FOLLOW_COUNT = 32;
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final ServerAdmin admin;
+    private final String topic;
+
+    /** For {@link #follow}: the next offset of each partition, by broker and index. */
+    private final Map<String, Long> offsets = new HashMap<>();
+
+    private final Queue<MessageView> unread = new ArrayDeque<>();
+
+    TopicBrowser(ServerAdmin admin, String topic) {
+        this.admin = admin;
+        this.topic = topic;
+    }
+
+    /** Returns none if the topic does not exist. */
+    List<PartitionView> partitions() {
+        return AdminException.ifFound(() -> Page.all(page -> admin.topics().partitions(topic, page)))
+                .orElse(List.of());
+    }
+
+    /**
+     * Returns the messages up to the end that the partition had when it was listed. Pages are read on demand.
+     *
+     * @param from null for no limit
+     */
+    Stream<MessageView> read(PartitionView partition, long offset, @Nullable Instant from, int pageCount) {
+        MessageAdmin messages =
+                admin.shard(Lookups.broker(admin, partition.broker())).messages();
+        var query = new MessageQuery(
+                topic,
+                partition.partition(),
+                false,
+                from,
+                null,
+                from == null ? Long.valueOf(offset) : null,
+                MessageQuery.Filter.ALL,
+                Integer.MAX_VALUE);
+        Function<String, Page<MessageView>> browse =
+                cursor -> messages.browse(query, new Page.Request(cursor, Math.min(pageCount, PAGE_COUNT_MAX)));
+        return Stream.iterate(
+                        browse.apply(""),
+                        Objects::nonNull,
+                        page -> page.next() == null ? null : browse.apply(page.next()))
+                .flatMap(page -> page.items().stream())
+                .takeWhile(message -> message.offset() < partition.endOffset());
+    }
+
+    void skipExisting() {
+        partitions().forEach(partition -> offsets.put(key(partition), partition.endOffset()));
+    }
+
+    private static String key(PartitionView partition) {
+        return partition.broker() + "/" + partition.partition();
+    }
+
+    /** Returns the next message, or null, possibly before the timeout. A new partition is read from its beginning. */
+    @Nullable
+    MessageView follow(Predicate<MessageView> isWanted, Duration timeout) {
+        if (unread.isEmpty() && !poll(isWanted)) {
+            LockSupport.parkNanos(Math.min(POLL_NS, timeout.toNanos()));
+        }
+        return unread.poll();
+    }
+
+    /** Returns whether any partition has advanced. */
+    private boolean poll(Predicate<MessageView> isWanted) {
+        boolean hasAdvanced = false;
+        for (PartitionView partition : partitions()) {
+            long offset = offsets.getOrDefault(key(partition), 0L);
+            if (offset != partition.endOffset()) {
+                List<MessageView> found = read(partition, offset, null, FOLLOW_COUNT)
+                        .limit(FOLLOW_COUNT)
+                        .toList();
+                found.stream().filter(isWanted).forEach(unread::add);
+                offsets.put(
+                        key(partition),
+                        found.size() < FOLLOW_COUNT
+                                ? partition.endOffset()
+                                : found.get(found.size() - 1).offset() + 1);
+                hasAdvanced = true;
+            }
+        }
+        return hasAdvanced;
+    }
+}
