@@ -102,7 +102,12 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
                 : name.equals(pattern);
     }
 
-    public int bits() {
+    /** Returns whether some name matches both patterns. */
+public boolean overlaps(Grant other) {
+return matches(other.pattern) || other.matches(pattern);
+}
+
+public int bits() {
         int bits = 0;
         for (Right right : rights) {
             bits |= right.bit();

@@ -1,5 +1,6 @@
 package io.ternmq.coordinator;
 
+import io.ternmq.broker.receive.ProgressGuard;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.node.LocalShard;
@@ -48,9 +49,8 @@ sealed interface ShardOffsets {
             } else {
                 principal.requireReceive(group);
             }
-            client.submit(
-                    StateCommand.write(new LoopCallback<>(client, callback), d -> decide(d, principal, false)),
-                    callback);
+            List<CommittedOffset> guarded = isManaging ? List.of() : offsets.stream().map(this::committed).toList();
+new ProgressGuard(shard.broker()).beforeCommit(client, guarded, callback, () -> client.submit( StateCommand.write(new LoopCallback<>(client, callback), d -> decide(d, principal, false)), callback));
         }
 
         /** @param isAdmitted whether a transaction has already been granted the memory */

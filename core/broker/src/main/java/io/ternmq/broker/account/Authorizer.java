@@ -90,11 +90,8 @@ public final class Authorizer {
         return current(login).maySend(topic);
     }
 
-    /**
-     * Returns whether a producer may get a reply. A reply does not name its request's topic, so a send right on any
-     * topic is enough.
-     */
-    public boolean mayDeliverReply(Principal login) {
-        return current(login).maySendAnywhere();
-    }
+    /** See {@link Principal#mayReplyTo}. */
+public boolean mayDeliverReply(Principal replier, Principal requester) {
+return current(replier).mayReplyTo(current(requester));
+}
 }

@@ -108,7 +108,7 @@ public final class Broker implements AutoCloseable {
         this.consumerInspector = new ConsumerInspector(membership, authentication.authorizer());
         this.queueOwnership = new QueueOwnership(shard, membership);
         membership.addDepartureListener(queueOwnership::onMemberLeft);
-        this.locking = new QueueLocking(membership.locks());
+        this.locking = new QueueLocking(membership);
         boolean unused = shard.submit(locking.restore());
     }
 

@@ -1,5 +1,7 @@
 package io.ternmq.broker.core;
 
+import io.ternmq.broker.member.Membership;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.broker.member.QueueLocks;
 import io.ternmq.broker.member.QueueLocks.GroupQueue;
 import io.ternmq.broker.member.QueueLocks.Locked;
@@ -33,11 +35,13 @@ public final class QueueLocking {
     /** The id of the client that holds a lock, by group, topic and queue id. */
     private static final StateType<String> OWNERS = StateType.of(StateKind.QUEUE_LOCK, String.class);
 
-    private final QueueLocks locks;
+    private final Membership membership;
+private final QueueLocks locks;
 
-    QueueLocking(QueueLocks locks) {
-        this.locks = locks;
-    }
+QueueLocking(Membership membership) {
+this.membership = membership;
+this.locks = membership.locks();
+}
 
     /**
      * Returns a command that locks free queues and renews those the client already holds.
@@ -51,16 +55,24 @@ public final class QueueLocking {
     /** Authorizes the client and submits the lock command. */
     public void lock(
             Client client, String group, String clientId, List<LockedQueue> queues, Callback<Locked> callback) {
-        client.principal().requireReceive(group);
-        client.submit(lock(group, clientId, queues, new LoopCallback<>(client, callback)), callback);
+        client.submit(lock(group, clientId, permitted(client, group, queues), new LoopCallback<>(client, callback)), callback);
     }
 
     /** Releases those of the queues that the client holds. The result is their count. */
     public void unlock(
             Client client, String group, String clientId, List<LockedQueue> queues, Callback<Integer> callback) {
-        client.principal().requireReceive(group);
-        client.submit(unlock(group, clientId, queues, new LoopCallback<>(client, callback)), callback);
-    }
+        client.submit(unlock(group, clientId, permitted(client, group, queues), new LoopCallback<>(client, callback)), callback); }
+
+/** One request covers all topics of a consumer, which keeps the others when it loses the right on one. */
+private List<LockedQueue> permitted(Client client, String group, List<LockedQueue> queues) {
+Principal user = client.principal();
+membership.requireJoin(user, group);
+List<LockedQueue> permitted = queues.stream().filter(queue -> user.mayReceiveWithoutGroup(queue.topic())).toList();
+if (permitted.isEmpty() && !queues.isEmpty()) {
+user.requireReceive(queues.get(0).topic(), group);
+}
+return permitted;
+}
 
     /** Returns a command that releases those of the queues that the client holds. The result is their count. */
     public Command unlock(String group, String clientId, List<LockedQueue> queues, Outcome<Integer> outcome) {

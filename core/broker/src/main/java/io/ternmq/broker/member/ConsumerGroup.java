@@ -1,5 +1,6 @@
 package io.ternmq.broker.member;
 
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.member.ConsumerKind;
 import io.ternmq.protocol.member.Member;
@@ -68,7 +69,12 @@ final class ConsumerGroup {
         return subscriptions.get(topic);
     }
 
-    /** Replaces existing subscriptions with newer versions. */
+    /** Returns the subscribed topics, except those of retries and dead letters. */
+List<String> ordinaryTopics() {
+return subscriptions.keySet().stream().filter(topic -> !Names.isGroupTopic(topic)).toList();
+}
+
+/** Replaces existing subscriptions with newer versions. */
     void renew(Collection<TopicSubscription> requested) {
         for (TopicSubscription subscription : requested) {
             subscriptions.computeIfPresent(

@@ -1,5 +1,6 @@
 package io.ternmq.broker.member;
 
+import java.util.function.Predicate;
 import io.ternmq.protocol.member.ConsumerKind;
 import io.ternmq.protocol.member.TopicSubscription;
 import java.util.Collection;
@@ -23,4 +24,9 @@ public record ConsumerJoin(
     public ConsumerJoin {
         subscriptions = List.copyOf(subscriptions);
     }
+
+ConsumerJoin only(Predicate<String> topics) {
+List<TopicSubscription> kept = subscriptions.stream().filter(each -> topics.test(each.topic())).toList();
+return new ConsumerJoin(group, kind, kept, abridged, fingerprint, notifyMembers);
+}
 }

@@ -1,5 +1,8 @@
 package io.ternmq.broker.member;
 
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.member.Connection;
@@ -141,15 +144,37 @@ public final class Membership {
         }
     }
 
-    /** Adds a consumer to a group or records its heartbeat. */
-    public JoinResult joinConsumers(Member member, ConsumerJoin join) {
-        member.principal().requireReceive(join.group());
+    /**
+ * Throws unless the user may be a member of the group. Members divide the group's queues and set its subscriptions,
+ * so a {@linkplain Principal#isGuestOf guest} must share a topic with those that are present.
+ */
+public void requireJoin(Principal user, String group) {
+user.requireReceive(group);
+if (!user.isGuestOf(group)) {
+return;
+}
+List<String> topics;
+synchronized (lock) {
+ConsumerGroup present = consumers.get(group);
+topics = present == null ? List.of() : present.ordinaryTopics();
+}
+if (!topics.isEmpty() && topics.stream().noneMatch(user::mayReceiveWithoutGroup)) {
+throw new RejectedException(ErrorCode.NOT_PERMITTED, "the user '" + user.name() + "' may not consume as a member of the group '" + group
++ "', whose members consume other topics (expected: the right to receive from one of them, or a grant that names the group)");
+}
+}
+
+/** Adds a consumer to a group or records its heartbeat. A guest's subscriptions need the right on their topics. */
+public JoinResult joinConsumers(Member member, ConsumerJoin requested) {
+Principal user = member.principal();
+requireJoin(user, requested.group());
+ConsumerJoin join = user.isGuestOf(requested.group()) ? requested.only(user::mayReceiveWithoutGroup) : requested;
         List<Connection> toNotify = List.of();
         JoinResult result;
         synchronized (lock) {
             ConsumerGroup group = consumers.computeIfAbsent(join.group(), name -> new ConsumerGroup(name, join.kind()));
             group.updateKind(member.connection(), join.kind(), join.notifyMembers());
-            boolean wantsSubscriptions = group.needsFullSubscriptions(join);
+            boolean wantsSubscriptions = group.needsFullSubscriptions(join) || join.subscriptions().size() < requested.subscriptions().size();
             group.rememberFingerprint(join.fingerprint());
             boolean changed = replace(group.members(), member, join.group()) == null;
             ConnectionGroups own = joined(member.connection());

@@ -1,5 +1,7 @@
 package io.ternmq.broker.receive;
 
+import java.util.stream.IntStream;
+import java.util.List;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.StoreTimes;
 import io.ternmq.broker.request.Client;
@@ -29,11 +31,10 @@ public final class Offsets {
     public static final long NONE = Progress.NONE;
 
     private final Broker broker;
-    private final Shard shard;
+    private final Shard shard; private final ProgressGuard guard;
     private final TimestampSearches searches;
 
-    Offsets(Broker broker) {
-        this.broker = broker;
+    Offsets(Broker broker, ProgressGuard guard) { this.broker = broker; this.guard = guard;
         this.shard = broker.shard();
         this.searches = new TimestampSearches(shard, broker.readers());
     }
@@ -41,8 +42,11 @@ public final class Offsets {
     /** Commits an offset. A member's commit has no effect while other members consume the queue by lease. */
     public void commit(Client client, CommittedOffset offset, Callback<CommittedOffset> callback) {
         client.principal().requireReceive(offset.topic(), offset.group());
-        Connection member = client.member();
-        Outcome<CommittedOffset> outcome = new LoopCallback<>(client, callback);
+        guard.beforeCommit(client, offset, callback, () -> store(client, offset, callback));
+}
+
+private void store(Client client, CommittedOffset offset, Callback<CommittedOffset> callback) {
+Connection member = client.member(); Outcome<CommittedOffset> outcome = new LoopCallback<>(client, callback);
         client.submit(
                 member == null
                         ? StateCommands.commitOffset(offset, outcome)
@@ -57,7 +61,9 @@ public final class Offsets {
         if (topic == null) {
             throw RejectedException.unknownTopic(topicName);
         }
-        client.submit(StateCommands.startAtEnd(group, topic, new LoopCallback<>(client, callback)), callback);
+        List<CommittedOffset> ends = IntStream.range(0, topic.queueCount())
+.mapToObj(id -> new CommittedOffset(group, topicName, id, shard.queues().maxOffset(topic.queueNo(id)))).toList();
+guard.beforeCommit(client, ends, callback, () -> client.submit(StateCommands.startAtEnd(group, topic, new LoopCallback<>(client, callback)), callback));
     }
 
     /** Records that a group consumes a topic that is missing. The result is whether the group has ever done so. */

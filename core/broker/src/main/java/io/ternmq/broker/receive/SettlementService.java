@@ -1,5 +1,6 @@
 package io.ternmq.broker.receive;
 
+import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.protocol.receive.ChangedLease;
@@ -17,10 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Acknowledges, extends, retries, releases and dead-letters leased messages. Thread-safe. */
 public final class SettlementService {
-    private final Leases leases;
+    /** A consumer that has lost the right on a topic can still release its messages, with at most this delay. */
+private static final long HARMLESS_DELAY_MS = 1_000;
 
-    SettlementService(Leases leases) {
-        this.leases = leases;
+private final Leases leases; private final ProgressGuard guard;
+
+ SettlementService(Leases leases, ProgressGuard guard) { this.leases = leases; this.guard = guard;
     }
 
     /**
@@ -29,12 +32,16 @@ public final class SettlementService {
      * @param callback gets {@link LeaseStatus#DONE} on success; an already acknowledged message cannot be changed
      */
     public void settle(Client client, LeaseHandle lease, Settlement settlement, Callback<ChangedLease> callback) {
-        if (settlement instanceof Settlement.Released) { // returns the messages of a consumer that has lost the topic
-            client.principal().requireReceive(lease.queue().group());
-        } else {
-            client.principal()
-                    .requireReceive(lease.queue().topic(), lease.queue().group());
-        }
+QueueRef queue = lease.queue();
+if (settlement instanceof Settlement.Released released && released.delayMs() <= HARMLESS_DELAY_MS) {
+client.principal().requireReceive(queue.group());
+} else {
+client.principal().requireReceive(queue.topic(), queue.group());
+if (ProgressGuard.applies(client.principal(), queue.group(), queue.topic())) {
+guard.beforeSettling(client, lease, callback, () -> client.submit(command(lease, settlement, client, callback), callback));
+return;
+}
+}
         client.submit(command(lease, settlement, client, callback), callback);
     }
 

@@ -50,7 +50,7 @@ public final class SendBackService {
     /** Stores a retry or dead-letter copy of the message. The result is the copy's size in bytes. */
     public void sendBack(Client client, Request request, Callback<Integer> callback) {
         Principal principal = client.principal();
-        principal.requireReceive(request.group());
+        broker.membership().requireJoin(principal, request.group());
         GroupConfig group = shard.catalog().group(request.group());
         if (group == null) {
             callback.onRejected(RejectedException.unknownGroup(request.group()));

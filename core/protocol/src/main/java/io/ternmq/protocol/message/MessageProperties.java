@@ -1,5 +1,8 @@
 package io.ternmq.protocol.message;
 
+import org.agrona.concurrent.UnsafeBuffer;
+import java.util.Arrays;
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -44,8 +47,22 @@ public final class MessageProperties {
         return properties;
     }
 
-    /**
-     * Encodes properties in iteration order. Any result of {@link #parse} can be encoded.
+    /** Removes the properties with these ASCII names. The others keep their bytes, even if those are not UTF-8. */
+public static byte[] without(byte[] encoded, String... names) {
+var kept = new ByteArrayOutputStream(encoded.length);
+PropertyScanner scanner = new PropertyScanner().wrap(new UnsafeBuffer(encoded), 0, encoded.length);
+while (scanner.next()) {
+if (Arrays.stream(names).noneMatch(scanner::nameIs)) {
+int start = scanner.valueIndex() - 1 - scanner.nameLength();
+int end = Math.min(scanner.valueIndex() + scanner.valueLength() + 1, encoded.length);
+kept.write(encoded, start, end - start);
+}
+}
+return kept.toByteArray();
+}
+
+/**
+ * Encodes properties in iteration order. Any result of {@link #parse} can be encoded.
      *
      * @throws MalformedMessageException if a name or value is empty or contains 0x02, or a name contains 0x01
      */

@@ -1,5 +1,6 @@
 package io.ternmq.shard.retry;
 
+import java.nio.ByteBuffer;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
@@ -80,10 +81,8 @@ public final class SendBackCopier {
         } catch (MalformedMessageException e) {
             TopicConfig destination =
                     to.isDeadLetter() ? TopicTemplate.deadLetterTopic(group.name()) : TopicTemplate.retryTopic(group);
-            MessageCopier.Changes changes = new MessageCopier.Changes(
-                    destination.name(), 0, to.reconsumeTimes(), MessageCopier.properties(record));
-            return new Copy(
-                    destination, destination.name(), 0, copier.copyWithFallback(record, changes), AppendRule.NONE);
+            EncodedMessage message = copyWithOriginOnly(record, destination.name(), to.reconsumeTimes());
+return new Copy(destination, destination.name(), 0, message, AppendRule.NONE);
         }
     }
 
@@ -158,8 +157,28 @@ public final class SendBackCopier {
         setOriginalTopic(record, properties);
         setDeadLetterOrigin(properties);
         String topic = Names.deadLetterTopic(group.name());
-        return copier.copyWithFallback(record, new MessageCopier.Changes(topic, 0, reconsumeTimes, properties));
-    }
+        return fits(record, properties) ? copier.copy(record, new MessageCopier.Changes(topic, 0, reconsumeTimes, properties)) : copyWithOriginOnly(record, topic, reconsumeTimes); }
+
+/**
+ * Copies a message whose properties leave no room for those of a retry. The copy names its original topic if that
+ * fits, and otherwise none: a producer's value would decide who may read the copy, and where it is redriven to.
+ */
+private EncodedMessage copyWithOriginOnly(MessageRecord record, String topic, int reconsumeTimes) {
+byte[] kept = new byte[record.propertiesLength()];
+record.buffer().getBytes(record.propertiesIndex(), kept);
+if (!Names.isGroupTopic(record.topic())) {
+kept = MessageProperties.without(kept, PropertyNames.RETRY_TOPIC, PropertyNames.DEAD_LETTER_ORIGIN_TOPIC);
+byte[] origin = MessageProperties.format(Map.of(PropertyNames.RETRY_TOPIC, record.topic()));
+if (origin.length + kept.length <= record.propertiesBytesMax()) {
+kept = ByteBuffer.allocate(origin.length + kept.length).put(origin).put(kept).array();
+}
+}
+return copier.copy(record, new MessageCopier.Changes(topic, 0, reconsumeTimes, MessageCopier.properties(record)), kept);
+}
+
+private static boolean fits(MessageRecord record, Map<String, String> properties) {
+return MessageProperties.format(properties).length <= record.propertiesBytesMax();
+}
 
     private static void setOriginalTopic(MessageRecord record, Map<String, String> properties) {
         if (!Names.isRetryTopic(record.topic())) {
@@ -180,7 +199,7 @@ public final class SendBackCopier {
         if (!failure.isBlank()) {
             properties.put(PropertyNames.FAILURE, failure);
             properties.put(PropertyNames.FAILURE_MS, Long.toString(nowMs));
-            if (MessageProperties.format(properties).length > record.propertiesBytesMax()) {
+            if (!fits(record, properties)) {
                 properties.remove(PropertyNames.FAILURE);
             }
         }

@@ -33,7 +33,7 @@ public final class HeartbeatHandler implements RemotingHandler {
                 exchange.connection().principal());
         Map<String, List<TopicSubscription>> consumers = new HashMap<>();
         heartbeat.consumers().forEach(consumer -> consumers.put(consumer.group(), consumer.subscriptions()));
-        consumers.keySet().forEach(member.principal()::requireReceive);
+        consumers.keySet().forEach(group -> members.requireJoin(exchange.connection(), group));
         if (mayJoin(exchange, consumers, heartbeat)) {
             members.createGroups(exchange.connection().callerLoop(), consumers.keySet(), () -> {
                 // Check again: later heartbeats may have overtaken this one while its groups were being created.

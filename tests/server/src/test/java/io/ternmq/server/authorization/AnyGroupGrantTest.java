@@ -1,0 +1,210 @@
+package io.ternmq.server.authorization;
+
+import static io.ternmq.server.authorization.SecuredServer.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ternmq.protocol.remoting.PullRequest;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.server.authorization.Scene.Right;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two teams may receive their own topic in the group {@code *}. Neither can hold up or skip the other's messages. */
+class AnyGroupGrantTest {
+    private static final String OK = "code 0";
+
+    private static SecuredServer server;
+
+    private Scene own;
+    private Scene other;
+    private RemotingClient owner;
+    private RemotingClient guest;
+    private String retries;
+
+    @BeforeAll
+    static void startServer(@TempDir Path data) throws IOException {
+        server = new SecuredServer(data);
+    }
+
+    @AfterAll
+    static void stopServer() {
+        server.close();
+    }
+
+    @BeforeEach
+    void createTeams() {
+        own = new Scene(server, Right.GRANTED);
+        other = new Scene(server, Right.GRANTED);
+        owner = connect(own);
+        guest = connect(other);
+        retries = "%RETRY%" + own.group;
+    }
+
+    private static RemotingClient connect(Scene team) {
+        team.grant("group", "*", "receive");
+        team.grant("topic", team.topic, "receive");
+        return team.closeLater(new RemotingClient(server, team.user));
+    }
+
+    @AfterEach
+    void disconnect() {
+        own.close();
+        other.close();
+    }
+
+    @Test
+    void aLockNeedsTheRightOnItsTopic() {
+        assertThat(guest.lock(RequestCode.LOCK_BATCH_MQ, own.group, own.topic)).isEqualTo(Transport.REJECTED);
+        assertThat(guest.lock(RequestCode.LOCK_BATCH_MQ, own.group, own.topic, other.topic))
+                .contains('"' + other.topic + '"')
+                .doesNotContain('"' + own.topic + '"');
+        assertThat(owner.lock(RequestCode.LOCK_BATCH_MQ, own.group, own.topic)).contains(own.topic);
+        assertThat(guest.lock(RequestCode.UNLOCK_BATCH_MQ, own.group, own.topic)).isEqualTo(Transport.REJECTED);
+    }
+
+    @Test
+    void aGroupWithMembersOfOtherTopicsIsClosed() {
+        assertThat(owner.subscribe("owner", own.group, own.topic, "*", 1)).startsWith(OK);
+
+        assertThat(guest.subscribe("guest", own.group, other.topic, "*", 1)).isEqualTo(Transport.REJECTED);
+        assertThat(guest.lock(RequestCode.LOCK_BATCH_MQ, own.group, retries)).isEqualTo(Transport.REJECTED);
+        assertThat(guest.send(RequestCode.SEND_MESSAGE_V2, retries, 0, Map.of("RETRY_TOPIC", other.topic), "own"))
+                .isEqualTo(ResponseCode.NO_PERMISSION);
+        assertThat(owner.lock(RequestCode.LOCK_BATCH_MQ, own.group, retries)).contains(retries);
+
+        other.grant("topic", own.topic, "receive");
+        assertThat(guest.subscribe("guest", own.group, own.topic, "*", 1)).startsWith(OK);
+    }
+
+    @Test
+    void aFilterOnAForbiddenTopicDoesNotBecomeTheGroups() {
+        assertThat(guest.subscribe("guest", own.group, own.topic, "nothing", Long.MAX_VALUE)).startsWith(OK);
+        assertThat(owner.subscribe("owner", own.group, own.topic, "paid", 1)).startsWith(OK);
+
+        assertThat(owner.start(RemotingClient.call(RequestCode.QUERY_SUBSCRIPTION_BY_CONSUMER, own.topic, own.group)
+                                .field("group", own.group))
+                        .join())
+                .contains("paid")
+                .doesNotContain("nothing");
+    }
+
+    @Test
+    void aCommitPassesOnlyRetriesThatTheUserMayReceive() {
+        store(retries, own.topic);
+        store(retries, own.topic);
+        store(retries, other.topic);
+
+        assertThat(commit(guest, 1)).isEqualTo(Transport.REJECTED);
+        assertThat(commit(owner, 1)).startsWith(OK);
+        assertThat(commit(guest, 0)).as("back").isEqualTo(Transport.REJECTED);
+        assertThat(commit(guest, 3)).isEqualTo(Transport.REJECTED);
+        assertThat(commit(owner, 2)).startsWith(OK);
+        assertThat(commit(guest, 1_000)).as("past the end").isEqualTo(Transport.REJECTED);
+        assertThat(committed()).isEqualTo(2);
+    }
+
+    @Test
+    void theCommitOfAPullIsCheckedToo() {
+        store(retries, own.topic);
+        store(retries, own.topic);
+        assertThat(commit(owner, 0)).startsWith(OK);
+
+        pullAndCommit(guest, 2);
+        assertThat(commit(guest, 2)).as("checked after the pull's").isEqualTo(Transport.REJECTED);
+        assertThat(committed()).isZero();
+
+        pullAndCommit(owner, 1);
+        await().until(() -> committed() == 1);
+    }
+
+    @Test
+    void aLeasedRetryIsSettledOnlyWithTheRightOnItsTopic() {
+        store(retries, own.topic);
+        String acknowledge = "/leases/" + own.take(retries).path("lease").asText() + "/acknowledge";
+
+        assertThat(post(other, acknowledge)).isEqualTo(403);
+        assertThat(post(own, acknowledge)).isLessThan(300);
+    }
+
+    @Test
+    void kafkaCommitsPassOnlyDeadLettersThatTheUserMayReceive() {
+        String deadLetters = "%DLQ%" + own.group;
+        server.admin("PUT", "/topics/" + deadLetters, "{'partitions': 1}");
+        store(deadLetters, own.topic);
+        var end = Map.of(new TopicPartition(deadLetters, 0), new OffsetAndMetadata(1));
+
+        try (var ofGuest = kafka(other);
+                var ofOwner = kafka(own)) {
+            assertThatThrownBy(() -> ofGuest.commitSync(end)).isInstanceOf(AuthorizationException.class);
+            ofOwner.commitSync(end);
+        }
+    }
+
+    private KafkaConsumer<String, String> kafka(Scene team) {
+        return new KafkaConsumer<>(
+                Map.of(
+                        "bootstrap.servers", "127.0.0.1:" + server.fixture.server().kafkaPort(),
+                        "group.id", own.group,
+                        "enable.auto.commit", false,
+                        "security.protocol", "SASL_PLAINTEXT",
+                        "sasl.mechanism", "PLAIN",
+                        "sasl.jaas.config",
+                        "org.apache.kafka.common.security.plain.PlainLoginModule required username='%s' password='%s';"
+                                .formatted(team.user.accessKey(), team.user.secretKey())),
+                new StringDeserializer(),
+                new StringDeserializer());
+    }
+
+    private static int post(Scene team, String path) {
+        var request = server.request("POST", path, "")
+                .header("Authorization", "Bearer " + team.newToken().path("token").asText());
+        return server.userHttp
+                .sendAsync(request.build(), HttpResponse.BodyHandlers.discarding())
+                .join()
+                .statusCode();
+    }
+
+    private static void store(String topic, String origin) {
+        assertThat(server.adminRemoting.send(
+                        RequestCode.SEND_MESSAGE_V2, topic, 0, Map.of("RETRY_TOPIC", origin), Scene.PAYLOAD))
+                .isEqualTo(ResponseCode.SUCCESS);
+    }
+
+    private String commit(RemotingClient client, long offset) {
+        return client.start(RemotingClient.call(RequestCode.UPDATE_CONSUMER_OFFSET, retries, own.group)
+                        .field("commitOffset", offset))
+                .join();
+    }
+
+    private void pullAndCommit(RemotingClient client, long offset) {
+        String response = client.start(RemotingClient.call(RequestCode.PULL_MESSAGE, retries, own.group)
+                        .field("queueOffset", offset)
+                        .field("maxMsgNums", 1)
+                        .field("sysFlag", PullRequest.FLAG_SUBSCRIPTION | PullRequest.FLAG_COMMIT_OFFSET)
+                        .field("commitOffset", offset)
+                        .field("suspendTimeoutMillis", 0)
+                        .field("subVersion", 0)
+                        .field("subscription", "*"))
+                .join();
+        assertThat(response).startsWith("code");
+    }
+
+    private long committed() {
+        return server.adminRemoting.number(RequestCode.QUERY_CONSUMER_OFFSET, retries, own.group, "offset");
+    }
+}
