@@ -1,5 +1,7 @@
 package io.ternmq.bench.compare;
 
+import java.util.concurrent.TimeUnit;
+import java.util.UUID;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.ternmq.bench.measure.JsonLine;
 import io.ternmq.bench.measure.Median;
@@ -28,12 +30,18 @@ import java.util.regex.Pattern;
  *   --seconds 3 each   --warmup 8   --runs 3   --subscribers 10000   --connections 50000
  *   --retained 1000000   --sessions 200000
  *   --parts reconnect   --devices 3000    logins by password after a restart; takes minutes, so only on request
+ *   --parts failover    --devices 3000    the same on three nodes, after a leader's crash and a rolling restart
  * </pre>
  */
 public final class MqttBench {
     private static final int PORT = 1_883;
     private static final int HTTP_PORT = 8_080;
-    private static final int FAN_OUT_ROUNDS = 15;
+    private static final int MQTT_PORT_OFFSET = -4;
+private static final int HTTP_PORT_OFFSET = -3;
+/** Nodes exchange verified passwords every five seconds. */
+private static final long SETTLE_MS = 6_000;
+
+private static final int FAN_OUT_ROUNDS = 15;
     private static final int RESERVED_FILE_COUNT = 1_000;
     private static final int SMALL_HEAP_MIB = 256;
     private static final String MANY_CONNECTIONS = "connection.count-max=100000";
@@ -85,9 +93,7 @@ public final class MqttBench {
             state();
         }
         if (parts.contains("reconnect")) {
-            reconnect();
-        }
-        return 0;
+            reconnect(); } if (parts.contains("failover")) { failover(); } return 0;
     }
 
     private void compare() throws IOException, InterruptedException {
@@ -185,12 +191,49 @@ public final class MqttBench {
             }
             try (Server server = ternMq.restart(flush, MANY_CONNECTIONS)) {
                 awaitPort(PORT);
-                print(fleet.connect(PORT, server.processes()).put("tool", "mqtt"));
+                print(fleet.connect(List.of(PORT), server.processes()).put("tool", "mqtt"));
             }
         }
     }
 
-    private static Map<String, String> heapOf(long mib) {
+    private void failover() throws IOException, InterruptedException {
+var cluster = new TernMqCluster(tern, work, 1);
+Path secret = Files.writeString(Files.createDirectories(work).resolve("cluster.secret"), UUID.randomUUID() + "\n");
+String[] settings = {"cluster.secret-file=" + secret, MANY_CONNECTIONS};
+List<Integer> ports = TernMqCluster.NODES.stream().map(node -> node + MQTT_PORT_OFFSET).toList();
+try (var fleet = new DeviceFleet(fleetSize);
+ServerProcesses servers = cluster.start(settings)) {
+fleet.register(leader() + HTTP_PORT_OFFSET);
+print(fleet.connect(ports, servers.processes()).put("tool", "mqtt").put("after", "registration"));
+TimeUnit.MILLISECONDS.sleep(SETTLE_MS);
+
+int crashed = leader();
+servers.kill(crashed);
+print(fleet.connect(ports, servers.processes()).put("tool", "mqtt").put("after", "failover"));
+cluster.startAgain(servers, crashed, settings);
+
+for (int node : TernMqCluster.NODES) {
+servers.stop(node);
+cluster.startAgain(servers, node, settings);
+}
+print(fleet.connect(ports, servers.processes()).put("tool", "mqtt").put("after", "rolling restart"));
+}
+}
+
+/** Only the leader listens for MQTT. */
+private static int leader() throws IOException, InterruptedException {
+for (int attempt = 0; attempt < 600; attempt++) {
+for (int node : TernMqCluster.NODES) {
+if (Ports.isListening(node + MQTT_PORT_OFFSET)) {
+return node;
+}
+}
+TimeUnit.MILLISECONDS.sleep(100);
+}
+throw new IOException("no node listens for MQTT");
+}
+
+private static Map<String, String> heapOf(long mib) {
         return Map.of("TERN_HEAP", mib + "m");
     }
 

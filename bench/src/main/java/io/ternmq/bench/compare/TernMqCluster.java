@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  */
 record TernMqCluster(Path distributionDirectory, Path workDirectory, int shards, Map<String, String> environment)
         implements ClusterContender {
-    private static final List<Integer> NODES = List.of(Ports.BROKER, Ports.BROKER + 1_000, Ports.BROKER + 2_000);
+    static final List<Integer> NODES = List.of(Ports.BROKER, Ports.BROKER + 1_000, Ports.BROKER + 2_000);
     private static final int PEER_PORT_OFFSET = 1;
     private static final int KAFKA_PORT_OFFSET = -5;
 
@@ -58,14 +58,24 @@ record TernMqCluster(Path distributionDirectory, Path workDirectory, int shards,
         return start("cluster.replicas=0");
     }
 
-    /** Starts with one more {@code KEY=VALUE} setting. */
-    ServerProcesses start(String setting) throws IOException, InterruptedException {
+    /** Starts with more {@code KEY=VALUE} settings. */
+ServerProcesses start(String... settings) throws IOException, InterruptedException {
         Directories.recreate(dataDirectory());
         ServerProcesses servers = new ServerProcesses(workDirectory.resolve("logs"));
-        String nodes = String.join(",", addresses());
-        startNodes(servers, NODES, List.of("--cluster", nodes, "--set", "cluster.shards=" + shards, "--set", setting));
-        return servers;
-    }
+        startNodes(servers, NODES, options(settings)); return servers; }
+
+/** Starts a stopped node on its data, and waits until it is ready. */
+void startAgain(ServerProcesses servers, int port, String... settings) throws IOException, InterruptedException {
+startNodes(servers, List.of(port), options(settings));
+}
+
+private List<String> options(String... settings) {
+List<String> options = new ArrayList<>(List.of("--cluster", String.join(",", addresses()), "--set", "cluster.shards=" + shards));
+for (String setting : settings) {
+options.addAll(List.of("--set", setting));
+}
+return options;
+}
 
     /** Lets more nodes join the three. */
     void join(ServerProcesses servers, int count) throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package io.ternmq.bench.mqtt;
 
+import java.net.ConnectException;
 import io.ternmq.bench.measure.JsonLine;
 import io.ternmq.bench.measure.Median;
 import io.ternmq.bench.measure.ProcessGroup;
@@ -35,8 +36,7 @@ import java.util.concurrent.atomic.LongAdder;
 public final class DeviceFleet implements AutoCloseable {
     private static final int TIMEOUT_MS = 30_000;
     private static final int ATTEMPTS_MAX = 300;
-    /** The server hashes two passwords at a time. */
-    private static final int REGISTERING_THREADS = 2;
+    private static final int REGISTERING_THREADS = Runtime.getRuntime().availableProcessors();
 
     private static final int CONNACK_ACCEPTED = 0x2002_0000;
     private static final int CONNACK_UNAVAILABLE = 0x2002_0003;
@@ -85,13 +85,19 @@ public final class DeviceFleet implements AutoCloseable {
         }
     }
 
-    /** Measures the time until all devices are connected. They stay connected until the fleet is closed. */
-    public JsonLine connect(int port, ProcessGroup server) throws IOException, InterruptedException {
+    /**
+ * Measures the time until all devices are connected, each to the first of the ports that is open. They stay
+ * connected until the next call, or until the fleet is closed.
+ */
+public JsonLine connect(List<Integer> ports, ProcessGroup server) throws IOException, InterruptedException {
+close();
+timedOut.reset();
+dropped.reset();
         double[] seconds = new double[count];
         double cpuSeconds = server.cpuSeconds();
         long startNs = System.nanoTime();
         forEachDevice(count, device -> {
-            for (int attempt = 1; !tryConnect(port, device); attempt++) {
+            for (int attempt = 1; !tryConnect(ports, device); attempt++) {
                 if (attempt == ATTEMPTS_MAX) {
                     throw new IOException(name(device) + " is not connected after " + attempt + " attempts");
                 }
@@ -108,7 +114,16 @@ public final class DeviceFleet implements AutoCloseable {
                 .put("server_cpu_ms_each", (server.cpuSeconds() - cpuSeconds) * 1e3 / count);
     }
 
-    private boolean tryConnect(int port, int device) throws IOException {
+    private boolean tryConnect(List<Integer> ports, int device) throws IOException {
+for (int port : ports) {
+if (tryConnect(port, device)) {
+return true;
+}
+}
+return false;
+}
+
+private boolean tryConnect(int port, int device) throws IOException {
         var socket = new Socket();
         int connack;
         try {
@@ -116,9 +131,10 @@ public final class DeviceFleet implements AutoCloseable {
             socket.setSoTimeout(TIMEOUT_MS);
             socket.getOutputStream().write(connectPacket(device));
             connack = new DataInputStream(socket.getInputStream()).readInt();
-        } catch (IOException e) {
-            socket.close();
-            (e instanceof SocketTimeoutException ? timedOut : dropped).increment();
+        } catch (ConnectException notListening) {
+socket.close();
+return false;
+} catch (IOException e) { socket.close(); (e instanceof SocketTimeoutException ? timedOut : dropped).increment();
             return false;
         }
         if (connack == CONNACK_ACCEPTED) {
@@ -178,8 +194,6 @@ public final class DeviceFleet implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (Socket socket : connected) {
-            socket.close();
-        }
+        for (Socket socket : connected) { socket.close(); } connected.clear();
     }
 }
