@@ -103,11 +103,11 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
     }
 
     /** Returns whether some name matches both patterns. */
-public boolean overlaps(Grant other) {
-return matches(other.pattern) || other.matches(pattern);
-}
+    public boolean overlaps(Grant other) {
+        return matches(other.pattern) || other.matches(pattern);
+    }
 
-public int bits() {
+    public int bits() {
         int bits = 0;
         for (Right right : rights) {
             bits |= right.bit();

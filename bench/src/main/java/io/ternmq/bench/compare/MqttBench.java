@@ -1,7 +1,5 @@
 package io.ternmq.bench.compare;
 
-import java.util.concurrent.TimeUnit;
-import java.util.UUID;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.ternmq.bench.measure.JsonLine;
 import io.ternmq.bench.measure.Median;
@@ -19,6 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -37,11 +37,11 @@ public final class MqttBench {
     private static final int PORT = 1_883;
     private static final int HTTP_PORT = 8_080;
     private static final int MQTT_PORT_OFFSET = -4;
-private static final int HTTP_PORT_OFFSET = -3;
-/** Nodes exchange verified passwords every five seconds. */
-private static final long SETTLE_MS = 6_000;
+    private static final int HTTP_PORT_OFFSET = -3;
+    /** Nodes exchange verified passwords every five seconds. */
+    private static final long SETTLE_MS = 6_000;
 
-private static final int FAN_OUT_ROUNDS = 15;
+    private static final int FAN_OUT_ROUNDS = 15;
     private static final int RESERVED_FILE_COUNT = 1_000;
     private static final int SMALL_HEAP_MIB = 256;
     private static final String MANY_CONNECTIONS = "connection.count-max=100000";
@@ -93,7 +93,12 @@ private static final int FAN_OUT_ROUNDS = 15;
             state();
         }
         if (parts.contains("reconnect")) {
-            reconnect(); } if (parts.contains("failover")) { failover(); } return 0;
+            reconnect();
+        }
+        if (parts.contains("failover")) {
+            failover();
+        }
+        return 0;
     }
 
     private void compare() throws IOException, InterruptedException {
@@ -197,43 +202,46 @@ private static final int FAN_OUT_ROUNDS = 15;
     }
 
     private void failover() throws IOException, InterruptedException {
-var cluster = new TernMqCluster(tern, work, 1);
-Path secret = Files.writeString(Files.createDirectories(work).resolve("cluster.secret"), UUID.randomUUID() + "\n");
-String[] settings = {"cluster.secret-file=" + secret, MANY_CONNECTIONS};
-List<Integer> ports = TernMqCluster.NODES.stream().map(node -> node + MQTT_PORT_OFFSET).toList();
-try (var fleet = new DeviceFleet(fleetSize);
-ServerProcesses servers = cluster.start(settings)) {
-fleet.register(leader() + HTTP_PORT_OFFSET);
-print(fleet.connect(ports, servers.processes()).put("tool", "mqtt").put("after", "registration"));
-TimeUnit.MILLISECONDS.sleep(SETTLE_MS);
+        var cluster = new TernMqCluster(tern, work, 1);
+        Path secret =
+                Files.writeString(Files.createDirectories(work).resolve("cluster.secret"), UUID.randomUUID() + "\n");
+        String[] settings = {"cluster.secret-file=" + secret, MANY_CONNECTIONS};
+        List<Integer> ports = TernMqCluster.NODES.stream()
+                .map(node -> node + MQTT_PORT_OFFSET)
+                .toList();
+        try (var fleet = new DeviceFleet(fleetSize);
+                ServerProcesses servers = cluster.start(settings)) {
+            fleet.register(leader() + HTTP_PORT_OFFSET);
+            print(fleet.connect(ports, servers.processes()).put("tool", "mqtt").put("after", "registration"));
+            TimeUnit.MILLISECONDS.sleep(SETTLE_MS);
 
-int crashed = leader();
-servers.kill(crashed);
-print(fleet.connect(ports, servers.processes()).put("tool", "mqtt").put("after", "failover"));
-cluster.startAgain(servers, crashed, settings);
+            int crashed = leader();
+            servers.kill(crashed);
+            print(fleet.connect(ports, servers.processes()).put("tool", "mqtt").put("after", "failover"));
+            cluster.startAgain(servers, crashed, settings);
 
-for (int node : TernMqCluster.NODES) {
-servers.stop(node);
-cluster.startAgain(servers, node, settings);
-}
-print(fleet.connect(ports, servers.processes()).put("tool", "mqtt").put("after", "rolling restart"));
-}
-}
+            for (int node : TernMqCluster.NODES) {
+                servers.stop(node);
+                cluster.startAgain(servers, node, settings);
+            }
+            print(fleet.connect(ports, servers.processes()).put("tool", "mqtt").put("after", "rolling restart"));
+        }
+    }
 
-/** Only the leader listens for MQTT. */
-private static int leader() throws IOException, InterruptedException {
-for (int attempt = 0; attempt < 600; attempt++) {
-for (int node : TernMqCluster.NODES) {
-if (Ports.isListening(node + MQTT_PORT_OFFSET)) {
-return node;
-}
-}
-TimeUnit.MILLISECONDS.sleep(100);
-}
-throw new IOException("no node listens for MQTT");
-}
+    /** Only the leader listens for MQTT. */
+    private static int leader() throws IOException, InterruptedException {
+        for (int attempt = 0; attempt < 600; attempt++) {
+            for (int node : TernMqCluster.NODES) {
+                if (Ports.isListening(node + MQTT_PORT_OFFSET)) {
+                    return node;
+                }
+            }
+            TimeUnit.MILLISECONDS.sleep(100);
+        }
+        throw new IOException("no node listens for MQTT");
+    }
 
-private static Map<String, String> heapOf(long mib) {
+    private static Map<String, String> heapOf(long mib) {
         return Map.of("TERN_HEAP", mib + "m");
     }
 

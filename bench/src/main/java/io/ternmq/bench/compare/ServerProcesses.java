@@ -81,18 +81,22 @@ final class ServerProcesses implements Server {
     /** Kills the process that listens on the port, simulating a crash. */
     void kill(int port) throws InterruptedException {
         remove(port).destroyForcibly().waitFor();
-}
+    }
 
-/** Stops the process that listens on the port, as an operator would. */
-void stop(int port) {
-Process process = remove(port);
-process.destroy();
-awaitEnd(process);
-}
+    /** Stops the process that listens on the port, as an operator would. */
+    void stop(int port) {
+        Process process = remove(port);
+        process.destroy();
+        awaitEnd(process);
+    }
 
-private Process remove(int port) {
-Process process = byPort.remove(port); if (process == null) {
-            throw new IllegalArgumentException("port: " + port + " (expected: one of " + byPort.keySet() + ")"); } processes.remove(process); return process;
+    private Process remove(int port) {
+        Process process = byPort.remove(port);
+        if (process == null) {
+            throw new IllegalArgumentException("port: " + port + " (expected: one of " + byPort.keySet() + ")");
+        }
+        processes.remove(process);
+        return process;
     }
 
     /** Stops the processes in reverse start order. */

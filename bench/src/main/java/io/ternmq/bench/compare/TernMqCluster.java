@@ -59,23 +59,26 @@ record TernMqCluster(Path distributionDirectory, Path workDirectory, int shards,
     }
 
     /** Starts with more {@code KEY=VALUE} settings. */
-ServerProcesses start(String... settings) throws IOException, InterruptedException {
+    ServerProcesses start(String... settings) throws IOException, InterruptedException {
         Directories.recreate(dataDirectory());
         ServerProcesses servers = new ServerProcesses(workDirectory.resolve("logs"));
-        startNodes(servers, NODES, options(settings)); return servers; }
+        startNodes(servers, NODES, options(settings));
+        return servers;
+    }
 
-/** Starts a stopped node on its data, and waits until it is ready. */
-void startAgain(ServerProcesses servers, int port, String... settings) throws IOException, InterruptedException {
-startNodes(servers, List.of(port), options(settings));
-}
+    /** Starts a stopped node on its data, and waits until it is ready. */
+    void startAgain(ServerProcesses servers, int port, String... settings) throws IOException, InterruptedException {
+        startNodes(servers, List.of(port), options(settings));
+    }
 
-private List<String> options(String... settings) {
-List<String> options = new ArrayList<>(List.of("--cluster", String.join(",", addresses()), "--set", "cluster.shards=" + shards));
-for (String setting : settings) {
-options.addAll(List.of("--set", setting));
-}
-return options;
-}
+    private List<String> options(String... settings) {
+        List<String> options = new ArrayList<>(
+                List.of("--cluster", String.join(",", addresses()), "--set", "cluster.shards=" + shards));
+        for (String setting : settings) {
+            options.addAll(List.of("--set", setting));
+        }
+        return options;
+    }
 
     /** Lets more nodes join the three. */
     void join(ServerProcesses servers, int count) throws IOException, InterruptedException {

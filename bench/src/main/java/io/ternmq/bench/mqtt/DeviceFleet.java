@@ -1,6 +1,5 @@
 package io.ternmq.bench.mqtt;
 
-import java.net.ConnectException;
 import io.ternmq.bench.measure.JsonLine;
 import io.ternmq.bench.measure.Median;
 import io.ternmq.bench.measure.ProcessGroup;
@@ -8,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.CookieManager;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -86,13 +86,13 @@ public final class DeviceFleet implements AutoCloseable {
     }
 
     /**
- * Measures the time until all devices are connected, each to the first of the ports that is open. They stay
- * connected until the next call, or until the fleet is closed.
- */
-public JsonLine connect(List<Integer> ports, ProcessGroup server) throws IOException, InterruptedException {
-close();
-timedOut.reset();
-dropped.reset();
+     * Measures the time until all devices are connected, each to the first of the ports that is open. They stay
+     * connected until the next call, or until the fleet is closed.
+     */
+    public JsonLine connect(List<Integer> ports, ProcessGroup server) throws IOException, InterruptedException {
+        close();
+        timedOut.reset();
+        dropped.reset();
         double[] seconds = new double[count];
         double cpuSeconds = server.cpuSeconds();
         long startNs = System.nanoTime();
@@ -115,15 +115,15 @@ dropped.reset();
     }
 
     private boolean tryConnect(List<Integer> ports, int device) throws IOException {
-for (int port : ports) {
-if (tryConnect(port, device)) {
-return true;
-}
-}
-return false;
-}
+        for (int port : ports) {
+            if (tryConnect(port, device)) {
+                return true;
+            }
+        }
+        return false;
+    }
 
-private boolean tryConnect(int port, int device) throws IOException {
+    private boolean tryConnect(int port, int device) throws IOException {
         var socket = new Socket();
         int connack;
         try {
@@ -132,9 +132,11 @@ private boolean tryConnect(int port, int device) throws IOException {
             socket.getOutputStream().write(connectPacket(device));
             connack = new DataInputStream(socket.getInputStream()).readInt();
         } catch (ConnectException notListening) {
-socket.close();
-return false;
-} catch (IOException e) { socket.close(); (e instanceof SocketTimeoutException ? timedOut : dropped).increment();
+            socket.close();
+            return false;
+        } catch (IOException e) {
+            socket.close();
+            (e instanceof SocketTimeoutException ? timedOut : dropped).increment();
             return false;
         }
         if (connack == CONNACK_ACCEPTED) {
@@ -194,6 +196,9 @@ return false;
 
     @Override
     public void close() throws IOException {
-        for (Socket socket : connected) { socket.close(); } connected.clear();
+        for (Socket socket : connected) {
+            socket.close();
+        }
+        connected.clear();
     }
 }

@@ -1,8 +1,8 @@
 package io.ternmq.coordinator;
 
-import io.ternmq.protocol.naming.Names;
 import io.ternmq.node.messaging.TopicPartitions;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProducerTransaction;
@@ -49,9 +49,9 @@ public final class PendingOffsets {
             return GroupError.TOPIC_AUTHORIZATION_FAILED;
         }
         if (Names.isRetryTopic(offset.topic()) && principal.isGuestOf(group)) {
-return GroupError.TOPIC_AUTHORIZATION_FAILED; // the retries that the commit would skip are not known yet
-}
-if (topic == null || !topic.has(offset.partition())) {
+            return GroupError.TOPIC_AUTHORIZATION_FAILED; // the retries that the commit would skip are not known yet
+        }
+        if (topic == null || !topic.has(offset.partition())) {
             return GroupError.UNKNOWN_TOPIC_OR_PARTITION;
         }
         return offset.metadata().length() > GroupLimits.OFFSET_METADATA_CHARS_MAX

@@ -49,8 +49,18 @@ sealed interface ShardOffsets {
             } else {
                 principal.requireReceive(group);
             }
-            List<CommittedOffset> guarded = isManaging ? List.of() : offsets.stream().map(this::committed).toList();
-new ProgressGuard(shard.broker()).beforeCommit(client, guarded, callback, () -> client.submit( StateCommand.write(new LoopCallback<>(client, callback), d -> decide(d, principal, false)), callback));
+            List<CommittedOffset> guarded = isManaging
+                    ? List.of()
+                    : offsets.stream().map(this::committed).toList();
+            new ProgressGuard(shard.broker())
+                    .beforeCommit(
+                            client,
+                            guarded,
+                            callback,
+                            () -> client.submit(
+                                    StateCommand.write(
+                                            new LoopCallback<>(client, callback), d -> decide(d, principal, false)),
+                                    callback));
         }
 
         /** @param isAdmitted whether a transaction has already been granted the memory */

@@ -132,7 +132,11 @@ public final class Authentication implements Authenticator {
     }
 
     public AccountRecords records() {
-        return new AccountRecords(keys, verifiedPasswords.remembering(hashing), clock, () -> state.get().get(KEY_FINGERPRINT));
+        return new AccountRecords(
+                keys,
+                verifiedPasswords.remembering(hashing),
+                clock,
+                () -> state.get().get(KEY_FINGERPRINT));
     }
 
     @Override

@@ -91,7 +91,7 @@ public final class Authorizer {
     }
 
     /** See {@link Principal#mayReplyTo}. */
-public boolean mayDeliverReply(Principal replier, Principal requester) {
-return current(replier).mayReplyTo(current(requester));
-}
+    public boolean mayDeliverReply(Principal replier, Principal requester) {
+        return current(replier).mayReplyTo(current(requester));
+    }
 }

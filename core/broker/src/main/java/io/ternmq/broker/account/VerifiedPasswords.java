@@ -43,33 +43,38 @@ public final class VerifiedPasswords {
         }
         boolean matches = hashing.matches(password, hash);
         if (matches) {
-            remember(password, hash); } return matches; }
+            remember(password, hash);
+        }
+        return matches;
+    }
 
-/** Returns a hashing that also remembers each new password, whose first login then takes no second hash. */
-PasswordHashing remembering(PasswordHashing slow) {
-return new PasswordHashing() {
-@Override
-public String hash(String password) {
-String hash = slow.hash(password);
-remember(password, hash);
-return hash;
-}
+    /** Returns a hashing that also remembers each new password, whose first login then takes no second hash. */
+    PasswordHashing remembering(PasswordHashing slow) {
+        return new PasswordHashing() {
+            @Override
+            public String hash(String password) {
+                String hash = slow.hash(password);
+                remember(password, hash);
+                return hash;
+            }
 
-@Override
-public boolean matches(String password, String hash) {
-return VerifiedPasswords.this.matches(password, hash, slow);
-}
-};
-}
+            @Override
+            public boolean matches(String password, String hash) {
+                return VerifiedPasswords.this.matches(password, hash, slow);
+            }
+        };
+    }
 
-private void remember(String password, String hash) {
-digests.put(id(hash), digest(password, hash));
-if (digests.size() > COUNT_MAX) { digests.keySet().retainAll(currentIds()); }
-}
+    private void remember(String password, String hash) {
+        digests.put(id(hash), digest(password, hash));
+        if (digests.size() > COUNT_MAX) {
+            digests.keySet().retainAll(currentIds());
+        }
+    }
 
-private static byte[] digest(String password, String hash) {
-return Secrets.sha256(hash + " " + password); // the hash contains the salt
-}
+    private static byte[] digest(String password, String hash) {
+        return Secrets.sha256(hash + " " + password); // the hash contains the salt
+    }
 
     /** Returns a number that is equal on nodes that know the same passwords, and reveals none. */
     public long summary() {

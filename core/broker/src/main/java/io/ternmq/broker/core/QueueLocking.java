@@ -1,13 +1,13 @@
 package io.ternmq.broker.core;
 
 import io.ternmq.broker.member.Membership;
-import io.ternmq.protocol.access.Principal;
 import io.ternmq.broker.member.QueueLocks;
 import io.ternmq.broker.member.QueueLocks.GroupQueue;
 import io.ternmq.broker.member.QueueLocks.Locked;
 import io.ternmq.broker.member.QueueLocks.LockedQueue;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.state.StateKey;
@@ -36,12 +36,12 @@ public final class QueueLocking {
     private static final StateType<String> OWNERS = StateType.of(StateKind.QUEUE_LOCK, String.class);
 
     private final Membership membership;
-private final QueueLocks locks;
+    private final QueueLocks locks;
 
-QueueLocking(Membership membership) {
-this.membership = membership;
-this.locks = membership.locks();
-}
+    QueueLocking(Membership membership) {
+        this.membership = membership;
+        this.locks = membership.locks();
+    }
 
     /**
      * Returns a command that locks free queues and renews those the client already holds.
@@ -55,24 +55,31 @@ this.locks = membership.locks();
     /** Authorizes the client and submits the lock command. */
     public void lock(
             Client client, String group, String clientId, List<LockedQueue> queues, Callback<Locked> callback) {
-        client.submit(lock(group, clientId, permitted(client, group, queues), new LoopCallback<>(client, callback)), callback);
+        client.submit(
+                lock(group, clientId, permitted(client, group, queues), new LoopCallback<>(client, callback)),
+                callback);
     }
 
     /** Releases those of the queues that the client holds. The result is their count. */
     public void unlock(
             Client client, String group, String clientId, List<LockedQueue> queues, Callback<Integer> callback) {
-        client.submit(unlock(group, clientId, permitted(client, group, queues), new LoopCallback<>(client, callback)), callback); }
+        client.submit(
+                unlock(group, clientId, permitted(client, group, queues), new LoopCallback<>(client, callback)),
+                callback);
+    }
 
-/** One request covers all topics of a consumer, which keeps the others when it loses the right on one. */
-private List<LockedQueue> permitted(Client client, String group, List<LockedQueue> queues) {
-Principal user = client.principal();
-membership.requireJoin(user, group);
-List<LockedQueue> permitted = queues.stream().filter(queue -> user.mayReceiveWithoutGroup(queue.topic())).toList();
-if (permitted.isEmpty() && !queues.isEmpty()) {
-user.requireReceive(queues.get(0).topic(), group);
-}
-return permitted;
-}
+    /** One request covers all topics of a consumer, which keeps the others when it loses the right on one. */
+    private List<LockedQueue> permitted(Client client, String group, List<LockedQueue> queues) {
+        Principal user = client.principal();
+        membership.requireJoin(user, group);
+        List<LockedQueue> permitted = queues.stream()
+                .filter(queue -> user.mayReceiveWithoutGroup(queue.topic()))
+                .toList();
+        if (permitted.isEmpty() && !queues.isEmpty()) {
+            user.requireReceive(queues.get(0).topic(), group);
+        }
+        return permitted;
+    }
 
     /** Returns a command that releases those of the queues that the client holds. The result is their count. */
     public Command unlock(String group, String clientId, List<LockedQueue> queues, Outcome<Integer> outcome) {

@@ -1,10 +1,10 @@
 package io.ternmq.broker.member;
 
-import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.member.ConsumerKind;
 import io.ternmq.protocol.member.Member;
 import io.ternmq.protocol.member.TopicSubscription;
+import io.ternmq.protocol.naming.Names;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -70,11 +70,13 @@ final class ConsumerGroup {
     }
 
     /** Returns the subscribed topics, except those of retries and dead letters. */
-List<String> ordinaryTopics() {
-return subscriptions.keySet().stream().filter(topic -> !Names.isGroupTopic(topic)).toList();
-}
+    List<String> ordinaryTopics() {
+        return subscriptions.keySet().stream()
+                .filter(topic -> !Names.isGroupTopic(topic))
+                .toList();
+    }
 
-/** Replaces existing subscriptions with newer versions. */
+    /** Replaces existing subscriptions with newer versions. */
     void renew(Collection<TopicSubscription> requested) {
         for (TopicSubscription subscription : requested) {
             subscriptions.computeIfPresent(

@@ -1,10 +1,10 @@
 package io.ternmq.broker.member;
 
-import java.util.function.Predicate;
 import io.ternmq.protocol.member.ConsumerKind;
 import io.ternmq.protocol.member.TopicSubscription;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The part of a heartbeat that concerns one consumer group.
@@ -25,8 +25,9 @@ public record ConsumerJoin(
         subscriptions = List.copyOf(subscriptions);
     }
 
-ConsumerJoin only(Predicate<String> topics) {
-List<TopicSubscription> kept = subscriptions.stream().filter(each -> topics.test(each.topic())).toList();
-return new ConsumerJoin(group, kind, kept, abridged, fingerprint, notifyMembers);
-}
+    ConsumerJoin only(Predicate<String> topics) {
+        List<TopicSubscription> kept =
+                subscriptions.stream().filter(each -> topics.test(each.topic())).toList();
+        return new ConsumerJoin(group, kind, kept, abridged, fingerprint, notifyMembers);
+    }
 }

@@ -1,7 +1,5 @@
 package io.ternmq.broker.member;
 
-import io.ternmq.protocol.request.ErrorCode;
-import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
@@ -9,6 +7,8 @@ import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.member.ConsumerKind;
 import io.ternmq.protocol.member.Member;
 import io.ternmq.protocol.member.TopicSubscription;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -145,36 +145,40 @@ public final class Membership {
     }
 
     /**
- * Throws unless the user may be a member of the group. Members divide the group's queues and set its subscriptions,
- * so a {@linkplain Principal#isGuestOf guest} must share a topic with those that are present.
- */
-public void requireJoin(Principal user, String group) {
-user.requireReceive(group);
-if (!user.isGuestOf(group)) {
-return;
-}
-List<String> topics;
-synchronized (lock) {
-ConsumerGroup present = consumers.get(group);
-topics = present == null ? List.of() : present.ordinaryTopics();
-}
-if (!topics.isEmpty() && topics.stream().noneMatch(user::mayReceiveWithoutGroup)) {
-throw new RejectedException(ErrorCode.NOT_PERMITTED, "the user '" + user.name() + "' may not consume as a member of the group '" + group
-+ "', whose members consume other topics (expected: the right to receive from one of them, or a grant that names the group)");
-}
-}
+     * Throws unless the user may be a member of the group. Members divide the group's queues and set its subscriptions,
+     * so a {@linkplain Principal#isGuestOf guest} must share a topic with those that are present.
+     */
+    public void requireJoin(Principal user, String group) {
+        user.requireReceive(group);
+        if (!user.isGuestOf(group)) {
+            return;
+        }
+        List<String> topics;
+        synchronized (lock) {
+            ConsumerGroup present = consumers.get(group);
+            topics = present == null ? List.of() : present.ordinaryTopics();
+        }
+        if (!topics.isEmpty() && topics.stream().noneMatch(user::mayReceiveWithoutGroup)) {
+            throw new RejectedException(
+                    ErrorCode.NOT_PERMITTED,
+                    "the user '" + user.name() + "' may not consume as a member of the group '" + group
+                            + "', whose members consume other topics (expected: the right to receive from one of them, or a grant that names the group)");
+        }
+    }
 
-/** Adds a consumer to a group or records its heartbeat. A guest's subscriptions need the right on their topics. */
-public JoinResult joinConsumers(Member member, ConsumerJoin requested) {
-Principal user = member.principal();
-requireJoin(user, requested.group());
-ConsumerJoin join = user.isGuestOf(requested.group()) ? requested.only(user::mayReceiveWithoutGroup) : requested;
+    /** Adds a consumer to a group or records its heartbeat. A guest's subscriptions need the right on their topics. */
+    public JoinResult joinConsumers(Member member, ConsumerJoin requested) {
+        Principal user = member.principal();
+        requireJoin(user, requested.group());
+        ConsumerJoin join =
+                user.isGuestOf(requested.group()) ? requested.only(user::mayReceiveWithoutGroup) : requested;
         List<Connection> toNotify = List.of();
         JoinResult result;
         synchronized (lock) {
             ConsumerGroup group = consumers.computeIfAbsent(join.group(), name -> new ConsumerGroup(name, join.kind()));
             group.updateKind(member.connection(), join.kind(), join.notifyMembers());
-            boolean wantsSubscriptions = group.needsFullSubscriptions(join) || join.subscriptions().size() < requested.subscriptions().size();
+            boolean wantsSubscriptions = group.needsFullSubscriptions(join)
+                    || join.subscriptions().size() < requested.subscriptions().size();
             group.rememberFingerprint(join.fingerprint());
             boolean changed = replace(group.members(), member, join.group()) == null;
             ConnectionGroups own = joined(member.connection());

@@ -41,21 +41,25 @@ public final class ConsumeService {
     /** The interval at which a request paused by back-pressure checks for free memory. */
     static final long MEMORY_RETRY_MS = 50;
 
-    private static final int DELAYED_REQUEST_BYTES = 1_024; private static final Callback<Object> IGNORED = Callback.of(result -> {}, rejection -> {});
+    private static final int DELAYED_REQUEST_BYTES = 1_024;
+    private static final Callback<Object> IGNORED = Callback.of(result -> {}, rejection -> {});
 
     private final Broker broker;
     private final ConsumerRules rules;
     private final RecentReads recent;
     private final MarkerOutcomes markerOutcomes;
     private final SettlementService settlements;
-    private final Offsets offsets; private final ProgressGuard guard;
+    private final Offsets offsets;
+    private final ProgressGuard guard;
 
     public ConsumeService(Broker broker, ConsumerRules rules) {
         this.broker = broker;
         this.rules = rules;
         this.markerOutcomes = new MarkerOutcomes(broker.shard().reader());
         this.recent = new RecentReads(broker.shard().queues(), broker.pageCache());
-        this.guard = new ProgressGuard(broker); this.settlements = new SettlementService(broker.shard().leases(), guard); this.offsets = new Offsets(broker, guard);
+        this.guard = new ProgressGuard(broker);
+        this.settlements = new SettlementService(broker.shard().leases(), guard);
+        this.offsets = new Offsets(broker, guard);
     }
 
     /**
@@ -97,7 +101,9 @@ public final class ConsumeService {
             CommittedOffset offset =
                     new CommittedOffset(request.group(), request.topic(), request.queueId(), request.committed());
             // If the shard is too busy, the commit is dropped; the client soon sends another.
-            guard.beforeCommit(client, offset, IGNORED, () -> { boolean unused = client.submit(broker.queueOwnership().commit(offset, claim, Outcome.ignored())); });
+            guard.beforeCommit(client, offset, IGNORED, () -> {
+                boolean unused = client.submit(broker.queueOwnership().commit(offset, claim, Outcome.ignored()));
+            });
         }
     }
 

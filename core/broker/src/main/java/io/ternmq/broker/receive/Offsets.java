@@ -1,7 +1,5 @@
 package io.ternmq.broker.receive;
 
-import java.util.stream.IntStream;
-import java.util.List;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.StoreTimes;
 import io.ternmq.broker.request.Client;
@@ -23,7 +21,9 @@ import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.state.Progress;
+import java.util.List;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /** Commits and queries consumer offsets. Thread-safe. */
 public final class Offsets {
@@ -31,10 +31,13 @@ public final class Offsets {
     public static final long NONE = Progress.NONE;
 
     private final Broker broker;
-    private final Shard shard; private final ProgressGuard guard;
+    private final Shard shard;
+    private final ProgressGuard guard;
     private final TimestampSearches searches;
 
-    Offsets(Broker broker, ProgressGuard guard) { this.broker = broker; this.guard = guard;
+    Offsets(Broker broker, ProgressGuard guard) {
+        this.broker = broker;
+        this.guard = guard;
         this.shard = broker.shard();
         this.searches = new TimestampSearches(shard, broker.readers());
     }
@@ -43,10 +46,11 @@ public final class Offsets {
     public void commit(Client client, CommittedOffset offset, Callback<CommittedOffset> callback) {
         client.principal().requireReceive(offset.topic(), offset.group());
         guard.beforeCommit(client, offset, callback, () -> store(client, offset, callback));
-}
+    }
 
-private void store(Client client, CommittedOffset offset, Callback<CommittedOffset> callback) {
-Connection member = client.member(); Outcome<CommittedOffset> outcome = new LoopCallback<>(client, callback);
+    private void store(Client client, CommittedOffset offset, Callback<CommittedOffset> callback) {
+        Connection member = client.member();
+        Outcome<CommittedOffset> outcome = new LoopCallback<>(client, callback);
         client.submit(
                 member == null
                         ? StateCommands.commitOffset(offset, outcome)
@@ -62,8 +66,15 @@ Connection member = client.member(); Outcome<CommittedOffset> outcome = new Loop
             throw RejectedException.unknownTopic(topicName);
         }
         List<CommittedOffset> ends = IntStream.range(0, topic.queueCount())
-.mapToObj(id -> new CommittedOffset(group, topicName, id, shard.queues().maxOffset(topic.queueNo(id)))).toList();
-guard.beforeCommit(client, ends, callback, () -> client.submit(StateCommands.startAtEnd(group, topic, new LoopCallback<>(client, callback)), callback));
+                .mapToObj(id ->
+                        new CommittedOffset(group, topicName, id, shard.queues().maxOffset(topic.queueNo(id))))
+                .toList();
+        guard.beforeCommit(
+                client,
+                ends,
+                callback,
+                () -> client.submit(
+                        StateCommands.startAtEnd(group, topic, new LoopCallback<>(client, callback)), callback));
     }
 
     /** Records that a group consumes a topic that is missing. The result is whether the group has ever done so. */

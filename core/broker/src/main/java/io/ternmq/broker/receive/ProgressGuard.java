@@ -1,6 +1,5 @@
 package io.ternmq.broker.receive;
 
-import java.util.List;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
@@ -15,11 +14,12 @@ import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.shard.command.DeletedTopics;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.DeletedTopics;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.CommittedOffset;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.LongPredicate;
 
 /**
@@ -59,18 +59,18 @@ public final class ProgressGuard {
     }
 
     /** Like the other {@code beforeCommit}, for all offsets or none. */
-public void beforeCommit(Client client, List<CommittedOffset> offsets, Callback<?> callback, Runnable next) {
-Runnable checks = next;
-for (CommittedOffset offset : offsets) {
-if (applies(client.principal(), offset.group(), offset.topic())) {
-Runnable rest = checks;
-checks = () -> beforeCommit(client, offset, callback, rest);
-}
-}
-checks.run();
-}
+    public void beforeCommit(Client client, List<CommittedOffset> offsets, Callback<?> callback, Runnable next) {
+        Runnable checks = next;
+        for (CommittedOffset offset : offsets) {
+            if (applies(client.principal(), offset.group(), offset.topic())) {
+                Runnable rest = checks;
+                checks = () -> beforeCommit(client, offset, callback, rest);
+            }
+        }
+        checks.run();
+    }
 
-/** Runs {@code next} if the client may receive each of the leased messages. */
+    /** Runs {@code next} if the client may receive each of the leased messages. */
     void beforeSettling(Client client, LeaseHandle lease, Callback<?> callback, Runnable next) {
         long[] offsets = lease.offsets().clone();
         Arrays.sort(offsets);

@@ -1,11 +1,11 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.protocol.receive.ChangedLease;
 import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.receive.LeaseStatus;
+import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
@@ -19,11 +19,14 @@ import org.jspecify.annotations.Nullable;
 /** Acknowledges, extends, retries, releases and dead-letters leased messages. Thread-safe. */
 public final class SettlementService {
     /** A consumer that has lost the right on a topic can still release its messages, with at most this delay. */
-private static final long HARMLESS_DELAY_MS = 1_000;
+    private static final long HARMLESS_DELAY_MS = 1_000;
 
-private final Leases leases; private final ProgressGuard guard;
+    private final Leases leases;
+    private final ProgressGuard guard;
 
- SettlementService(Leases leases, ProgressGuard guard) { this.leases = leases; this.guard = guard;
+    SettlementService(Leases leases, ProgressGuard guard) {
+        this.leases = leases;
+        this.guard = guard;
     }
 
     /**
@@ -32,16 +35,20 @@ private final Leases leases; private final ProgressGuard guard;
      * @param callback gets {@link LeaseStatus#DONE} on success; an already acknowledged message cannot be changed
      */
     public void settle(Client client, LeaseHandle lease, Settlement settlement, Callback<ChangedLease> callback) {
-QueueRef queue = lease.queue();
-if (settlement instanceof Settlement.Released released && released.delayMs() <= HARMLESS_DELAY_MS) {
-client.principal().requireReceive(queue.group());
-} else {
-client.principal().requireReceive(queue.topic(), queue.group());
-if (ProgressGuard.applies(client.principal(), queue.group(), queue.topic())) {
-guard.beforeSettling(client, lease, callback, () -> client.submit(command(lease, settlement, client, callback), callback));
-return;
-}
-}
+        QueueRef queue = lease.queue();
+        if (settlement instanceof Settlement.Released released && released.delayMs() <= HARMLESS_DELAY_MS) {
+            client.principal().requireReceive(queue.group());
+        } else {
+            client.principal().requireReceive(queue.topic(), queue.group());
+            if (ProgressGuard.applies(client.principal(), queue.group(), queue.topic())) {
+                guard.beforeSettling(
+                        client,
+                        lease,
+                        callback,
+                        () -> client.submit(command(lease, settlement, client, callback), callback));
+                return;
+            }
+        }
         client.submit(command(lease, settlement, client, callback), callback);
     }
 

@@ -1,6 +1,5 @@
 package io.ternmq.broker.send;
 
-import java.util.function.BiConsumer;
 import io.ternmq.broker.core.Arrivals;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.PeerShard;
@@ -50,6 +49,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -63,7 +63,8 @@ public final class ProduceService {
     /** The expected record overhead: fixed fields, topic, and a few properties that the broker adds. */
     private static final int RECORD_BYTES_EXPECTED = MessageRecordLayout.RECORD_BYTES_MIN + 64;
 
-    private final Shard shard; private final BiConsumer<Principal, String> requireJoin;
+    private final Shard shard;
+    private final BiConsumer<Principal, String> requireJoin;
     private final ProduceOptions options;
     private final Predicate<String> consumesInOrder;
     private final Predicate<String> isOutsidePartitionMap;
@@ -89,7 +90,8 @@ public final class ProduceService {
                 broker::isOutsidePartitionMap,
                 duplicates,
                 broker::arrivals,
-                broker::recentPeerShards, broker.membership()::requireJoin);
+                broker::recentPeerShards,
+                broker.membership()::requireJoin);
     }
 
     /** @param consumesInOrder tests whether a group is currently consuming in order */
@@ -102,7 +104,9 @@ public final class ProduceService {
                 listener,
                 topic -> false,
                 DuplicateLookup.NONE,
-                Arrivals::never, List::of, Principal::requireReceive);
+                Arrivals::never,
+                List::of,
+                Principal::requireReceive);
     }
 
     private ProduceService(
@@ -113,7 +117,9 @@ public final class ProduceService {
             Predicate<String> isOutsidePartitionMap,
             DuplicateLookup duplicates,
             Supplier<Arrivals> arrivals,
-            Supplier<List<PeerShard>> peers, BiConsumer<Principal, String> requireJoin) { this.requireJoin = requireJoin;
+            Supplier<List<PeerShard>> peers,
+            BiConsumer<Principal, String> requireJoin) {
+        this.requireJoin = requireJoin;
         this.arrivals = arrivals;
         this.routes = new RouteCheck(shard, peers);
         this.duplicates = duplicates;
@@ -291,9 +297,9 @@ public final class ProduceService {
     }
 
     private void authorizeSendBack(Principal sender, String retryTopic, RecordWriter writer) {
-if (!sender.maySend(retryTopic)) {
-requireJoin.accept(sender, Names.groupOf(retryTopic));
-}
+        if (!sender.maySend(retryTopic)) {
+            requireJoin.accept(sender, Names.groupOf(retryTopic));
+        }
         if (sender.maySendBack(retryTopic, writer.propertiesMap()::get)) {
             return;
         }

@@ -35,15 +35,16 @@ class VerifiedPasswordsTest implements PasswordHashing {
     }
 
     @Test
-void aPasswordThatWasJustSetTakesNoSecondHash() {
-String hash = leader.remembering(this).hash("right");
+    void aPasswordThatWasJustSetTakesNoSecondHash() {
+        String hash = leader.remembering(this).hash("right");
 
-assertThat(leader.matches("right", hash, this)).isTrue();
-assertThat(hashCount).isZero();
-assertThat(leader.matches("wrong", hash, this)).isFalse();
-}
+        assertThat(leader.matches("right", hash, this)).isTrue();
+        assertThat(hashCount).isZero();
+        assertThat(leader.matches("wrong", hash, this)).isFalse();
+    }
 
-@Test void aLateExportBringsBackNoOldPassword() throws Exception {
+    @Test
+    void aLateExportBringsBackNoOldPassword() throws Exception {
         assertThat(leader.matches("old", store("old"), this)).isTrue();
         String changed = store("new");
 

@@ -193,17 +193,20 @@ public final class GroupMembers {
     }
 
     /** Throws unless the caller may send a reply to the member. */
-public void requireReply(Caller replier, Member requester) {
-if (!broker.authorizer().mayDeliverReply(replier.principal(), requester.principal())) {
-throw new RejectedException(ErrorCode.NOT_PERMITTED, "the user '" + replier.principal().name() + "' may not reply to the producer '" + requester.clientId()
-+ "' (expected: the right to receive from a topic to which that producer may send)");
-}
-}
+    public void requireReply(Caller replier, Member requester) {
+        if (!broker.authorizer().mayDeliverReply(replier.principal(), requester.principal())) {
+            throw new RejectedException(
+                    ErrorCode.NOT_PERMITTED,
+                    "the user '" + replier.principal().name() + "' may not reply to the producer '"
+                            + requester.clientId()
+                            + "' (expected: the right to receive from a topic to which that producer may send)");
+        }
+    }
 
-/** See {@link Membership#requireJoin}. */
-public void requireJoin(Caller caller, String group) {
-membership.requireJoin(caller.principal(), group);
-}
+    /** See {@link Membership#requireJoin}. */
+    public void requireJoin(Caller caller, String group) {
+        membership.requireJoin(caller.principal(), group);
+    }
 
     /** Returns whether the member's login is still valid. */
     public boolean isAuthenticated(Member member) {

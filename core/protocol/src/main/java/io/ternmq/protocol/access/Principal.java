@@ -216,7 +216,7 @@ public final class Principal {
     }
 
     /** Returns whether the role or any grant allows sending. */
-public boolean maySendAnywhere() {
+    public boolean maySendAnywhere() {
         if (mayUseAll) {
             return true;
         }
@@ -303,36 +303,40 @@ public boolean maySendAnywhere() {
             return mayUse(Right.RECEIVE, origin);
         }
         return mayReceiveEveryTopic() || isNamedMemberOf(Names.groupOf(origin)); // the original topic is unknown
-}
+    }
 
-/**
- * Returns whether nothing but a grant on the group {@code *} admits the caller to the group, which may therefore be
- * another team's. A guest must not affect the group's messages of topics that it may not receive.
- */
-public boolean isGuestOf(String group) {
-return !mayRead() && !group.equals(Names.TOOLS_GROUP) && !mayReceiveEveryTopic() && !isNamedMemberOf(group);
-}
+    /**
+     * Returns whether nothing but a grant on the group {@code *} admits the caller to the group, which may therefore be
+     * another team's. A guest must not affect the group's messages of topics that it may not receive.
+     */
+    public boolean isGuestOf(String group) {
+        return !mayRead() && !group.equals(Names.TOOLS_GROUP) && !mayReceiveEveryTopic() && !isNamedMemberOf(group);
+    }
 
-private boolean isNamedMemberOf(String group) {
-return grantsOn(Grant.Kind.GROUP, group)
-.anyMatch(grant -> grant.rights().contains(Right.RECEIVE) && !grant.pattern().equals(EVERY_NAME));
-}
+    private boolean isNamedMemberOf(String group) {
+        return grantsOn(Grant.Kind.GROUP, group)
+                .anyMatch(grant -> grant.rights().contains(Right.RECEIVE)
+                        && !grant.pattern().equals(EVERY_NAME));
+    }
 
-/**
- * Returns whether the caller may receive from a topic to which the requester may send. A reply does not name its
- * request's topic, so no more can be checked.
- */
-public boolean mayReplyTo(Principal requester) {
-if (mayUseAll) {
-return requester.maySendAnywhere();
-}
-return topicGrants(Right.RECEIVE)
-.anyMatch(own -> requester.mayUseAll || requester.topicGrants(Right.SEND).anyMatch(own::overlaps));
-}
+    /**
+     * Returns whether the caller may receive from a topic to which the requester may send. A reply does not name its
+     * request's topic, so no more can be checked.
+     */
+    public boolean mayReplyTo(Principal requester) {
+        if (mayUseAll) {
+            return requester.maySendAnywhere();
+        }
+        return topicGrants(Right.RECEIVE)
+                .anyMatch(own ->
+                        requester.mayUseAll || requester.topicGrants(Right.SEND).anyMatch(own::overlaps));
+    }
 
-private Stream<Grant> topicGrants(Right right) {
-return grants.stream().filter(grant -> grant.kind() == Grant.Kind.TOPIC && grant.rights().contains(right));
-}
+    private Stream<Grant> topicGrants(Right right) {
+        return grants.stream()
+                .filter(grant ->
+                        grant.kind() == Grant.Kind.TOPIC && grant.rights().contains(right));
+    }
 
     private boolean mayReceiveEveryTopic() {
         return has(Right.RECEIVE, topicRights(EVERY_NAME));

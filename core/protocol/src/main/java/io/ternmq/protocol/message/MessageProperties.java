@@ -1,12 +1,12 @@
 package io.ternmq.protocol.message;
 
-import org.agrona.concurrent.UnsafeBuffer;
-import java.util.Arrays;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,21 +48,21 @@ public final class MessageProperties {
     }
 
     /** Removes the properties with these ASCII names. The others keep their bytes, even if those are not UTF-8. */
-public static byte[] without(byte[] encoded, String... names) {
-var kept = new ByteArrayOutputStream(encoded.length);
-PropertyScanner scanner = new PropertyScanner().wrap(new UnsafeBuffer(encoded), 0, encoded.length);
-while (scanner.next()) {
-if (Arrays.stream(names).noneMatch(scanner::nameIs)) {
-int start = scanner.valueIndex() - 1 - scanner.nameLength();
-int end = Math.min(scanner.valueIndex() + scanner.valueLength() + 1, encoded.length);
-kept.write(encoded, start, end - start);
-}
-}
-return kept.toByteArray();
-}
+    public static byte[] without(byte[] encoded, String... names) {
+        var kept = new ByteArrayOutputStream(encoded.length);
+        PropertyScanner scanner = new PropertyScanner().wrap(new UnsafeBuffer(encoded), 0, encoded.length);
+        while (scanner.next()) {
+            if (Arrays.stream(names).noneMatch(scanner::nameIs)) {
+                int start = scanner.valueIndex() - 1 - scanner.nameLength();
+                int end = Math.min(scanner.valueIndex() + scanner.valueLength() + 1, encoded.length);
+                kept.write(encoded, start, end - start);
+            }
+        }
+        return kept.toByteArray();
+    }
 
-/**
- * Encodes properties in iteration order. Any result of {@link #parse} can be encoded.
+    /**
+     * Encodes properties in iteration order. Any result of {@link #parse} can be encoded.
      *
      * @throws MalformedMessageException if a name or value is empty or contains 0x02, or a name contains 0x01
      */

@@ -46,11 +46,11 @@ public final class MessageCopier {
     }
 
     /** Like {@link #copy}, with the new properties in their stored form. */
-public EncodedMessage copy(MessageRecord source, Changes changes, byte[] properties) {
-return copy(source, changes, source.sysFlag(), 0, properties);
-}
+    public EncodedMessage copy(MessageRecord source, Changes changes, byte[] properties) {
+        return copy(source, changes, source.sysFlag(), 0, properties);
+    }
 
-/** Returns the committed, consumer-visible copy of the half message stored at the given position. */
+    /** Returns the committed, consumer-visible copy of the half message stored at the given position. */
     public EncodedMessage commit(MessageRecord half, Changes changes, long halfPosition) {
         int sysFlag = (half.sysFlag() & ~SysFlag.TRANSACTION_MASK) | SysFlag.TRANSACTION_COMMIT;
         return copy(half, changes, sysFlag, halfPosition, propertiesOrOriginal(half, changes));

@@ -1,6 +1,5 @@
 package io.ternmq.shard.retry;
 
-import java.nio.ByteBuffer;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
@@ -18,6 +17,7 @@ import io.ternmq.shard.delay.DelayRule;
 import io.ternmq.shard.timer.PlaceTimer;
 import io.ternmq.shard.timer.TimerKey;
 import io.ternmq.shard.timer.TimerRule;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -82,7 +82,7 @@ public final class SendBackCopier {
             TopicConfig destination =
                     to.isDeadLetter() ? TopicTemplate.deadLetterTopic(group.name()) : TopicTemplate.retryTopic(group);
             EncodedMessage message = copyWithOriginOnly(record, destination.name(), to.reconsumeTimes());
-return new Copy(destination, destination.name(), 0, message, AppendRule.NONE);
+            return new Copy(destination, destination.name(), 0, message, AppendRule.NONE);
         }
     }
 
@@ -157,28 +157,35 @@ return new Copy(destination, destination.name(), 0, message, AppendRule.NONE);
         setOriginalTopic(record, properties);
         setDeadLetterOrigin(properties);
         String topic = Names.deadLetterTopic(group.name());
-        return fits(record, properties) ? copier.copy(record, new MessageCopier.Changes(topic, 0, reconsumeTimes, properties)) : copyWithOriginOnly(record, topic, reconsumeTimes); }
+        return fits(record, properties)
+                ? copier.copy(record, new MessageCopier.Changes(topic, 0, reconsumeTimes, properties))
+                : copyWithOriginOnly(record, topic, reconsumeTimes);
+    }
 
-/**
- * Copies a message whose properties leave no room for those of a retry. The copy names its original topic if that
- * fits, and otherwise none: a producer's value would decide who may read the copy, and where it is redriven to.
- */
-private EncodedMessage copyWithOriginOnly(MessageRecord record, String topic, int reconsumeTimes) {
-byte[] kept = new byte[record.propertiesLength()];
-record.buffer().getBytes(record.propertiesIndex(), kept);
-if (!Names.isGroupTopic(record.topic())) {
-kept = MessageProperties.without(kept, PropertyNames.RETRY_TOPIC, PropertyNames.DEAD_LETTER_ORIGIN_TOPIC);
-byte[] origin = MessageProperties.format(Map.of(PropertyNames.RETRY_TOPIC, record.topic()));
-if (origin.length + kept.length <= record.propertiesBytesMax()) {
-kept = ByteBuffer.allocate(origin.length + kept.length).put(origin).put(kept).array();
-}
-}
-return copier.copy(record, new MessageCopier.Changes(topic, 0, reconsumeTimes, MessageCopier.properties(record)), kept);
-}
+    /**
+     * Copies a message whose properties leave no room for those of a retry. The copy names its original topic if that
+     * fits, and otherwise none: a producer's value would decide who may read the copy, and where it is redriven to.
+     */
+    private EncodedMessage copyWithOriginOnly(MessageRecord record, String topic, int reconsumeTimes) {
+        byte[] kept = new byte[record.propertiesLength()];
+        record.buffer().getBytes(record.propertiesIndex(), kept);
+        if (!Names.isGroupTopic(record.topic())) {
+            kept = MessageProperties.without(kept, PropertyNames.RETRY_TOPIC, PropertyNames.DEAD_LETTER_ORIGIN_TOPIC);
+            byte[] origin = MessageProperties.format(Map.of(PropertyNames.RETRY_TOPIC, record.topic()));
+            if (origin.length + kept.length <= record.propertiesBytesMax()) {
+                kept = ByteBuffer.allocate(origin.length + kept.length)
+                        .put(origin)
+                        .put(kept)
+                        .array();
+            }
+        }
+        return copier.copy(
+                record, new MessageCopier.Changes(topic, 0, reconsumeTimes, MessageCopier.properties(record)), kept);
+    }
 
-private static boolean fits(MessageRecord record, Map<String, String> properties) {
-return MessageProperties.format(properties).length <= record.propertiesBytesMax();
-}
+    private static boolean fits(MessageRecord record, Map<String, String> properties) {
+        return MessageProperties.format(properties).length <= record.propertiesBytesMax();
+    }
 
     private static void setOriginalTopic(MessageRecord record, Map<String, String> properties) {
         if (!Names.isRetryTopic(record.topic())) {

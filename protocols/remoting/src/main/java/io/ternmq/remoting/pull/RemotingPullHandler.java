@@ -30,8 +30,8 @@ public final class RemotingPullHandler implements RemotingHandler {
     public void handle(Exchange exchange, RemotingFrame request) {
         PullRequest pull = PullRequest.read(request, names);
         // Before the lookup, which would otherwise report a forbidden topic as not subscribed.
-exchange.connection().principal().requireReceive(pull.topic(), pull.consumerGroup());
-boolean isOwnClient = "true".equals(request.get(RecordBatchLayout.FIELD));
+        exchange.connection().principal().requireReceive(pull.topic(), pull.consumerGroup());
+        boolean isOwnClient = "true".equals(request.get(RecordBatchLayout.FIELD));
         int epoch = isOwnClient ? request.getInt(EpochHistory.FIELD, EpochHistory.NO_EPOCH) : EpochHistory.NO_EPOCH;
         int codecs = isOwnClient ? request.getInt(BatchCompression.FIELD, 0) : 0;
         String zone = request.get(PullRedirect.ZONE);

@@ -48,7 +48,7 @@ public final class ReplyHandler implements RemotingHandler {
             exchange.respond(ResponseCode.SYSTEM_ERROR, "the requesting producer '" + clientId + "' is not online");
             return;
         }
-context.members().requireReply(exchange.connection(), member);
+        context.members().requireReply(exchange.connection(), member);
         long nowMs = context.clock().time();
         properties.put(PropertyNames.PUSH_REPLY_TIME, Long.toString(nowMs));
         ClientCall call = new ClientCall(

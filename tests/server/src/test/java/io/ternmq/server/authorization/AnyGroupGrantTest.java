@@ -74,7 +74,8 @@ class AnyGroupGrantTest {
                 .contains('"' + other.topic + '"')
                 .doesNotContain('"' + own.topic + '"');
         assertThat(owner.lock(RequestCode.LOCK_BATCH_MQ, own.group, own.topic)).contains(own.topic);
-        assertThat(guest.lock(RequestCode.UNLOCK_BATCH_MQ, own.group, own.topic)).isEqualTo(Transport.REJECTED);
+        assertThat(guest.lock(RequestCode.UNLOCK_BATCH_MQ, own.group, own.topic))
+                .isEqualTo(Transport.REJECTED);
     }
 
     @Test
@@ -93,7 +94,8 @@ class AnyGroupGrantTest {
 
     @Test
     void aFilterOnAForbiddenTopicDoesNotBecomeTheGroups() {
-        assertThat(guest.subscribe("guest", own.group, own.topic, "nothing", Long.MAX_VALUE)).startsWith(OK);
+        assertThat(guest.subscribe("guest", own.group, own.topic, "nothing", Long.MAX_VALUE))
+                .startsWith(OK);
         assertThat(owner.subscribe("owner", own.group, own.topic, "paid", 1)).startsWith(OK);
 
         assertThat(owner.start(RemotingClient.call(RequestCode.QUERY_SUBSCRIPTION_BY_CONSUMER, own.topic, own.group)
@@ -158,11 +160,16 @@ class AnyGroupGrantTest {
     private KafkaConsumer<String, String> kafka(Scene team) {
         return new KafkaConsumer<>(
                 Map.of(
-                        "bootstrap.servers", "127.0.0.1:" + server.fixture.server().kafkaPort(),
-                        "group.id", own.group,
-                        "enable.auto.commit", false,
-                        "security.protocol", "SASL_PLAINTEXT",
-                        "sasl.mechanism", "PLAIN",
+                        "bootstrap.servers",
+                        "127.0.0.1:" + server.fixture.server().kafkaPort(),
+                        "group.id",
+                        own.group,
+                        "enable.auto.commit",
+                        false,
+                        "security.protocol",
+                        "SASL_PLAINTEXT",
+                        "sasl.mechanism",
+                        "PLAIN",
                         "sasl.jaas.config",
                         "org.apache.kafka.common.security.plain.PlainLoginModule required username='%s' password='%s';"
                                 .formatted(team.user.accessKey(), team.user.secretKey())),
@@ -172,7 +179,9 @@ class AnyGroupGrantTest {
 
     private static int post(Scene team, String path) {
         var request = server.request("POST", path, "")
-                .header("Authorization", "Bearer " + team.newToken().path("token").asText());
+                .header(
+                        "Authorization",
+                        "Bearer " + team.newToken().path("token").asText());
         return server.userHttp
                 .sendAsync(request.build(), HttpResponse.BodyHandlers.discarding())
                 .join()

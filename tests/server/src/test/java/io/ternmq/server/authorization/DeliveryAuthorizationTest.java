@@ -348,11 +348,20 @@ class DeliveryAuthorizationTest {
     }
 
     /** The longer fillings leave no room for the properties of a dead letter, or not even for its topic. */
-@ParameterizedTest
-@CsvSource({"RETRY_TOPIC, 1", "RETRY_TOPIC, 32700", "RETRY_TOPIC, 32733", "DLQ_ORIGIN_TOPIC, 32700", "DLQ_ORIGIN_TOPIC, 32728"})
-void aProducerCannotChooseTheOriginOfADeadLetter(String property, int fillingBytes) { try (Scene scene = new Scene(server, Right.GRANTED)) {
-Map<String, String> properties = Map.of(property, "clicks", "UNIQ_KEY", "1", "f", "x".repeat(fillingBytes - 1) + "y");
-assertThat(server.adminRemoting.send( RequestCode.SEND_MESSAGE_V2, scene.topic, 0, properties, PAYLOAD)).isEqualTo(ResponseCode.SUCCESS);
+    @ParameterizedTest
+    @CsvSource({
+        "RETRY_TOPIC, 1",
+        "RETRY_TOPIC, 32700",
+        "RETRY_TOPIC, 32733",
+        "DLQ_ORIGIN_TOPIC, 32700",
+        "DLQ_ORIGIN_TOPIC, 32728"
+    })
+    void aProducerCannotChooseTheOriginOfADeadLetter(String property, int fillingBytes) {
+        try (Scene scene = new Scene(server, Right.GRANTED)) {
+            Map<String, String> properties =
+                    Map.of(property, "clicks", "UNIQ_KEY", "1", "f", "x".repeat(fillingBytes - 1) + "y");
+            assertThat(server.adminRemoting.send(RequestCode.SEND_MESSAGE_V2, scene.topic, 0, properties, PAYLOAD))
+                    .isEqualTo(ResponseCode.SUCCESS);
             server.admin("PUT", "/groups/" + scene.group, "{'retriesMax': 0}");
             server.admin(
                     "POST", "/leases/" + scene.take(scene.topic).path("lease").asText() + "/give-back", "");
@@ -456,25 +465,31 @@ assertThat(server.adminRemoting.send( RequestCode.SEND_MESSAGE_V2, scene.topic, 
     }
 
     @Test
-void aReplyNeedsTheRightToReceiveFromATopicOfTheRequester() {
-try (Scene requesting = new Scene(server, Right.GRANTED);
-Scene replying = new Scene(server, Right.GRANTED)) {
-RemotingClient requester = producer(requesting);
-replying.grant("topic", replying.topic, "receive");
-replying.grant("topic", requesting.topic, "send");
-RemotingClient replier = replying.closeLater(new RemotingClient(server, replying.user));
-Supplier<Integer> reply = () -> replier.send(RequestCode.SEND_REPLY_MESSAGE_V2, "replies", 0, Map.of("REPLY_TO_CLIENT", requesting.topic), PAYLOAD);
+    void aReplyNeedsTheRightToReceiveFromATopicOfTheRequester() {
+        try (Scene requesting = new Scene(server, Right.GRANTED);
+                Scene replying = new Scene(server, Right.GRANTED)) {
+            RemotingClient requester = producer(requesting);
+            replying.grant("topic", replying.topic, "receive");
+            replying.grant("topic", requesting.topic, "send");
+            RemotingClient replier = replying.closeLater(new RemotingClient(server, replying.user));
+            Supplier<Integer> reply = () -> replier.send(
+                    RequestCode.SEND_REPLY_MESSAGE_V2,
+                    "replies",
+                    0,
+                    Map.of("REPLY_TO_CLIENT", requesting.topic),
+                    PAYLOAD);
 
-assertThat(reply.get()).isEqualTo(ResponseCode.NO_PERMISSION);
-assertThat(requester.pushed()).isEmpty();
+            assertThat(reply.get()).isEqualTo(ResponseCode.NO_PERMISSION);
+            assertThat(requester.pushed()).isEmpty();
 
-replying.grant("topic", "topic*", "receive");
-assertThat(reply.get()).isEqualTo(ResponseCode.SUCCESS);
-assertThat(requester.pushed()).contains(PAYLOAD);
-}
-}
+            replying.grant("topic", "topic*", "receive");
+            assertThat(reply.get()).isEqualTo(ResponseCode.SUCCESS);
+            assertThat(requester.pushed()).contains(PAYLOAD);
+        }
+    }
 
-@Test void anotherUserWithTheSameClientIdDoesNotGetTheReplies() {
+    @Test
+    void anotherUserWithTheSameClientIdDoesNotGetTheReplies() {
         try (Scene first = new Scene(server, Right.GRANTED);
                 Scene second = new Scene(server, Right.GRANTED)) {
             RemotingClient requester = producer(first);

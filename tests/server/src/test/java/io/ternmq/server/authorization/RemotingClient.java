@@ -1,7 +1,5 @@
 package io.ternmq.server.authorization;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,6 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.agrona.concurrent.SystemNanoClock;
 
 /** Signed remoting requests on one connection, without a client library's retries. */
@@ -86,21 +86,24 @@ final class RemotingClient implements AutoCloseable {
     }
 
     /** Returns the response to the heartbeat of a consumer with this filter on the topic. */
-String subscribe(String clientId, String group, String topic, String tag, long version) {
-String body = """
+    String subscribe(String clientId, String group, String topic, String tag, long version) {
+        String body = """
         {"clientID": "%s", "consumerDataSet": [{"groupName": "%s", "subscriptionDataSet":
             [{"topic": "%s", "subString": "%s", "subVersion": %d}]}]}""".formatted(clientId, group, topic, tag, version);
-return start(call(RequestCode.HEART_BEAT, "none", "none").body(body.getBytes(UTF_8))).join();
-}
+        return start(call(RequestCode.HEART_BEAT, "none", "none").body(body.getBytes(UTF_8)))
+                .join();
+    }
 
-/** @param code locks or unlocks the first queue of each topic */
-String lock(int code, String group, String... topics) {
-String queues = Stream.of(topics).map("{\"topic\": \"%s\", \"brokerName\": \"broker-a\", \"queueId\": 0}"::formatted).collect(Collectors.joining(","));
-String body = "{\"consumerGroup\": \"%s\", \"clientId\": \"one\", \"mqSet\": [%s]}".formatted(group, queues);
-return start(call(code, "none", group).body(body.getBytes(UTF_8))).join();
-}
+    /** @param code locks or unlocks the first queue of each topic */
+    String lock(int code, String group, String... topics) {
+        String queues = Stream.of(topics)
+                .map("{\"topic\": \"%s\", \"brokerName\": \"broker-a\", \"queueId\": 0}"::formatted)
+                .collect(Collectors.joining(","));
+        String body = "{\"consumerGroup\": \"%s\", \"clientId\": \"one\", \"mqSet\": [%s]}".formatted(group, queues);
+        return start(call(code, "none", group).body(body.getBytes(UTF_8))).join();
+    }
 
-private void join(String clientId, String role, String group) {
+    private void join(String clientId, String role, String group) {
         String body = "{\"clientID\": \"%s\", \"%s\": [{\"groupName\": \"%s\"}]}".formatted(clientId, role, group);
         call(RequestCode.HEART_BEAT, "none", "none")
                 .body(body.getBytes(UTF_8))

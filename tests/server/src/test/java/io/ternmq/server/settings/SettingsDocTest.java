@@ -1,10 +1,15 @@
 package io.ternmq.server.settings;
 
+import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +20,20 @@ class SettingsDocTest {
     private static final String HEAD = """
         # Settings
 
-        Made from `ServerSetting`, the one place where settings are declared; a test compares this page with it.
+        ```bash
+        tern server --config ternmq.properties --set log.retention-time=7d
+        ```
+
+        ## Start with these
+
+        | setting | default | change it to |
+        |---|---|---|
+        %s
+        All settings, by subject:
+
+        %s
+
+        ## Where values come from
 
         Each of these sources overrides the ones before it:
 
@@ -57,21 +75,75 @@ class SettingsDocTest {
         An administrator can change the settings marked *live*, also in the console. A change is audited and stored in the
         log, so it survives restarts and reaches every shard and node within about a second. Limits apply to open
         connections too; a lower `connection.count-max` closes none. Embedded queues and `--store` have no such changes.
-
-        ## All settings
-
         """;
+    /** Keys, each with the reason to change it. */
+    private static final List<Map.Entry<String, String>> FIRST = List.of(
+            entry("data.dir", "keep the data on a disk of its own"),
+            entry("server.host", "accept clients from other machines"),
+            entry("server.advertise", "tell clients the name under which they reach this server"),
+            entry("access", "require [logins](../operate/security.md) from the first start"),
+            entry("tls.certificate", "use your own [certificate](../operate/security.md#tls), with `tls.key`"),
+            entry("log.retention-time", "keep messages for a longer or shorter time"),
+            entry("log.retention-size", "limit the disk space of the messages"),
+            entry("topic.auto-create", "reject sends to topics that nobody has created"),
+            entry("backup.destination", "take [backups](../operate/backup.md) regularly"),
+            entry("cluster.nodes", "run a [cluster](../operate/cluster.md)"));
+
+    /** Headings, each with a pattern of its keys. A setting belongs to the first that matches. */
+    private static final List<Map.Entry<String, String>> SUBJECTS = List.of(
+            entry("Server", "(data|feature|logging|store)\\..*|server\\.shards|broker\\.name"),
+            entry("Addresses and ports", "(server|nameserver|broker|external)\\..*|grpc\\.(enabled|port)"),
+            entry("Logins and TLS", "access.*|(tls|grpc)\\..*"),
+            entry("Storage and retention", "(log|flush)\\..*"),
+            entry("Backups", "backup\\..*"),
+            entry("Topics, groups and transactions", "(topic|group|transaction)\\..*"),
+            entry("Connections and memory", "(connection|memory)\\..*"),
+            entry("Cluster", "(cluster|node)\\..*"),
+            entry("Registry", "registry\\..*"),
+            entry("Kafka", "kafka\\..*"),
+            entry("HTTP", "http\\..*"),
+            entry("MQTT", "mqtt\\..*"));
+
     private static final int LINE_MAX = 118;
 
     @Test
     void pageSaysWhatTheCodeSays() throws IOException {
-        String page =
-                HEAD + ServerSetting.all().stream().map(SettingsDocTest::item).collect(Collectors.joining());
+        List<Setting<?>> left = new ArrayList<>(ServerSetting.all());
+        var text = new StringBuilder(HEAD.formatted(
+                FIRST.stream().map(SettingsDocTest::row).collect(Collectors.joining()),
+                SUBJECTS.stream().map(subject -> link(subject.getKey())).collect(Collectors.joining("\n"))));
+        for (Map.Entry<String, String> subject : SUBJECTS) {
+            List<Setting<?>> settings = left.stream()
+                    .filter(setting -> setting.key().matches(subject.getValue()))
+                    .toList();
+            left.removeAll(settings);
+            text.append("\n## ").append(subject.getKey()).append("\n\n");
+            settings.forEach(setting -> text.append(item(setting)));
+        }
+        assertThat(left).as("settings without a subject").isEmpty();
+        String page = text.toString();
         if (Boolean.getBoolean("tern.docs.write")) {
             Files.createDirectories(PAGE.getParent());
             Files.writeString(PAGE, page);
         }
         assertThat(PAGE).hasContent(page);
+    }
+
+    private static String row(Map.Entry<String, String> first) {
+        String value = ServerSetting.all().stream()
+                .filter(setting -> setting.key().equals(first.getKey()))
+                .findAny()
+                .orElseThrow()
+                .defaultText();
+        return "| `%s` | %s | %s |\n"
+                .formatted(first.getKey(), value.isEmpty() ? "" : "`" + value + "`", first.getValue());
+    }
+
+    private static String link(String heading) {
+        return "- [%s](#%s)"
+                .formatted(
+                        heading,
+                        heading.toLowerCase(Locale.ROOT).replace(",", "").replace(' ', '-'));
     }
 
     private static String item(Setting<?> setting) {
