@@ -141,7 +141,7 @@ public final class BatchCompression {
         }
     }
 
-    private static byte[] ensure(byte[] buffer, long bytes) {
+    static byte[] ensure(byte[] buffer, long bytes) {
         if (bytes > BYTES_MAX) {
             throw new InvalidBatchException(
                     Reason.TOO_LARGE, "decompressed records", "more than " + BYTES_MAX + " bytes", "at most that");
@@ -154,7 +154,7 @@ public final class BatchCompression {
     private static final class Lz4 {
         private static final boolean HAS_AIRCOMPRESSOR = bitIfPresent(LZ4, () -> Lz4Decompressor.class) != 0;
 
-        /** The slower stream reads every kind of frame, grows the buffer, and says what is wrong with invalid data. */
+        /** The slower stream reads several frames, and says what is wrong with invalid data. */
         static ByteBuffer decompress(ByteBuffer data, byte[] buffer) throws IOException {
             ByteBuffer records = HAS_AIRCOMPRESSOR ? Lz4Frames.Reader.tryDecompress(data, buffer) : null;
             return records != null ? records : read(open(stream(data)), buffer);

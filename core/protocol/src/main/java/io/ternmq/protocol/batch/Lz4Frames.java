@@ -2,17 +2,20 @@ package io.ternmq.protocol.batch;
 
 import io.airlift.compress.MalformedInputException;
 import io.airlift.compress.lz4.Lz4Decompressor;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import net.jpountz.lz4.LZ4Compressor;
+import net.jpountz.xxhash.XXHash32;
+import net.jpountz.xxhash.XXHashFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and reads the usual LZ4 frame of a batch: independent blocks of up to 64 KiB, without checksums. The streams of
- * lz4-java would allocate two blocks for each frame, and copy all data through them.
+ * Writes and reads the LZ4 frame of a batch. The streams of lz4-java would allocate two blocks for each frame, which is
+ * 8 MiB for the frames of Go's clients, and copy all data through them.
  */
 public final class Lz4Frames {
-    /** The magic number, the flags, the block size, and the checksum of those two. */
+    /** The magic number, the flags (independent blocks, no checksums), the block size, and the checksum of those two. */
     private static final byte[] HEADER = {0x04, 0x22, 0x4D, 0x18, 0x60, 0x40, (byte) 0x82};
 
     private static final int BLOCK_BYTES = 64 << 10;
@@ -47,46 +50,100 @@ public final class Lz4Frames {
 
     /** A separate class, because a client may lack Aircompressor. */
     static final class Reader {
-        private Reader() {}
+        private static final int FLAGS = Integer.BYTES;
+        private static final int BLOCK_CHECKSUMS = 0x10;
+        private static final int CONTENT_SIZE = 0x08;
+        private static final int CONTENT_CHECKSUM = 0x04;
+        private static final XXHash32 HASH = XXHashFactory.safeInstance().hash32();
 
-        /** Returns null unless the data is exactly one valid frame of this kind, whose content fits the buffer. */
-        static @Nullable ByteBuffer tryDecompress(ByteBuffer data, byte[] out) {
-            if (data.mismatch(ByteBuffer.wrap(HEADER)) != HEADER.length) {
-                return null;
-            }
-            ByteBuffer frame = data.duplicate().order(ByteOrder.LITTLE_ENDIAN).position(HEADER.length);
-            int length = 0;
-            while (frame.remaining() > Integer.BYTES) {
-                int added = readBlock(frame, out, length);
-                if (added <= 0) {
-                    return null;
-                }
-                length += added;
-            }
-            return frame.remaining() == Integer.BYTES && frame.getInt() == END_MARK
-                    ? ByteBuffer.wrap(out, 0, length)
-                    : null;
+        private final ByteBuffer frame;
+        private byte[] out;
+        private int length;
+
+        private Reader(ByteBuffer data, byte[] buffer) {
+            this.frame = data.duplicate().order(ByteOrder.LITTLE_ENDIAN);
+            this.out = buffer;
         }
 
-        /** Returns the size of the block's content, which is not positive after a failure. */
-        private static int readBlock(ByteBuffer frame, byte[] out, int index) {
-            int header = frame.getInt();
-            int size = header & ~UNCOMPRESSED;
-            int room = Math.min(BLOCK_BYTES, out.length - index);
-            boolean isCompressed = header == size;
-            if (size == 0 || size > frame.remaining() || size > (isCompressed ? BLOCK_BYTES : room)) {
-                return 0;
-            }
-            if (!isCompressed) {
-                frame.get(out, index, size);
-                return size;
-            }
-            int block = frame.arrayOffset() + frame.position();
-            frame.position(frame.position() + size);
+        /**
+         * Returns null unless the data is exactly one valid frame of independent blocks.
+         *
+         * @param buffer receives the content if it fits
+         */
+        static @Nullable ByteBuffer tryDecompress(ByteBuffer data, byte[] buffer) {
+            var reader = new Reader(data, buffer);
             try {
-                return new Lz4Decompressor().decompress(frame.array(), block, size, out, index, room);
-            } catch (MalformedInputException corruptOrLarger) {
-                return 0;
+                return reader.readFrame() ? ByteBuffer.wrap(reader.out, 0, reader.length) : null;
+            } catch (BufferUnderflowException truncated) {
+                return null;
+            }
+        }
+
+        private boolean readFrame() {
+            if (frame.mismatch(ByteBuffer.wrap(HEADER)) < FLAGS) {
+                return false;
+            }
+            int flags = frame.position(FLAGS).get();
+            int sizeCode = frame.get();
+            long contentSize = (flags & CONTENT_SIZE) == 0 ? 0 : frame.getLong();
+            int headerHash = hash(FLAGS, frame.position() - FLAGS);
+            if ((flags & ~(BLOCK_CHECKSUMS | CONTENT_SIZE | CONTENT_CHECKSUM)) != HEADER[FLAGS]
+                    || (sizeCode & ~0x30) != HEADER[FLAGS + 1]
+                    || frame.get() != (byte) (headerHash >> Byte.SIZE)) {
+                return false;
+            }
+            int blockBytes = BLOCK_BYTES << (2 * ((sizeCode >> 4) & 3)); // 64 KiB to 4 MiB
+            for (int header = frame.getInt(); header != END_MARK; header = frame.getInt()) {
+                int index = frame.position();
+                if (!readBlock(header, blockBytes)
+                        || ((flags & BLOCK_CHECKSUMS) != 0
+                                && hash(index, frame.position() - index) != frame.getInt())) {
+                    return false;
+                }
+            }
+            return ((flags & CONTENT_SIZE) == 0 || contentSize == length)
+                    && ((flags & CONTENT_CHECKSUM) == 0 || frame.getInt() == HASH.hash(out, 0, length, 0))
+                    && !frame.hasRemaining();
+        }
+
+        private int hash(int index, int bytes) {
+            return HASH.hash(frame.array(), frame.arrayOffset() + index, bytes, 0);
+        }
+
+        private boolean readBlock(int header, int blockBytes) {
+            int size = header & ~UNCOMPRESSED;
+            if (size == 0 || size > Math.min(frame.remaining(), blockBytes)) {
+                return false;
+            }
+            int index = frame.arrayOffset() + frame.position();
+            frame.position(frame.position() + size);
+            int added = header == size ? decompress(index, size, blockBytes) : copy(index, size);
+            length += added;
+            return added > 0;
+        }
+
+        private int copy(int index, int size) {
+            out = BatchCompression.ensure(out, (long) length + size);
+            System.arraycopy(frame.array(), index, out, length, size);
+            return size;
+        }
+
+        /** A block does not state the size of its content, so the buffer grows until that fits. Returns 0 on failure. */
+        private int decompress(int index, int size, int blockBytes) {
+            while (true) {
+                int room = Math.min(blockBytes, out.length - length);
+                try {
+                    if (room > 0) {
+                        return Math.max(
+                                0, new Lz4Decompressor().decompress(frame.array(), index, size, out, length, room));
+                    }
+                } catch (MalformedInputException corruptOrLarger) {
+                    // try with more room
+                }
+                if (room == blockBytes || out.length >= ProducedBatch.RECORDS_BYTES_MAX) {
+                    return 0;
+                }
+                out = BatchCompression.ensure(out, out.length + 1L);
             }
         }
     }

@@ -3,12 +3,15 @@ package io.ternmq.protocol.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Random;
 import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.lz4.LZ4FrameInputStream;
+import net.jpountz.lz4.LZ4FrameOutputStream;
+import net.jpountz.lz4.LZ4FrameOutputStream.FLG.Bits;
 import net.jpountz.xxhash.XXHashFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +30,46 @@ class Lz4FramesTest {
         assertThat(Lz4Frames.Reader.tryDecompress(ByteBuffer.wrap(frame), new byte[length]))
                 .isEqualTo(ByteBuffer.wrap(content));
         assertThat(Lz4Frames.Reader.tryDecompress(ByteBuffer.wrap(frame), new byte[length - 1]))
-                .isNull();
+                .isEqualTo(ByteBuffer.wrap(content));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,2", "140000,2", "140000,256", "5000000,2"})
+    void theLargeBlocksOfGoTakeMemoryOnlyForTheirContent(int length, int symbols) throws IOException {
+        byte[] content = content(length, symbols);
+
+        ByteBuffer read = Lz4Frames.Reader.tryDecompress(ByteBuffer.wrap(withAllOptions(content)), new byte[0]);
+
+        assertThat(read).isEqualTo(ByteBuffer.wrap(content));
+        assertThat(read.capacity()).isLessThan(3 * Math.max(length, 1 << 16));
+    }
+
+    private static byte[] withAllOptions(byte[] content) throws IOException {
+        var frame = new ByteArrayOutputStream();
+        try (var out = new LZ4FrameOutputStream(
+                frame,
+                LZ4FrameOutputStream.BLOCKSIZE.SIZE_4MB,
+                content.length,
+                Bits.BLOCK_INDEPENDENCE,
+                Bits.BLOCK_CHECKSUM,
+                Bits.CONTENT_SIZE,
+                Bits.CONTENT_CHECKSUM)) {
+            out.write(content);
+        }
+        return frame.toByteArray();
+    }
+
+    @Test
+    void checksumsAndSizesAreVerified() throws IOException {
+        byte[] valid = withAllOptions(content(200, 2));
+        for (int i = 0; i < valid.length; i++) {
+            byte[] frame = valid.clone();
+            frame[i] ^= 1;
+            assertThat(Lz4Frames.Reader.tryDecompress(ByteBuffer.wrap(frame), new byte[0]))
+                    .isNull();
+            assertThat(Lz4Frames.Reader.tryDecompress(ByteBuffer.wrap(valid, 0, i), new byte[0]))
+                    .isNull();
+        }
     }
 
     @Test
