@@ -21,10 +21,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /** Ends the Kafka transactions in a restored log, so that its readers need no coordinator. */
 final class RestoredTransactions {
     private static final long NO_PRODUCER = -1;
+
+    /** Flink's ids end with the numbers of the subtask and the checkpoint, and have one transaction each. */
+    private static final Pattern FLINK_ID = Pattern.compile(".*-(0|[1-9][0-9]{0,4})-[1-9][0-9]*");
 
     private RestoredTransactions() {}
 
@@ -66,13 +70,14 @@ final class RestoredTransactions {
 
     /**
      * Deletes an id, or leaves only the right to repeat its commit, as Flink does when it resumes. Without an epoch for
-     * each transaction, that request looks like the commit of a later, lost transaction. So such an id is kept only after
-     * its first transaction, which is Flink's only one.
+     * each transaction, that request looks like the commit of a later, lost transaction. So such an id is kept only if
+     * there can be no later one.
      */
     private static ControlRecord fence(ShardLog opened, StateKey<TransactionalId> key, TransactionalId id) {
         boolean isCommit =
                 id.phase().equals(CoordinatorRows.PREPARE_COMMIT) || id.phase().equals(CoordinatorRows.COMPLETE_COMMIT);
-        if (!isCommit || (id.previous() == null && id.number() > 1)) {
+        boolean isUsedOnce = id.number() == 1 && FLINK_ID.matcher(key.name(0)).matches();
+        if (!isCommit || (id.previous() == null && !isUsedOnce)) {
             return new StateChanged(key.id(), null);
         }
         // A higher epoch would not fence a producer that reached it after the restore point. A new producer id does.

@@ -181,7 +181,8 @@ class TransactionBackupTest {
     void aCommitCanBeRepeatedAfterARestoreUnlessItMayBeALaterOne() throws Exception {
         start("data", 1);
         run("topic", "create", TOPIC, "--partitions", "1", "--connect", url);
-        EndTxnApi.Request onlyCommit = commit("only", 1, 3);
+        EndTxnApi.Request onlyCommit = commit("sink-0-17", 1, 3);
+        EndTxnApi.Request firstOfMany = commit("billing-1", 1, 3);
         EndTxnApi.Request ownEpoch = commit("own-epoch", 1, 5);
         EndTxnApi.Request sharedEpoch = commit("shared-epoch", 2, 3);
         run("backup", path("backup"), "--connect", url);
@@ -192,8 +193,10 @@ class TransactionBackupTest {
         try (var client = new WireClient(ports.get(1))) {
             assertThat(client.call(EndTxnApi.API, 3, onlyCommit).errorCode()).isEqualTo(KafkaError.NONE);
             assertThat(client.call(EndTxnApi.API, 3, ownEpoch).errorCode()).isEqualTo(KafkaError.NONE);
-            assertThat(client.call(EndTxnApi.API, 3, sharedEpoch).errorCode())
-                    .isEqualTo(KafkaError.INVALID_PRODUCER_ID_MAPPING);
+            for (var perhapsLater : List.of(firstOfMany, sharedEpoch)) {
+                assertThat(client.call(EndTxnApi.API, 3, perhapsLater).errorCode())
+                        .isEqualTo(KafkaError.INVALID_PRODUCER_ID_MAPPING);
+            }
             assertThat(begin(client, onlyCommit)).isEqualTo(KafkaError.PRODUCER_FENCED);
         }
     }
