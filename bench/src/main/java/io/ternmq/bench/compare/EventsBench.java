@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares Apache Kafka and TernMQ under the {@code events-load}, and prints a table for each case. Takes
@@ -27,9 +28,11 @@ public final class EventsBench {
     private final EventsPlan plan;
     private final int nodes;
     private final Flush flush;
+    private final boolean usesTls;
     private final int linkUs;
     private final int fsyncUs;
     private final Map<String, String> environment = new HashMap<>();
+    private @Nullable TlsFiles tls;
 
     public EventsBench(Options options, PrintStream out) {
         this.out = out;
@@ -42,6 +45,7 @@ public final class EventsBench {
         nodes = Integer.parseInt(options.oneOf("nodes", "1", "3"));
         String mode = nodes == 1 ? options.oneOf("flush", "async", "sync") : options.oneOf("flush", "sync");
         flush = Flush.valueOf(mode.toUpperCase(Locale.ROOT));
+        usesTls = options.flag("tls");
         linkUs = options.count("link-us", 0);
         fsyncUs = options.count("fsync-us", 0);
         String javaOptions = options.text("java-opts", "");
@@ -49,6 +53,9 @@ public final class EventsBench {
             environment.put("TERN_JAVA_OPTS", javaOptions);
         }
         options.rejectUnknown();
+        if (usesTls && nodes > 1) {
+            throw new IllegalArgumentException("--nodes " + nodes + " (expected with --tls: 1)");
+        }
         if (hasDelays() && (nodes == 1 || servers.contains("kafka"))) {
             throw new IllegalArgumentException("--nodes " + nodes + " --servers " + String.join(",", servers)
                     + " (expected with --link-us or --fsync-us: --nodes 3 --servers ternmq)");
@@ -61,6 +68,7 @@ public final class EventsBench {
 
     public int run() throws IOException, InterruptedException {
         Children.endWithThisProcess();
+        tls = usesTls ? TlsFiles.create(work) : null;
         if (hasDelays()) {
             List<JsonLine> lines = measureWithDelays();
             for (EventsCase load : cases) {
@@ -99,7 +107,7 @@ public final class EventsBench {
         if (loads.isEmpty()) {
             return List.of();
         }
-        try (Server server = kafka.start(nodes)) {
+        try (Server server = kafka.start(nodes, tls == null ? List.of() : tls.ofKafka())) {
             List<JsonLine> lines = measure(kafka.name(), server, kafka.dataDirectory(), loads, List.of());
             server.kill(); // saves the controlled shutdown; TernMQ stops normally, so that JFR writes its recording
             return lines;
@@ -109,7 +117,7 @@ public final class EventsBench {
     private List<JsonLine> measureTern() throws IOException, InterruptedException {
         if (nodes == 1) {
             var single = new TernMq(tern, work, environment);
-            try (Server server = single.start(flush)) {
+            try (Server server = single.start(flush, tls == null ? new String[0] : tls.ofTern())) {
                 return measure(single.name(), server, single.dataDirectory(), cases, List.of());
             }
         }
@@ -146,6 +154,9 @@ public final class EventsBench {
         arguments.addAll(List.of("--cases", String.join(",", EventsCase.labels(loads))));
         arguments.addAll(List.of("--pids", Bench.pids(server.processes()), "--data", data.toString()));
         arguments.addAll(more);
+        if (tls != null) {
+            arguments.addAll(List.of("--kafka-settings", tls.ofClient()));
+        }
         List<JsonLine> lines = new ArrayList<>();
         try (Tool.Running client =
                 new Tool(work).with(tern.resolve("lib"), "netty-").start("events-load", arguments)) {

@@ -20,6 +20,8 @@ final class EventsTable {
             new Row("sends a second", "send_s", 0),
             new Row("median latency of a send, µs", "p50_us", 0),
             new Row("p99 latency of a send, µs", "p99_us", 0),
+            new Row("median time from send to delivery, µs", "delivery_p50_us", 0),
+            new Row("p99 time from send to delivery, µs", "delivery_p99_us", 0),
             new Row("server CPU per send, µs", "send_server_us", 2),
             new Row("client CPU per send, µs", "send_client_us", 2),
             new Row("busy cores while sending", "send_cores", 2),

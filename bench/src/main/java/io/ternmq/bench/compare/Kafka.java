@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -31,11 +32,15 @@ record Kafka(Path libraryDirectory, Path workDirectory) implements Contender {
             throw new IllegalArgumentException(
                     "flush: " + flush + " (expected: ASYNC, as Kafka does not fsync before acknowledging)");
         }
-        return start(1);
+        return start(1, List.of());
     }
 
-    /** Starts brokers that replicate every partition on all of them. The first one is also the controller. */
-    Server start(int brokers) throws IOException, InterruptedException {
+    /**
+     * Starts brokers that replicate every partition on all of them. The first one is also the controller.
+     *
+     * @param overrides {@code NAME=VALUE} settings that replace the usual ones
+     */
+    Server start(int brokers, List<String> overrides) throws IOException, InterruptedException {
         Path configuration = Directories.recreate(workDirectory.resolve("kafka-conf"));
         Path data = Directories.recreate(dataDirectory());
         String clusterId = newId();
@@ -45,6 +50,7 @@ record Kafka(Path libraryDirectory, Path workDirectory) implements Contender {
             Path properties = Files.write(
                     configuration.resolve(node + ".properties"),
                     properties(node, port, brokers, data.resolve("n" + node)));
+            Files.write(properties, overrides, StandardOpenOption.APPEND);
             format(clusterId, properties);
             server.start("kafka-" + node, command("1g", "kafka.Kafka", List.of(properties.toString())), Map.of(), port);
         }

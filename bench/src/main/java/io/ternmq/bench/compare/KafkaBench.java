@@ -77,7 +77,7 @@ public final class KafkaBench {
             measure("kafka-large", () -> kafka.start(Flush.ASYNC), LARGE, messages / 4);
             measure("tern-large", () -> single.start(Flush.ASYNC), LARGE, messages / 4);
             measure("tern-fsync-large", () -> single.start(Flush.SYNC), LARGE, messages / 4);
-            measure("kafka-three", () -> kafka.start(3), replicated, messages);
+            measure("kafka-three", () -> kafka.start(3, List.of()), replicated, messages);
             measure("tern-three", () -> cluster.start(Flush.SYNC), replicated + nodes, messages);
             measure("kafka-paced", () -> kafka.start(Flush.ASYNC), paced, messages);
             measure("tern-fsync-paced", () -> single.start(Flush.SYNC), paced, messages);

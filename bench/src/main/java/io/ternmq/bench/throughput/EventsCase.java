@@ -11,6 +11,8 @@ public enum EventsCase {
     LZ4,
     NONE,
     SINGLE,
+    GROUPS,
+    LATENCY,
     CLIENT,
     SYNC_1,
     SYNC_64;
@@ -34,7 +36,7 @@ public enum EventsCase {
     /** Returns the case that Kafka runs for comparison. */
     public Optional<EventsCase> onKafka() {
         return switch (this) {
-            case ZSTD, LZ4, NONE, SINGLE -> Optional.of(this);
+            case ZSTD, LZ4, NONE, SINGLE, GROUPS, LATENCY -> Optional.of(this);
             case CLIENT -> Optional.of(ZSTD);
             case SYNC_1, SYNC_64 -> Optional.empty();
         };

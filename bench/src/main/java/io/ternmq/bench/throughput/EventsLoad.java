@@ -8,7 +8,9 @@ import io.ternmq.bench.measure.ProcessGroup;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
@@ -18,16 +20,18 @@ import java.util.concurrent.ExecutionException;
  * rounds. Prints a JSON line with the rates and costs of each of those. Takes an {@link EventsPlan}, and:
  * <pre>
  *   --cases CASE,…   --address ADDRESS (for Kafka's client)   --tern-address URL   --pids PID,…   --data DIR
+ *   --kafka-settings NAME=VALUE,…   what Kafka's client needs to connect
  *   --delay-switch FILE   repeats each round with the delays on
  * </pre>
  */
 public final class EventsLoad {
     private static final int SINGLE_DIVISOR = 20;
+    private static final int GROUPS_DIVISOR = 4;
     private static final int REPEATED_WARM_UP_DIVISOR = 4;
     private static final int SYNC_WARM_UP_FACTOR = 3;
 
     private final PrintStream out;
-    private final String kafkaAddress;
+    private final Map<String, Object> kafkaSettings = new HashMap<>();
     private final String ternAddress;
     private final ProcessGroup server;
     private final Path data;
@@ -42,7 +46,8 @@ public final class EventsLoad {
 
     public EventsLoad(Options options, PrintStream out) throws IOException {
         this.out = out;
-        kafkaAddress = options.text("address", "127.0.0.1:9092");
+        kafkaSettings.put("bootstrap.servers", options.text("address", "127.0.0.1:9092"));
+        kafkaSettings.putAll(options.settings("kafka-settings"));
         ternAddress = options.text("tern-address", "tern://127.0.0.1:9876");
         server = ProcessGroup.parse(options.text("pids", ""));
         data = options.directory("data");
@@ -64,6 +69,9 @@ public final class EventsLoad {
                 }
                 case SINGLE ->
                     runKafkaClient(load, plan.warmUpMessages() / SINGLE_DIVISOR, plan.messages() / SINGLE_DIVISOR);
+                case GROUPS ->
+                    runKafkaClient(load, plan.warmUpMessages() / SINGLE_DIVISOR, plan.messages() / GROUPS_DIVISOR);
+                case LATENCY -> runPaced();
                 case CLIENT -> runTernClient();
                 case SYNC_1 -> runSenders(load, 1);
                 case SYNC_64 -> runSenders(load, 64);
@@ -76,8 +84,17 @@ public final class EventsLoad {
             throws IOException, InterruptedException, ExecutionException {
         measure(
                 load,
-                round -> new KafkaEvents(kafkaAddress, load, Math.max(1, round.isWarmUp() ? warmUpCount : count))
+                round -> new KafkaEvents(kafkaSettings, load, Math.max(1, round.isWarmUp() ? warmUpCount : count))
                         .sendAndRead(round, events));
+    }
+
+    private void runPaced() throws IOException, InterruptedException, ExecutionException {
+        int count = KafkaEvents.pacedCount(plan.roundMs());
+        measure(
+                EventsCase.LATENCY,
+                round -> new KafkaEvents(
+                                kafkaSettings, EventsCase.LATENCY, count * (round.isWarmUp() ? SYNC_WARM_UP_FACTOR : 1))
+                        .sendPaced(round, events));
     }
 
     private void runTernClient() throws IOException, InterruptedException, ExecutionException {

@@ -1,14 +1,26 @@
 package io.ternmq.bench.throughput;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
 import org.agrona.collections.IntArrayList;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -22,55 +34,125 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
-/** Sends and reads {@link OrderEvents} with Kafka's client. */
+/** Sends and reads {@link OrderEvents} with Kafka's client, whose settings are the defaults except as the case says. */
 final class KafkaEvents {
-    private static final String SERVERS = "bootstrap.servers";
     private static final int PARTITIONS = EventsRound.PARTITIONS;
+    private static final String DUE = "due";
+    private static final int GROUPS = 10;
+    private static final int PACED_PER_SECOND = 10_000;
 
-    private final String address;
+    private final Map<String, Object> connection;
     private final int count;
+    private final int groups;
     private final Map<String, Object> producerSettings;
 
-    KafkaEvents(String address, EventsCase load, int count) {
-        this.address = address;
+    /** @param connection the settings that every client needs to reach the server */
+    KafkaEvents(Map<String, Object> connection, EventsCase load, int count) {
+        this.connection = connection;
         this.count = count;
-        boolean isSingle = load == EventsCase.SINGLE;
-        producerSettings = Map.ofEntries(
-                Map.entry(SERVERS, address),
-                Map.entry("compression.type", isSingle ? "zstd" : load.label()),
-                Map.entry("acks", "all"),
-                Map.entry("linger.ms", isSingle ? 0 : 20),
-                Map.entry("batch.size", isSingle ? 0 : 65_536),
-                // Each waiting batch holds a compressor's buffers, which buffer.memory does not count.
-                Map.entry("buffer.memory", isSingle ? 256 * 1024L : 32 * 1024 * 1024L));
+        this.groups = load == EventsCase.GROUPS ? GROUPS : 1;
+        producerSettings = new HashMap<>(connection);
+        if (load == EventsCase.ZSTD || load == EventsCase.LZ4) {
+            producerSettings.put("compression.type", load.label());
+        } else if (load == EventsCase.SINGLE) {
+            // Each waiting batch holds a compressor's buffers, which buffer.memory does not count.
+            producerSettings.putAll(
+                    Map.of("compression.type", "zstd", "linger.ms", 0, "batch.size", 0, "buffer.memory", 256 * 1024L));
+        }
+    }
+
+    /** Returns how many events {@link #sendPaced} sends in this time. */
+    static int pacedCount(long durationMs) {
+        return Math.toIntExact(durationMs * PACED_PER_SECOND / 1_000);
     }
 
     void sendAndRead(EventsRound round, OrderEvents events) throws InterruptedException, ExecutionException {
         List<TopicPartition> partitions = create(round.topic());
         List<IntArrayList> sent = send(events.records(round.topic()), round);
-        try (var consumer = consumer(partitions)) {
-            long stored = consumer.endOffsets(partitions).values().stream()
-                    .mapToLong(end -> end)
-                    .sum();
-            if (stored != count) {
-                throw new IllegalStateException("stored events: " + stored + " (expected: " + count + ")");
+        var consumers =
+                Stream.generate(() -> consumer(partitions)).limit(groups).toList();
+        ExecutorService threads = Executors.newFixedThreadPool(groups);
+        try {
+            List<Callable<Object>> reads = new ArrayList<>();
+            for (var consumer : consumers) {
+                requireAllStored(consumer.endOffsets(partitions).values());
+                reads.add(Executors.callable(() -> read(consumer, event -> {})));
             }
             round.measure("read", () -> {
-                read(consumer, event -> {});
-                return count;
+                for (Future<Object> ended : threads.invokeAll(reads)) {
+                    ended.get();
+                }
+                return (long) count * groups;
             });
-            round.line().put("consumer_bytes", receivedBytes(consumer) / count);
+            round.line().put("events", count).put("consumer_bytes", receivedBytes(consumers.get(0)) / count);
+        } finally {
+            threads.shutdownNow();
+            consumers.forEach(KafkaConsumer::close);
         }
         if (round.isWarmUp()) {
             verify(partitions, events, sent);
         }
     }
 
+    private void requireAllStored(Collection<Long> endOffsets) {
+        long stored = endOffsets.stream().mapToLong(end -> end).sum();
+        if (stored != count) {
+            throw new IllegalStateException("stored events: " + stored + " (expected: " + count + ")");
+        }
+    }
+
+    /** Sends at a fixed rate to a waiting consumer. Latency counts from when each send was due. */
+    void sendPaced(EventsRound round, OrderEvents events) throws InterruptedException, ExecutionException {
+        List<TopicPartition> partitions = create(round.topic());
+        List<ProducerRecord<byte[], byte[]>> records = events.records(round.topic());
+        var latenciesUs = new Histogram(3);
+        try (var producer = producer();
+                var consumer = consumer(partitions)) {
+            var unusedMetadata = producer.partitionsFor(round.topic());
+            partitions.forEach(consumer::position);
+            long startNs = System.nanoTime();
+            var reading = new FutureTask<>(
+                    () -> read(consumer, event -> {
+                        long dueNs = ByteBuffer.wrap(
+                                        event.headers().lastHeader(DUE).value())
+                                .getLong();
+                        latenciesUs.recordValue(TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - dueNs));
+                    }),
+                    true);
+            new Thread(reading, "consumer").start();
+            for (int i = 0; i < count; i++) {
+                long dueNs = startNs + TimeUnit.SECONDS.toNanos(i) / PACED_PER_SECOND;
+                while (dueNs - System.nanoTime() > 0) {
+                    LockSupport.parkNanos(dueNs - System.nanoTime());
+                }
+                ProducerRecord<byte[], byte[]> event = records.get(i % records.size());
+                var stamped = new ProducerRecord<>(
+                        event.topic(),
+                        null,
+                        event.key(),
+                        event.value(),
+                        List.of(event.headers().toArray()));
+                stamped.headers()
+                        .add(DUE, ByteBuffer.allocate(Long.BYTES).putLong(dueNs).array());
+                var unused = producer.send(stamped);
+            }
+            reading.get();
+        }
+        round.line()
+                .put("events", count)
+                .put("delivery_p50_us", latenciesUs.getValueAtPercentile(50))
+                .put("delivery_p99_us", latenciesUs.getValueAtPercentile(99));
+    }
+
+    private KafkaProducer<byte[], byte[]> producer() {
+        return new KafkaProducer<>(producerSettings, new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
     private List<TopicPartition> create(String topic) throws InterruptedException, ExecutionException {
         List<TopicPartition> partitions = IntStream.range(0, PARTITIONS)
                 .mapToObj(partition -> new TopicPartition(topic, partition))
                 .toList();
-        try (Admin admin = Admin.create(Map.of(SERVERS, address));
+        try (Admin admin = Admin.create(connection);
                 var consumer = consumer(partitions)) {
             admin.createTopics(List.of(new NewTopic(topic, Optional.of(PARTITIONS), Optional.empty())))
                     .all()
@@ -86,8 +168,7 @@ final class KafkaEvents {
             throws InterruptedException, ExecutionException {
         int[] partitionOf = new int[count];
         var failure = new AtomicReference<@Nullable Exception>();
-        try (var producer =
-                new KafkaProducer<>(producerSettings, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (var producer = producer()) {
             var unusedMetadata = producer.partitionsFor(round.topic());
             round.measure("send", () -> {
                 for (int i = 0; i < count && failure.get() == null; i++) {
@@ -131,12 +212,9 @@ final class KafkaEvents {
     }
 
     private KafkaConsumer<byte[], byte[]> consumer(List<TopicPartition> partitions) {
-        // By default, a fetch of partitions that were read to their end would hold up the others for 500 ms.
-        var consumer = new KafkaConsumer<>(
-                Map.<String, Object>of(SERVERS, address, "auto.offset.reset", "earliest", "fetch.max.wait.ms", 10),
-                new ByteArrayDeserializer(),
-                new ByteArrayDeserializer());
+        var consumer = new KafkaConsumer<>(connection, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         consumer.assign(partitions);
+        consumer.seekToBeginning(partitions);
         return consumer;
     }
 
