@@ -19,6 +19,7 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -124,6 +125,9 @@ final class WireSchema {
     }
 
     private String describeClass(Class<?> type) {
+        if (type == ByteBuffer.class) {
+            return describe(byte[].class); // encoded alike
+        }
         if (type.isArray()) {
             return describe(type.getComponentType()) + "[]";
         }

@@ -2,7 +2,9 @@ package io.ternmq.log;
 
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.IndexedSize;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.RecordSink;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class QueueRead {
     /** Up to about this size, reading across a gap of other queues' messages is cheaper than another system call. */
     private static final int GAP_BYTES_MAX = 32 * 1024;
+
+    /** From this size on, a system call that reads a batch to its place in the response is cheaper than a copy. */
+    private static final int IN_PLACE_BYTES_MIN = 8 * 1024;
 
     /** Bounds the work of a read whose few messages come from many large batches. */
     private static final long DECOMPRESSED_BYTES_MAX = 8 << 20;
@@ -165,8 +170,7 @@ final class QueueRead {
                     : count > 0 && spans.decompressedBytes() >= DECOMPRESSED_BYTES_MAX) {
                 return false;
             }
-            if (!spans.holds(batchPosition, entries.storedBytes(i))
-                    && (isOffered || !spans.isDecompressed(batchPosition))) {
+            if (!isOffered && !spans.isDecompressed(batchPosition)) {
                 readBatches(entries, i);
             }
             int taken = isOffered ? offerBatch(entries, i) : 0;
@@ -179,6 +183,9 @@ final class QueueRead {
 
     /** Reads the span of the batches from entry {@code begin} on. After an I/O error, they are read one by one. */
     private void readBatches(IndexEntries entries, int begin) {
+        if (spans.holds(batchPosition, entries.storedBytes(begin))) {
+            return;
+        }
         long endMax = Math.min(
                 spans.acquire(batchPosition), batchPosition + Math.min(bytesMax - bytes, ReadScratch.SPAN_BYTES_MAX));
         long end = batchPosition + entries.storedBytes(begin);
@@ -202,12 +209,27 @@ final class QueueRead {
         return sink.wantsBatch(covered, batchCount, entries.storedBytes(i), entries.size(i));
     }
 
-    private int offerBatch(IndexEntries entries, int i) {
+    /** Returns null if the batch cannot be read, which the delivery of its single messages then reports. */
+    private @Nullable MessageRecord readBatch(IndexEntries entries, int i) {
+        int storedBytes = entries.storedBytes(i);
+        ByteBuffer space = storedBytes < IN_PLACE_BYTES_MIN || spans.holds(batchPosition, storedBytes)
+                ? null
+                : sink.spaceForBatch(storedBytes);
+        MessageRecord inPlace = space == null ? null : spans.readBatchInto(space, batchPosition);
+        if (inPlace != null) {
+            return inPlace;
+        }
+        readBatches(entries, i);
         int index = spans.readBatch(batchPosition, entries.indexedSize(i), entries.crc(i));
-        int taken = index < 0
-                ? 0
-                : sink.acceptBatch(
-                        spans.storedBatch(index, entries.indexedSize(i)), entries.offset(i), limits.countMax() - count);
+        return index < 0 ? null : spans.storedBatch(index, entries.indexedSize(i));
+    }
+
+    private int offerBatch(IndexEntries entries, int i) {
+        if (!sink.hasRoomForBatch(entries.storedBytes(i))) {
+            return RecordSink.FULL;
+        }
+        MessageRecord batch = readBatch(entries, i);
+        int taken = batch == null ? 0 : sink.acceptBatch(batch, entries.offset(i), limits.countMax() - count);
         if (taken > 0) {
             count += taken;
             bytes += entries.storedBytes(i);

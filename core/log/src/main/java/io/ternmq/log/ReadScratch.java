@@ -91,7 +91,11 @@ public final class ReadScratch implements AutoCloseable {
     }
 
     int checksumOf(int index, int length) {
-        return checksum.of(buffer, index, length);
+        return checksumOf(buffer, index, length);
+    }
+
+    int checksumOf(ByteBuffer bytes, int index, int length) {
+        return checksum.of(bytes, index, length);
     }
 
     void shrink() {

@@ -14,8 +14,10 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.RecordSink;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,6 +178,34 @@ final class SpanReader {
         int index = indexOf(position, size, crc);
         corruptBatchPosition = index == CORRUPT ? position : -1;
         return index;
+    }
+
+    /**
+     * Reads and verifies a batch in the caller's memory, which has its size. No segment must have been acquired.
+     *
+     * @return null if that fails; {@link #readBatch} then finds and reports the reason
+     */
+    @Nullable
+    MessageRecord readBatchInto(ByteBuffer space, long position) {
+        Segment segment = position == corruptBatchPosition ? null : files.acquire(position);
+        if (segment == null) {
+            return null;
+        }
+        try {
+            int bytes = space.capacity();
+            var stored = new MessageRecord().wrap(new UnsafeBuffer(space), 0, bytes);
+            boolean isValid = segment.file().read(space, position - segment.begin()) == bytes
+                    && stored.isBatch()
+                    && stored.totalSize() == bytes
+                    && stored.position() == position
+                    && stored.bodyCrc()
+                            == scratch.checksumOf(space, StoredBatch.CHECKED_FROM, bytes - StoredBatch.CHECKED_FROM);
+            return isValid ? stored : null;
+        } catch (IOException e) {
+            return null;
+        } finally {
+            segment.release();
+        }
     }
 
     MessageRecord storedBatch(int index, int size) {

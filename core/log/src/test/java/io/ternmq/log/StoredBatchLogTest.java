@@ -8,12 +8,16 @@ import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.recovery.LogDump;
 import io.ternmq.log.recovery.RecordingDumpVisitor;
 import io.ternmq.log.segment.Segment;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.RecordSink;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.agrona.BufferUtil;
+import org.agrona.DirectBuffer;
 import org.agrona.collections.LongArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,6 +72,54 @@ class StoredBatchLogTest {
     }
 
     @Test
+    void aLargeBatchIsVerifiedInTheMemoryOfItsSink() {
+        fixture.open();
+        List<Item> items = List.of(new Item("key", "x".repeat(9_000), ""));
+        long position = send(items, false);
+        send(items, false);
+        assertThat(readInPlace()).containsExactly(0L, 1L);
+
+        for (int at = 0; at < 9_000; at += at < 200 ? 1 : 800) {
+            fixture.disk.flipBit(FIRST, position + at, at % 8);
+            assertThat(readInPlace()).as("byte %d", at).containsExactly(1L);
+            fixture.disk.flipBit(FIRST, position + at, at % 8);
+        }
+        assertThat(fixture.reports).hasSize(1);
+    }
+
+    /** Returns the offsets of the batches that were offered. Fails unless the first is in the sink's memory. */
+    private List<Long> readInPlace() {
+        ByteBuffer memory = ByteBuffer.allocateDirect(10_000);
+        List<Long> offsets = new ArrayList<>();
+        var sink = new RecordSink() {
+            @Override
+            public boolean accept(DirectBuffer buffer, int index, int length, long offset) {
+                throw new AssertionError("a single message at " + offset);
+            }
+
+            @Override
+            public boolean takesBatches() {
+                return true;
+            }
+
+            @Override
+            public ByteBuffer spaceForBatch(int bytes) {
+                return memory.slice(0, bytes);
+            }
+
+            @Override
+            public int acceptBatch(MessageRecord batch, long offset, int countLeft) {
+                assertThat(offset > 0 || batch.buffer().addressOffset() == BufferUtil.address(memory))
+                        .isTrue();
+                offsets.add(offset);
+                return 1;
+            }
+        };
+        fixture.log.reader().read(0, 0, LIMITS, TagFilter.ALL, sink, scratch);
+        return offsets;
+    }
+
+    @Test
     void aDumpListsEachMessageOfAValidBatchAndACorruptBatchOnce() throws IOException {
         fixture.disk.flipBit(FIRST, sendThreeBatches() + 160, 0);
         List<String> seen = new ArrayList<>();
@@ -113,7 +165,11 @@ class StoredBatchLogTest {
     }
 
     private long send(List<Item> items) {
-        var batch = TestBatches.whole("t", 0, true, items);
+        return send(items, true);
+    }
+
+    private long send(List<Item> items, boolean isCompressed) {
+        var batch = TestBatches.whole("t", 0, isCompressed, items);
         fixture.log.beginBatch(fixture.clock.time());
         fixture.log.beginCommand();
         long position =

@@ -320,6 +320,11 @@ final class StoredBatchSimulation {
         }
 
         @Override
+        public ByteBuffer spaceForBatch(int bytes) {
+            return bytes % 2 == 0 ? ByteBuffer.allocateDirect(bytes) : null;
+        }
+
+        @Override
         public int acceptBatch(MessageRecord batch, long offset, int countLeft) {
             long end = StoredBatch.endOffset(batch);
             assertThat(model.subMap(batch.queueOffset(), end)).hasSize(StoredBatch.count(batch));

@@ -9,6 +9,7 @@ import io.ternmq.protocol.limit.ClientThrottles;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.receive.ResponseMemory;
 import io.ternmq.shard.command.Command;
 import org.jspecify.annotations.Nullable;
 
@@ -102,5 +103,10 @@ abstract class BoundClient implements Client {
     @Override
     public MemoryLimit.Share memory() {
         return caller.memory();
+    }
+
+    @Override
+    public ResponseMemory responseMemory() {
+        return caller.responseMemory();
     }
 }

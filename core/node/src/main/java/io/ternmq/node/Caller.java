@@ -6,6 +6,7 @@ import io.ternmq.protocol.limit.ClientThrottles;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.receive.ResponseMemory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,5 +63,9 @@ public interface Caller {
 
     default ClientThrottles throttles() {
         return ClientThrottles.UNLIMITED;
+    }
+
+    default ResponseMemory responseMemory() {
+        return ResponseMemory.HEAP;
     }
 }

@@ -74,6 +74,7 @@ public final class KafkaServer implements AutoCloseable {
                 node.memory(),
                 limits,
                 backend.isAvailable(),
+                loops,
                 node::timeMs);
         this.context = shared;
         this.tls =
@@ -150,6 +151,7 @@ public final class KafkaServer implements AutoCloseable {
     public void close() {
         listeners.forEach(listener -> listener.close().syncUninterruptibly());
         connections.close().awaitUninterruptibly();
+        context.close();
         loops.awaitPoll();
     }
 }

@@ -3,7 +3,9 @@ package io.ternmq.broker.receive;
 import io.ternmq.protocol.message.DeltaRecord;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.RecordSink;
+import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** A pass-through sink that records the store time of the first record. Not thread-safe. */
 final class FirstStoreTimeSink implements RecordSink {
@@ -35,6 +37,16 @@ final class FirstStoreTimeSink implements RecordSink {
     @Override
     public boolean wantsBatch(int count, int batchCount, int batchBytes, int meanMessageBytes) {
         return records.wantsBatch(count, batchCount, batchBytes, meanMessageBytes);
+    }
+
+    @Override
+    public boolean hasRoomForBatch(int bytes) {
+        return records.hasRoomForBatch(bytes);
+    }
+
+    @Override
+    public @Nullable ByteBuffer spaceForBatch(int bytes) {
+        return records.spaceForBatch(bytes);
     }
 
     @Override

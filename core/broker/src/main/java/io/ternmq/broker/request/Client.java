@@ -5,6 +5,7 @@ import io.ternmq.protocol.limit.ClientThrottles;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.receive.ResponseMemory;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.command.Command;
@@ -95,4 +96,9 @@ public interface Client {
 
     /** Returns the client's share of the memory for unread responses. Callable from any thread. */
     MemoryLimit.Share memory();
+
+    /** Returns the memory for the records of a fetch. Callable from any thread. */
+    default ResponseMemory responseMemory() {
+        return ResponseMemory.HEAP;
+    }
 }

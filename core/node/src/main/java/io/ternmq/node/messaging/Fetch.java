@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param positions the partitions to read. The byte limit favors the earlier ones, so rotate them to be fair
  * @param bytesMax the limit on the size of all records. The first record is returned even if it is larger, so that the
- *     reader makes progress
+ *     reader makes progress. With 0, the fetch only checks the rights and returns the offset ranges
  * @param waitMs how long to wait if no partition has a message
  * @param readsUncommitted whether to include the messages of open and aborted transactions
  */

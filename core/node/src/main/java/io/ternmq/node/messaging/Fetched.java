@@ -4,27 +4,27 @@ import io.ternmq.protocol.receive.OffsetReadResult;
 import io.ternmq.protocol.receive.TransactionMarker;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The result of a {@link Fetch}: one part for each of its positions, in the same order. */
 public record Fetched(List<Part> parts) {
 
-    static final byte[] NO_RECORDS = {};
+    static final ByteBuffer NO_RECORDS = ByteBuffer.allocate(0);
     /**
      * The result for one partition.
      *
      * @param result has the offset at which to continue. Its offset range begins at the log start offset, and is
      *     {@link Messaging#NONE} after an error
-     * @param records for {@link io.ternmq.protocol.message.BatchedRecords}; the caller owns the array
+     * @param records for {@link io.ternmq.protocol.message.BatchedRecords}; in the caller's response memory, and the caller may overwrite them
      * @param markers the transaction markers among the records, in ascending order
      * @param error why the partition cannot be read; null if it can
      * @param detail describes the error
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Part(
             OffsetReadResult result,
-            byte[] records,
+            ByteBuffer records,
             List<TransactionMarker> markers,
             @Nullable ErrorCode error,
             String detail) {
@@ -34,7 +34,7 @@ public record Fetched(List<Part> parts) {
 
         /** Returns the size of the records and markers. */
         public int sizeBytes() {
-            return records.length + markers.size() * TransactionMarker.BYTES;
+            return records.remaining() + markers.size() * TransactionMarker.BYTES;
         }
 
         static Part unread(Fetch.Position position) {

@@ -14,12 +14,13 @@ import io.ternmq.protocol.receive.TransactionMarker;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads partitions of one shard, one after the other and without waiting, and copies their records.
+ * Reads partitions of one shard, one after the other and without waiting, and puts their records into the client's response memory.
  *
  * @param bytesMax 0 to get only the offset ranges
  * @param isFirst whether the fetch has no record yet, so that the next one may exceed the limit
@@ -102,13 +103,15 @@ record ReadPartitions(
 
         private Fetched.Part withRangeOnly(Fetch.Position position) {
             try {
+                int queueNo = consume.check(client, group, position.topic(), position.queueId())
+                        .queueNo(position.queueId());
                 Offsets.Range range = consume.offsets().range(client, position.topic(), position.queueId());
                 var result = new OffsetReadResult(
                         OffsetReadResult.Kind.NOTHING,
                         position.offset(),
                         startOffset(position),
                         range.end(),
-                        OffsetReadResult.UNKNOWN_QUEUE,
+                        queueNo,
                         EpochHistory.NONE,
                         range.unstableCount());
                 return Fetched.Part.empty(result);
@@ -133,14 +136,22 @@ record ReadPartitions(
 
         @Override
         public RecordSink begin(int bytesExpected, boolean onEventLoop) {
-            collector = new BatchCollector(bytesExpected, bytesMax - partsBytes, isFirst && partsBytes == 0);
+            discard();
+            collector = new BatchCollector(
+                    client.responseMemory(), bytesExpected, bytesMax - partsBytes, isFirst && partsBytes == 0);
             return collector;
         }
 
         @Override
         public void discard() {
-            collector = null;
+            ByteBuffer unused = takeRecords();
             markers = List.of();
+        }
+
+        private ByteBuffer takeRecords() {
+            ByteBuffer records = collector == null ? Fetched.NO_RECORDS : collector.finish();
+            collector = null;
+            return records;
         }
 
         @Override
@@ -178,8 +189,7 @@ record ReadPartitions(
         }
 
         private void onRead(OffsetReadResult result) {
-            byte[] records = collector == null ? Fetched.NO_RECORDS : collector.records();
-            var part = new Fetched.Part(result, records, markers, null, "");
+            var part = new Fetched.Part(result, takeRecords(), markers, null, "");
             partsBytes += part.sizeBytes();
             // The record did not fit, or the reader is throttled. The next partitions would fare no better.
             boolean isHeldBack = result.kind() == OffsetReadResult.Kind.PASSED_OVER

@@ -51,7 +51,7 @@ final class ShardedFetch {
         this.fetch = fetch;
         this.clockMs = clockMs;
         this.callback = callback;
-        this.bytesMax = Math.max(1, Math.min(fetch.bytesMax(), fetch.profile().readBytesMax));
+        this.bytesMax = Math.max(0, Math.min(fetch.bytesMax(), fetch.profile().readBytesMax));
         this.deadlineMs = clockMs.getAsLong() + fetch.profile().cappedWaitMs(fetch.waitMs());
         this.sources = sources(fetch.positions(), router);
         this.parts = new ArrayList<>(

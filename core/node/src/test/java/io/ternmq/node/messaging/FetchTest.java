@@ -64,7 +64,7 @@ final class FetchTest {
     private static List<String> bodies(Fetched.Part part) {
         List<String> bodies = new ArrayList<>();
         for (var records = new BatchedRecords(part.records()); records.next(); ) {
-            bodies.add(new String(records.bytes(), records.bodyIndex(), records.bodyLength(), StandardCharsets.UTF_8));
+            bodies.add(records.buffer().getStringWithoutLengthUtf8(records.bodyIndex(), records.bodyLength()));
         }
         return bodies;
     }
@@ -102,12 +102,12 @@ final class FetchTest {
                         parts.stream().mapToInt(part -> bodies(part).size()).sum();
                 assertThat(records).as("a fetch makes progress").isPositive();
                 assertThat(parts.stream()
-                                .mapToInt(part -> part.records().length)
+                                .mapToInt(part -> part.records().remaining())
                                 .sum())
                         .isLessThanOrEqualTo(records == 1 ? UNLIMITED : bytesMax);
                 for (int i = 0; i < offsets.length; i++) {
                     Fetched.Part part = parts.get(i);
-                    assertThat(part.records().length)
+                    assertThat(part.records().remaining())
                             .isLessThanOrEqualTo(
                                     bodies(part).size() == 1
                                             ? UNLIMITED

@@ -57,7 +57,7 @@ public final class BatchSlice {
     }
 
     public static void write(MessageRecord stored, long offset, int count, MutableDirectBuffer out, int at) {
-        out.putBytes(at, stored.buffer(), stored.recordIndex(), stored.length());
+        stored.placeAt(out, at);
         out.putChar(at + stored.length(), (char) (offset - stored.queueOffset()), ByteOrder.BIG_ENDIAN);
         out.putChar(at + stored.length() + Character.BYTES, (char) count, ByteOrder.BIG_ENDIAN);
     }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes records by {@linkplain io.ternmq.admin.WireName name}, so that one version of a record can decode another: an unknown component is
- * skipped, and a missing component is null, zero or empty. Components may be primitives, strings, enums, arrays,
+ * skipped, and a missing component is null, zero or empty. Components may be primitives, strings, enums, arrays, byte buffers,
  * lists, sets, maps, optionals, instants, durations, host addresses, records, and sealed interfaces of records. The
  * decoder creates only the types that the expected type declares; the input cannot make it create any other type.
  * Thread-safe.

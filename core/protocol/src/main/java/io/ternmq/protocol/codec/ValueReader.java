@@ -64,7 +64,7 @@ final class ValueReader {
             case RecordCodec.INTEGER -> integer(number(), raw);
             case RecordCodec.DOUBLE -> decimal(Double.longBitsToDouble(number()), raw);
             case RecordCodec.STRING -> text(new String(bytes(), StandardCharsets.UTF_8), raw);
-            case RecordCodec.BYTES -> raw == HostAddress.class ? address(bytes()) : bytes();
+            case RecordCodec.BYTES -> binary(bytes(), raw);
             case RecordCodec.LIST -> list(type, depth + 1);
             case RecordCodec.MAP -> map(type, depth + 1);
             case RecordCodec.RECORD -> record(type, depth + 1);
@@ -100,6 +100,8 @@ final class ValueReader {
             return Set.of();
         } else if (raw == Map.class) {
             return Map.of();
+        } else if (raw == ByteBuffer.class) {
+            return ByteBuffer.allocate(0);
         }
         return raw.isArray() ? Array.newInstance(raw.getComponentType(), 0) : absent(raw);
     }
@@ -143,6 +145,13 @@ final class ValueReader {
         } catch (DateTimeException e) {
             throw malformed("'" + value + "'", raw.getSimpleName());
         }
+    }
+
+    private static Object binary(byte[] value, Class<?> raw) {
+        if (raw == ByteBuffer.class) {
+            return ByteBuffer.wrap(value);
+        }
+        return raw == HostAddress.class ? address(value) : value;
     }
 
     private static HostAddress address(byte[] encoded) {

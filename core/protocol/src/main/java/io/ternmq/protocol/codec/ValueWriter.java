@@ -30,18 +30,17 @@ final class ValueWriter {
     private int length;
 
     /** A large array to insert at this index of the buffer. It is copied only once, directly into the result. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Large(int index, byte[] content) {}
+    private record Large(int index, ByteBuffer content) {}
 
     byte[] toBytes() {
         int total = length;
         for (Large part : large) {
-            total = Math.addExact(total, part.content.length);
+            total = Math.addExact(total, part.content.remaining());
         }
         ByteBuffer result = ByteBuffer.allocate(total);
         int from = 0;
         for (Large part : large) {
-            result.put(buffer.byteArray(), from, part.index - from).put(part.content);
+            result.put(buffer.byteArray(), from, part.index - from).put(part.content.duplicate());
             from = part.index;
         }
         return result.put(buffer.byteArray(), from, length - from).array();
@@ -70,6 +69,9 @@ final class ValueWriter {
         } else if (value instanceof Boolean flag) {
             tag(flag ? RecordCodec.TRUE : RecordCodec.FALSE);
         } else if (value instanceof byte[] content) {
+            tag(RecordCodec.BYTES);
+            bytes(content);
+        } else if (value instanceof ByteBuffer content) {
             tag(RecordCodec.BYTES);
             bytes(content);
         } else {
@@ -138,12 +140,17 @@ final class ValueWriter {
     }
 
     private void bytes(byte[] content) {
-        number(content.length);
-        if (content.length >= LARGE_BYTES) {
+        bytes(ByteBuffer.wrap(content));
+    }
+
+    private void bytes(ByteBuffer content) {
+        int count = content.remaining();
+        number(count);
+        if (count >= LARGE_BYTES) {
             large.add(new Large(length, content));
         } else {
-            buffer.putBytes(length, content);
-            length += content.length;
+            buffer.putBytes(length, content, content.position(), count);
+            length += count;
         }
     }
 

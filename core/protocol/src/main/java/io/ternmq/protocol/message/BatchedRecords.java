@@ -1,7 +1,8 @@
 package io.ternmq.protocol.message;
 
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Arrays;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BatchedRecords {
 
-    private final byte[] bytes;
     private final UnsafeBuffer view;
     private final MessageRecord base = new MessageRecord();
     private final DeltaRecord delta = new DeltaRecord();
@@ -32,27 +32,20 @@ public final class BatchedRecords {
     private int afterId;
 
     public BatchedRecords(byte[] bytes) {
-        this.bytes = bytes;
         this.view = new UnsafeBuffer(bytes);
     }
 
-    /** Returns whether there are records, and each is a {@link #storedBatch}. */
-    public static boolean areStoredBatches(byte[] bytes) {
-        var records = new BatchedRecords(bytes);
-        while (records.next()) {
-            if (records.storedBatch() == null) {
-                return false;
-            }
-        }
-        return bytes.length > 0;
+    /** @param bytes from index 0 to its capacity */
+    public BatchedRecords(ByteBuffer bytes) {
+        this.view = new UnsafeBuffer(bytes);
     }
 
     /** Advances to the next message; returns false if there is none. */
     public boolean next() {
-        if (next == bytes.length) {
+        if (next == view.capacity()) {
             return false;
         }
-        isDelta = delta.parse(view, next, bytes.length);
+        isDelta = delta.parse(view, next, view.capacity());
         next = isDelta ? delta.endIndex() : loadBase();
         return true;
     }
@@ -110,9 +103,9 @@ public final class BatchedRecords {
         return sysFlag;
     }
 
-    /** Returns the array that holds the body. */
-    public byte[] bytes() {
-        return bytes;
+    /** Returns the buffer that holds the body. */
+    public DirectBuffer buffer() {
+        return view;
     }
 
     public int bodyIndex() {
@@ -126,15 +119,16 @@ public final class BatchedRecords {
     /** Returns a copy of the encoded properties. */
     public byte[] properties() {
         if (!isDelta) {
-            return Arrays.copyOfRange(bytes, propertiesIndex, propertiesIndex + propertiesLength);
+            byte[] properties = new byte[propertiesLength];
+            view.getBytes(propertiesIndex, properties);
+            return properties;
         }
         int prefix = delta.prefixLength();
         int suffix = delta.suffixLength();
         byte[] properties = new byte[prefix + delta.ownLength() + suffix];
-        System.arraycopy(bytes, propertiesIndex, properties, 0, prefix);
-        System.arraycopy(bytes, delta.ownIndex(), properties, prefix, delta.ownLength());
-        System.arraycopy(
-                bytes, propertiesIndex + propertiesLength - suffix, properties, properties.length - suffix, suffix);
+        view.getBytes(propertiesIndex, properties, 0, prefix);
+        view.getBytes(delta.ownIndex(), properties, prefix, delta.ownLength());
+        view.getBytes(propertiesIndex + propertiesLength - suffix, properties, properties.length - suffix, suffix);
         return properties;
     }
 }

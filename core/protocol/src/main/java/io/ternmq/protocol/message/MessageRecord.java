@@ -5,6 +5,7 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -92,6 +93,13 @@ public final class MessageRecord {
     /** Returns the number of wrapped bytes, which equals {@link #totalSize} in a valid record. */
     public int length() {
         return length;
+    }
+
+    /** Copies the record to this place, unless it is there already. */
+    public void placeAt(MutableDirectBuffer out, int at) {
+        if (out.byteArray() != buffer.byteArray() || out.addressOffset() + at != buffer.addressOffset() + index) {
+            out.putBytes(at, buffer, index, length);
+        }
     }
 
     public int totalSize() {

@@ -1,6 +1,8 @@
 package io.ternmq.protocol.message;
 
+import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Receives the records of a read. */
 @FunctionalInterface
@@ -35,6 +37,19 @@ public interface RecordSink {
      */
     default int acceptBatch(MessageRecord batch, long offset, int countLeft) {
         return 0;
+    }
+
+    /** Returns false if {@link #acceptBatch} would return {@link #FULL} for this size, which spares reading the batch. */
+    default boolean hasRoomForBatch(int bytes) {
+        return true;
+    }
+
+    /**
+     * Returns the direct memory in which {@link #acceptBatch} would put a batch of this size, so that the log can read
+     * and verify it there; null to get it in the reader's buffer. Only a batch that is then accepted occupies it.
+     */
+    default @Nullable ByteBuffer spaceForBatch(int bytes) {
+        return null;
     }
 
     /** Announces that the next record is the base of a stored batch, whose deltas {@link #tryCopy} will offer. */

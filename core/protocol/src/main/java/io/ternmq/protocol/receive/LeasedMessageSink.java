@@ -3,6 +3,8 @@ package io.ternmq.protocol.receive;
 import io.ternmq.protocol.message.DeltaRecord;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.naming.Names;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Receives leased messages to be written to the response. */
 @FunctionalInterface
@@ -35,6 +37,11 @@ public interface LeasedMessageSink {
     /** Returns whether {@link #tryCopyBatch} may succeed. */
     default boolean takesBatches() {
         return false;
+    }
+
+    /** See {@link io.ternmq.protocol.message.RecordSink#spaceForBatch}. */
+    default @Nullable ByteBuffer spaceForBatch(int bytes) {
+        return null;
     }
 
     /** Like {@link #tryCopy}, for consecutive messages of a {@link io.ternmq.protocol.batch.StoredBatch}. */

@@ -18,6 +18,7 @@ import io.ternmq.protocol.receive.LeaseExpiry;
 import io.ternmq.protocol.receive.LeasedMessageSink;
 import io.ternmq.shard.command.DeletedTopics;
 import io.ternmq.shard.retry.EarlierAttempts;
+import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -139,6 +140,11 @@ public final class LeasedMessageReader implements RecordSink {
     @Override
     public boolean wantsBatch(int count, int batchCount, int batchBytes, int meanMessageBytes) {
         return BatchSlice.pays(count, batchCount, batchBytes, meanMessageBytes);
+    }
+
+    @Override
+    public @Nullable ByteBuffer spaceForBatch(int bytes) {
+        return sink.spaceForBatch(bytes);
     }
 
     @Override

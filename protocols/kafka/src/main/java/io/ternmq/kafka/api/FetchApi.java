@@ -4,9 +4,9 @@ import io.ternmq.kafka.codec.Absent;
 import io.ternmq.kafka.codec.Api;
 import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.codec.NullSince;
+import io.ternmq.kafka.codec.Records;
 import io.ternmq.kafka.codec.Since;
 import io.ternmq.kafka.codec.Until;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +61,7 @@ public interface FetchApi {
             @Since(5) @Absent(-1) long logStartOffset,
             @NullSince(0) @Nullable List<AbortedTransaction> abortedTransactions,
             @Since(11) @Absent(-1) int preferredReadReplica,
-            @NullSince(0) @Nullable ByteBuffer records) {}
+            @NullSince(0) @Nullable Records records) {}
 
     record AbortedTransaction(long producerId, long firstOffset) {}
 }

@@ -6,8 +6,8 @@ import io.ternmq.kafka.api.ShareAcknowledgeApi.NodeEndpoint;
 import io.ternmq.kafka.codec.Api;
 import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.codec.NullSince;
+import io.ternmq.kafka.codec.Records;
 import io.ternmq.kafka.codec.Since;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,7 @@ public interface ShareFetchApi {
             KafkaError acknowledgeErrorCode,
             @NullSince(0) @Nullable String acknowledgeErrorMessage,
             Leader currentLeader,
-            ByteBuffer records,
+            Records records,
             List<AcquiredRecords> acquiredRecords) {}
 
     record AcquiredRecords(long firstOffset, long lastOffset, short deliveryCount) {}

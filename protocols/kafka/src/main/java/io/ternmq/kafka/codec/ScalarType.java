@@ -2,6 +2,7 @@ package io.ternmq.kafka.codec;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,10 @@ enum ScalarType implements FieldType {
     STRING(String.class, String.class),
     BYTES(byte[].class, byte[].class),
     /** Like {@link #BYTES}, but not copied. */
-    RECORDS(ByteBuffer.class, ByteBuffer.class);
+    RECORDS(ByteBuffer.class, ByteBuffer.class),
+
+    /** Like {@link #RECORDS}, in several buffers. */
+    SCATTERED_RECORDS(Records.class, Records.class);
 
     private final Class<?> declared;
     private final Class<?> boxed;
@@ -49,7 +53,12 @@ enum ScalarType implements FieldType {
             case STRING -> in.string(isFlexible);
             case BYTES -> copy(in.bytes(isFlexible));
             case RECORDS -> in.bytes(isFlexible);
+            case SCATTERED_RECORDS -> records(in.bytes(isFlexible));
         };
+    }
+
+    private static @Nullable Records records(@Nullable ByteBuffer view) {
+        return view == null ? null : new Records(List.of(view));
     }
 
     private static byte @Nullable [] copy(@Nullable ByteBuffer view) {
@@ -80,6 +89,10 @@ enum ScalarType implements FieldType {
                     out.int64(((UUID) value).getMostSignificantBits());
                     out.int64(((UUID) value).getLeastSignificantBits());
                 }
+                case SCATTERED_RECORDS -> {
+                    out.length(((Records) value).sizeBytes(), isFlexible);
+                    ((Records) value).parts().forEach(out::raw);
+                }
                 default -> {
                     ByteBuffer bytes = value instanceof byte[] array ? ByteBuffer.wrap(array) : (ByteBuffer) value;
                     out.length(bytes.remaining(), isFlexible);
@@ -103,6 +116,7 @@ enum ScalarType implements FieldType {
             case STRING -> "";
             case BYTES -> new byte[0];
             case RECORDS -> ByteBuffer.allocate(0);
+            case SCATTERED_RECORDS -> Records.NONE;
         };
     }
 }

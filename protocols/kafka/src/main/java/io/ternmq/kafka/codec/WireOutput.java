@@ -53,9 +53,11 @@ public final class WireOutput {
         if (value.remaining() <= COPIED_BYTES_MAX) {
             out.writeBytes(value.duplicate());
         } else {
-            parts.add(out);
+            if (out.isReadable()) {
+                parts.add(out);
+                out = Unpooled.buffer();
+            }
             parts.add(Unpooled.wrappedBuffer(value));
-            out = Unpooled.buffer();
         }
     }
 
@@ -80,7 +82,7 @@ public final class WireOutput {
         out.writeByte(0);
     }
 
-    /** Returns everything written, on the heap. Call once. */
+    /** Returns everything written. Call once. */
     public ByteBuf finish() {
         parts.add(out);
         return Unpooled.wrappedBuffer(parts.size(), parts.toArray(ByteBuf[]::new));

@@ -175,6 +175,16 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         return outbound;
     }
 
+    /** Returns a share for memory that must not hold up this connection's requests. The caller must close it. */
+    public MemoryLimit.Share newMemoryShare() {
+        return context.outbound.newShare();
+    }
+
+    /** The caller must free it, or pass it to {@link KafkaExchange#setMemory}. */
+    public FetchMemory newFetchMemory() {
+        return new FetchMemory(context.blocks);
+    }
+
     @Override
     public CallerLoop callerLoop() {
         return loop;

@@ -14,7 +14,9 @@ public final class KafkaExchange<R> {
     final ApiTable.Mode mode;
     final long heldBytes;
     private Runnable cancellation = () -> {};
+    private Runnable afterWrite = () -> {};
     private @Nullable ByteBuf response;
+    private @Nullable FetchMemory memory;
     private boolean isComplete;
 
     KafkaExchange(
@@ -52,6 +54,19 @@ public final class KafkaExchange<R> {
         });
     }
 
+    /** Sets the memory of the response's records, and frees the one before. It is freed when the request has ended. */
+    public void setMemory(@Nullable FetchMemory newMemory) {
+        if (memory != null) {
+            memory.free();
+        }
+        memory = newMemory;
+    }
+
+    @Nullable
+    FetchMemory memory() {
+        return memory;
+    }
+
     /** Ends the request without a response. */
     public void complete() {
         if (!isComplete) {
@@ -65,14 +80,25 @@ public final class KafkaExchange<R> {
         cancellation = action;
     }
 
+    /** Sets what to run when the socket has taken the response. Call before {@link #respond}. */
+    public void onWritten(Runnable action) {
+        afterWrite = action;
+    }
+
+    Runnable afterWrite() {
+        return afterWrite;
+    }
+
     void cancel() {
         if (!isComplete) {
             isComplete = true;
             cancellation.run();
         }
+        setMemory(null);
     }
 
-    boolean isComplete() {
+    /** Returns whether the request has its response, or is cancelled. */
+    public boolean isComplete() {
         return isComplete;
     }
 

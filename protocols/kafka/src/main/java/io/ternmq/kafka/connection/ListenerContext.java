@@ -1,10 +1,12 @@
 package io.ternmq.kafka.connection;
 
 import io.netty.channel.Channel;
+import io.ternmq.node.CallerLoop;
 import io.ternmq.protocol.access.Authenticator;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.limit.RateLimitedLog;
+import io.ternmq.protocol.net.EventLoops;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.EpochClock;
@@ -27,6 +29,7 @@ public final class ListenerContext {
     final boolean allowsCertificateLogin;
     final MemoryAccount memory;
     final MemoryLimit outbound;
+    final BlockPool blocks;
     final BooleanSupplier isAvailable;
     final RateLimitedLog warnings;
     private final AtomicInteger connections = new AtomicInteger();
@@ -40,7 +43,10 @@ public final class ListenerContext {
             MemoryAccount memory,
             KafkaLimits limits,
             BooleanSupplier isAvailable,
+            EventLoops loops,
             EpochClock clock) {
+        this.blocks =
+                new BlockPool(loops.allocator(), new CallerLoop(loops.group().next(), () -> {})::later);
         this.apis = apis;
         this.authenticator = authenticator;
         this.allowsCertificateLogin = allowsCertificateLogin;
@@ -90,5 +96,10 @@ public final class ListenerContext {
     private boolean reject(Channel channel, String reason) {
         warn("too many connections", "Rejected the Kafka connection from " + channel.remoteAddress() + ": " + reason);
         return false;
+    }
+
+    /** Frees the memory that is kept for responses. */
+    public void close() {
+        blocks.close();
     }
 }

@@ -261,20 +261,24 @@ final class RequestPipeline {
             startedBytes -= exchange.heldBytes;
             context.memory.release(MemoryUse.REQUESTS, exchange.heldBytes);
             ByteBuf response = exchange.response();
-            if (response != null && connection.isDisconnected()) {
-                response.release();
-            } else if (response != null) {
-                write(response);
+            if (response == null || connection.isDisconnected()) {
+                exchange.setMemory(null);
+            } else {
+                write(response, exchange.memory(), exchange.afterWrite());
             }
         }
     }
 
-    private void write(ByteBuf response) {
-        int bytes = response.readableBytes();
-        ByteBuf frame = ResponseFrames.copyOf(response, channel.alloc());
-        response.release();
+    private void write(ByteBuf response, @Nullable FetchMemory records, Runnable afterWrite) {
+        ByteBuf frame = ResponseFrames.of(response, records, channel.alloc());
+        long bytes = ResponseFrames.heldBytes(frame, records);
         connection.memory().hold(bytes);
-        channel.write(frame).addListener(written -> connection.memory().release(bytes));
+        channel.write(frame).addListener(written -> {
+            connection.memory().release(bytes);
+            if (written.isSuccess()) {
+                connection.guard(afterWrite);
+            }
+        });
         if (!isFlushScheduled) {
             isFlushScheduled = true;
             channel.eventLoop().execute(() -> {

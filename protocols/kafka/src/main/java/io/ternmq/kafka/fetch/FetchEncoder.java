@@ -1,5 +1,6 @@
 package io.ternmq.kafka.fetch;
 
+import io.ternmq.kafka.codec.Records;
 import io.ternmq.kafka.record.BatchEncoder;
 import io.ternmq.node.messaging.Fetched;
 import io.ternmq.protocol.batch.BatchCompression;
@@ -41,22 +42,19 @@ final class FetchEncoder {
     }
 
     /** Returns the batches of a partition that was read from this offset. */
-    ByteBuffer encode(long offset, Fetched.Part part, boolean isCompacted) {
+    Records encode(long offset, Fetched.Part part, boolean isCompacted) {
         OffsetReadResult result = part.result();
         long endOffset = readsUncommitted ? result.highWatermark() : result.maxOffset();
         boolean isGap = part.sizeBytes() == 0;
         // Behind other partitions, a gap can end at a record that did not fit. A later fetch returns that record.
         if (result.nextOffset() <= offset || (isGap && encodedBytes > 0 && result.nextOffset() < endOffset)) {
-            return ByteBuffer.allocate(0);
+            return Records.NONE;
         }
         long first = isGap ? offset : Math.max(offset, firstOffset(part));
         int epoch = result.epochs().epochAt(first);
         // All batches get one epoch, so they end with that of the first offset.
         long nextOffset = result.epochs().truncate(Math.min(result.nextOffset(), first + Integer.MAX_VALUE), epoch);
-        BatchEncoder batches =
-                version >= ZSTD_VERSION && part.markers().isEmpty() && BatchedRecords.areStoredBatches(part.records())
-                        ? BatchEncoder.inPlace(part.records())
-                        : new BatchEncoder(part.sizeBytes(), isCompacted);
+        var batches = new BatchEncoder(encodedBytesExpected(part), isCompacted);
         batches.limit(bytesMax - encodedBytes, encodedBytes == 0);
         if (isGap) {
             addGap(offset, nextOffset, batches);
@@ -65,6 +63,13 @@ final class FetchEncoder {
         }
         encodedBytes += batches.length();
         return batches.finish(epoch);
+    }
+
+    private static int encodedBytesExpected(Fetched.Part part) {
+        var records = new BatchedRecords(part.records());
+        return records.next() && records.storedBatch() == null
+                ? part.sizeBytes()
+                : part.markers().size() * TransactionMarker.BYTES;
     }
 
     private static long firstOffset(Fetched.Part part) {
@@ -100,17 +105,17 @@ final class FetchEncoder {
                     return;
                 }
             }
-        } while (recordOffset < nextOffset && add(records, Math.max(offset, recordOffset), batches));
+        } while (recordOffset < nextOffset && add(records, part.records(), Math.max(offset, recordOffset), batches));
     }
 
     /** Adds the current record from an offset on. Returns whether all of it fits. */
-    private boolean add(BatchedRecords records, long first, BatchEncoder batches) {
+    private boolean add(BatchedRecords records, ByteBuffer source, long first, BatchEncoder batches) {
         MessageRecord stored = records.storedBatch();
         if (stored == null) {
             return batches.add(first, records);
         }
         if (version >= ZSTD_VERSION || StoredBatch.compression(stored) != BatchCompression.ZSTD) {
-            return batches.addStored(stored);
+            return batches.addStored(stored, source);
         }
         if (decompressedBytes >= RESPONSE_BYTES_MAX) {
             return false;

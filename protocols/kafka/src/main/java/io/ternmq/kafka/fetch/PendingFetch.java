@@ -7,6 +7,8 @@ import io.ternmq.kafka.api.FetchApi.TopicData;
 import io.ternmq.kafka.api.FetchApi.WantedPartition;
 import io.ternmq.kafka.api.FetchApi.WantedTopic;
 import io.ternmq.kafka.codec.KafkaError;
+import io.ternmq.kafka.codec.Records;
+import io.ternmq.kafka.connection.FetchMemory;
 import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.kafka.connection.KafkaExchange;
 import io.ternmq.kafka.metadata.KafkaTopics;
@@ -17,12 +19,13 @@ import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.TopicPartitions;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.receive.OffsetReadResult;
+import io.ternmq.protocol.receive.ResponseMemory;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** One Fetch request. Confined to the connection's event loop. */
@@ -38,6 +41,9 @@ final class PendingFetch {
     /** The greatest {@code fetch.min.bytes} that is honoured. */
     private static final int WAITED_BYTES_MAX = 512 << 10;
 
+    /** After a smaller response, the next read is too short to be worth preparing. */
+    private static final int READ_AHEAD_BYTES_MIN = 64 << 10;
+
     /** The first version of Fetch that names topics by their ids. */
     private static final int TOPIC_ID_VERSION = 13;
 
@@ -50,6 +56,7 @@ final class PendingFetch {
     private final List<TopicData> responses = new ArrayList<>();
     private final List<Source> sources = new ArrayList<>();
     private final FetchEncoder encoder;
+    private final ReadAhead readAhead;
     private long leaderOverlapMs;
 
     /** A partition that is read, and its place in the response. */
@@ -84,6 +91,7 @@ final class PendingFetch {
         this.request = request;
         this.exchange = exchange;
         this.client = exchange.connection();
+        this.readAhead = client.attachment(ReadAhead.class, () -> new ReadAhead(messaging, exchange.connection()));
         this.encoder = new FetchEncoder(exchange.version(), readsUncommitted(), request.maxBytes());
         this.deadlineMs = messaging.node().timeMs() + Math.min(request.maxWaitMs(), Profile.KAFKA.waitMsMax());
     }
@@ -120,13 +128,16 @@ final class PendingFetch {
             client.later(hasErrors ? 0 : remainingMs(), this::respond);
         } else {
             rotate();
-            read(hasErrors ? 0 : remainingMs());
+            readOrTakePrepared(hasErrors ? 0 : remainingMs());
         }
     }
 
+    private Rotation rotation() {
+        return client.attachment(Rotation.class, Rotation::new);
+    }
+
     private void rotate() {
-        Rotation rotation = client.attachment(Rotation.class, Rotation::new);
-        Collections.rotate(sources, -rotation.next(sources.size()));
+        Collections.rotate(sources, -rotation().next(sources.size()));
         sources.subList(Math.min(sources.size(), Fetch.POSITIONS_MAX), sources.size())
                 .clear();
     }
@@ -143,25 +154,54 @@ final class PendingFetch {
         return Math.max(0, deadlineMs - messaging.node().timeMs());
     }
 
-    private void read(long waitMs) {
-        if (!client.isOpen()) {
+    private int bytesMax() {
+        return Math.max(1, request.maxBytes());
+    }
+
+    private List<Fetch.Position> positions() {
+        return sources.stream().map(Source::position).toList();
+    }
+
+    private Fetch fetch(List<Fetch.Position> positions, int bytesMax, long waitMs) {
+        return new Fetch(Profile.KAFKA, Names.TOOLS_GROUP, positions, bytesMax, waitMs, readsUncommitted());
+    }
+
+    private void readOrTakePrepared(long waitMs) {
+        List<Fetch.Position> positions = positions();
+        ReadAhead.Prepared prepared = readAhead.take(fetch(positions, bytesMax(), 0));
+        if (prepared == null) {
+            read(waitMs);
             return;
         }
-        var fetch = new Fetch(
-                Profile.KAFKA,
-                Names.TOOLS_GROUP,
-                sources.stream().map(Source::position).toList(),
-                request.maxBytes(),
-                waitMs,
-                readsUncommitted());
+        exchange.setMemory(prepared.memory);
+        exchange.onCancel(prepared::drop);
+        prepared.whenRead(() -> call(fetch(positions, 0, 0), ResponseMemory.HEAP, ranges -> {
+            List<Fetched.Part> parts = prepared.revalidate(positions, ranges);
+            if (parts == null) {
+                read(waitMs);
+            } else {
+                onFetched(parts, waitMs > 0);
+            }
+        }));
+    }
+
+    private void read(long waitMs) {
+        if (client.isOpen() && !exchange.isComplete()) {
+            FetchMemory memory = client.newFetchMemory();
+            exchange.setMemory(memory);
+            call(fetch(positions(), bytesMax(), waitMs), memory, parts -> onFetched(parts, waitMs > 0));
+        }
+    }
+
+    private void call(Fetch fetch, ResponseMemory memory, Consumer<List<Fetched.Part>> next) {
         boolean[] isDone = {false};
         Runnable cancellation = messaging.fetch(
-                client,
+                new FetchCaller(client, client.memory(), memory),
                 fetch,
                 Callback.of(
                         fetched -> {
                             isDone[0] = true;
-                            client.guard(() -> onFetched(fetched.parts(), waitMs > 0));
+                            client.guard(() -> next.accept(fetched.parts()));
                         },
                         failure -> client.close(failure.detail())));
         if (!isDone[0]) {
@@ -182,7 +222,29 @@ final class PendingFetch {
                 Source source = sources.get(i);
                 source.siblings.set(source.index, encode(source, parts.get(i)));
             }
+            predictNext(parts);
             respond();
+        }
+    }
+
+    private void predictNext(List<Fetched.Part> parts) {
+        List<Fetch.Position> next = new ArrayList<>();
+        long bytes = 0;
+        boolean isLagging = false;
+        for (int i = 0; i < parts.size(); i++) {
+            Fetch.Position read = sources.get(i).position;
+            OffsetReadResult result = parts.get(i).result();
+            if (parts.get(i).error() != null || Names.isGroupTopic(read.topic())) {
+                return; // the right to a retry or a dead letter depends on the message
+            }
+            next.add(new Fetch.Position(
+                    read.shard(), read.topic(), read.queueId(), result.nextOffset(), read.bytesMax()));
+            bytes += parts.get(i).sizeBytes();
+            isLagging |= result.nextOffset() < endOffset(result);
+        }
+        if (isLagging && bytes >= READ_AHEAD_BYTES_MIN) {
+            Collections.rotate(next, -rotation().next(next.size()));
+            exchange.onWritten(() -> readAhead.predict(fetch(next, bytesMax(), 0)));
         }
     }
 
@@ -230,7 +292,7 @@ final class PendingFetch {
     }
 
     private static PartitionData withoutRange(int partition, KafkaError error) {
-        return new PartitionData(partition, error, NONE, NONE, NONE, null, NONE, ByteBuffer.allocate(0));
+        return new PartitionData(partition, error, NONE, NONE, NONE, null, NONE, Records.NONE);
     }
 
     private void respond() {

@@ -1,5 +1,6 @@
 package io.ternmq.kafka.record;
 
+import io.ternmq.kafka.codec.Records;
 import io.ternmq.protocol.batch.BatchLayout;
 import io.ternmq.protocol.batch.ExtensionHeaders;
 import io.ternmq.protocol.batch.MessageKeyText;
@@ -20,11 +21,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the record batches of a response. Stored batches are copied, and single messages of any protocol are encoded
+ * Builds the record batches of a response. Stored batches stay where they were read, and single messages of any protocol are encoded
  * as uncompressed batches. A batch has only one log append time, so each new one begins another. Not thread-safe.
  */
 public final class BatchEncoder {
@@ -47,11 +49,15 @@ public final class BatchEncoder {
     private static final byte[] COMMIT_KEY = {0, 0, 0, 1};
     private static final byte[] MARKER_VALUE = new byte[Short.BYTES + Integer.BYTES];
 
+    private static final int MOVED_BYTES_MAX = 4 * 1024;
+
+    private final List<Slice> slices = new ArrayList<>();
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private final PropertyScanner scanner = new PropertyScanner();
     private final boolean isCompacted;
     private int lengthMax = Integer.MAX_VALUE;
     private boolean takesAnyFirst;
+    private int slicesBytes;
     private byte[] out;
     private int length = BatchLayout.RECORDS;
 
@@ -72,22 +78,25 @@ public final class BatchEncoder {
     private boolean isBodyNull;
     private boolean describesBase;
 
+    /** Adjacent stored batches, which belong before {@code outIndex} of the encoded ones. */
+    private static final class Slice {
+        final ByteBuffer source;
+        final int begin;
+        final int outIndex;
+        int end;
+
+        Slice(ByteBuffer source, int begin, int bytes, int outIndex) {
+            this.source = source;
+            this.begin = begin;
+            this.end = begin + bytes;
+            this.outIndex = outIndex;
+        }
+    }
+
     /** @param isCompacted whether the topic is compacted, so that another protocol's empty body is a tombstone */
     public BatchEncoder(int bytesExpected, boolean isCompacted) {
-        this(new byte[BatchLayout.RECORDS + RECORD_OVERHEAD_BYTES + bytesExpected], isCompacted);
-    }
-
-    private BatchEncoder(byte[] out, boolean isCompacted) {
         this.isCompacted = isCompacted;
-        this.out = out;
-    }
-
-    /**
-     * Returns an encoder that overwrites its input, which must be one or more stored batches. Only {@link #addStored}
-     * may add them, in order. Each loses its record's header, so the output never reaches the next one.
-     */
-    public static BatchEncoder inPlace(byte[] storedBatches) {
-        return new BatchEncoder(storedBatches, false);
+        this.out = new byte[BatchLayout.RECORDS + RECORD_OVERHEAD_BYTES + bytesExpected];
     }
 
     /** @param mayFirstExceed whether the first message is added whatever its size, so that the consumer makes progress */
@@ -97,6 +106,10 @@ public final class BatchEncoder {
     }
 
     public int length() {
+        return outLength() + slicesBytes;
+    }
+
+    private int outLength() {
         return count == 0 ? start : length;
     }
 
@@ -113,16 +126,18 @@ public final class BatchEncoder {
     public boolean add(long offset, BatchedRecords message) {
         long timestamp = message.bornTimestamp();
 
-        byte[] value = message.bytes();
+        DirectBuffer value = message.buffer();
         int valueIndex = message.bodyIndex();
         int valueLength = message.bodyLength();
         boolean isStillCompressed = false;
         if ((message.sysFlag() & SysFlag.COMPRESSED) != 0) {
-            byte[] body = Arrays.copyOfRange(value, valueIndex, valueIndex + valueLength);
-            value = BodyDecompression.decompress(message.sysFlag(), body, DECOMPRESSED_BYTES_MAX);
+            byte[] body = new byte[valueLength];
+            value.getBytes(valueIndex, body);
+            byte[] plain = BodyDecompression.decompress(message.sysFlag(), body, DECOMPRESSED_BYTES_MAX);
+            value = new UnsafeBuffer(plain);
             valueIndex = 0;
-            valueLength = value.length;
-            isStillCompressed = Arrays.equals(value, body);
+            valueLength = plain.length;
+            isStillCompressed = Arrays.equals(plain, body);
         }
         boolean hasBaseProperties = message.hasBaseProperties();
         if (message.isBase() || !hasBaseProperties || !describesBase) {
@@ -140,10 +155,14 @@ public final class BatchEncoder {
                 beginsBatch || count == 0 ? 0 : timestamp - baseTimestamp,
                 bytesSize(keyLength) + bytesSize(valueLength) + encodedHeaders.length);
         bytes(keySource, keyIndex, keyLength);
-        bytes(value, valueIndex, valueLength);
+        varlong(valueLength);
+        if (valueLength > 0) {
+            value.getBytes(valueIndex, out, length, valueLength);
+            length += valueLength;
+        }
         System.arraycopy(encodedHeaders, 0, out, length, encodedHeaders.length);
         length += encodedHeaders.length;
-        if (length > lengthMax && !(takesAnyFirst && count == 0 && start == 0)) {
+        if (length + slicesBytes > lengthMax && !(takesAnyFirst && count == 0 && start + slicesBytes == 0)) {
             length = lengthBefore;
             return false;
         }
@@ -160,14 +179,25 @@ public final class BatchEncoder {
         return true;
     }
 
-    /** Copies a batch. Returns false if it exceeds the limit. */
-    public boolean addStored(MessageRecord stored) {
+    /**
+     * Adds a batch without copying it. Returns false if it exceeds the limit.
+     *
+     * @param source holds the record, and is the same for all calls. A small batch is moved next to the one before it,
+     *     because a slice of its own would cost more
+     */
+    public boolean addStored(MessageRecord stored, ByteBuffer source) {
         int bytes = StoredBatch.batchBytes(stored);
         if (!tryBeginBatch(bytes)) {
             return false;
         }
-        stored.buffer().getBytes(stored.bodyIndex(), out, start, bytes);
-        start += bytes;
+        Slice last = slices.isEmpty() ? null : slices.get(slices.size() - 1);
+        if (last != null && last.outIndex == start && bytes <= MOVED_BYTES_MAX) {
+            source.put(last.end, source, stored.bodyIndex(), bytes);
+            last.end += bytes;
+        } else {
+            slices.add(new Slice(source, stored.bodyIndex(), bytes, start));
+        }
+        slicesBytes += bytes;
         length = start + HEADER_BYTES;
         return true;
     }
@@ -196,15 +226,14 @@ public final class BatchEncoder {
         return true;
     }
 
-    /** Ends the current batch and reserves space for one of this size, unless that would exceed the limit. */
+    /** Ends the current batch, unless another of this size would exceed the limit. */
     private boolean tryBeginBatch(int bytes) {
-        int at = length();
-        if (at + bytes > lengthMax && !(takesAnyFirst && at == 0)) {
+        if (length() + bytes > lengthMax && !(takesAnyFirst && length() == 0)) {
             return false;
         }
+        int at = outLength();
         endDataBatch(at);
         length = at;
-        reserve(bytes + HEADER_BYTES);
         return true;
     }
 
@@ -286,19 +315,34 @@ public final class BatchEncoder {
     }
 
     /** Returns the batches, each of which ends with its last record. Call once. */
-    public ByteBuffer finish() {
+    public Records finish() {
         return finish(NONE);
     }
 
     /** Like {@link #finish()}, for messages that were all stored in one epoch of their partition. */
-    public ByteBuffer finish(int epoch) {
+    public Records finish(int epoch) {
         endDataBatch(length);
         length = start;
-        ByteBuffer batches = ByteBuffer.wrap(out, 0, length);
-        for (int at = 0; at < length; at += BatchLayout.LEADER_EPOCH + batches.getInt(at + BatchLayout.LENGTH)) {
+        List<ByteBuffer> parts = new ArrayList<>();
+        int from = 0;
+        for (Slice slice : slices) {
+            addPart(parts, ByteBuffer.wrap(out).slice(from, slice.outIndex - from), epoch);
+            addPart(parts, slice.source.slice(slice.begin, slice.end - slice.begin), epoch);
+            from = slice.outIndex;
+        }
+        addPart(parts, ByteBuffer.wrap(out).slice(from, length - from), epoch);
+        return new Records(parts);
+    }
+
+    private static void addPart(List<ByteBuffer> parts, ByteBuffer batches, int epoch) {
+        for (int at = 0;
+                at < batches.limit();
+                at += BatchLayout.LEADER_EPOCH + batches.getInt(at + BatchLayout.LENGTH)) {
             batches.putInt(at + BatchLayout.LEADER_EPOCH, epoch); // not covered by the checksum
         }
-        return batches;
+        if (batches.hasRemaining()) {
+            parts.add(batches);
+        }
     }
 
     private void endDataBatch(int end) {

@@ -6,6 +6,7 @@ import io.ternmq.kafka.api.ShareFetchApi.PartitionData;
 import io.ternmq.kafka.api.ShareFetchApi.Response;
 import io.ternmq.kafka.api.ShareFetchApi.TopicData;
 import io.ternmq.kafka.codec.KafkaError;
+import io.ternmq.kafka.codec.Records;
 import io.ternmq.kafka.record.BatchEncoder;
 import io.ternmq.kafka.share.AcquiredRanges.Range;
 import io.ternmq.node.messaging.Delivery;
@@ -146,7 +147,7 @@ final class ShareFetchResponse {
             }
             hasRecords = true;
             remainingBytes -= batch.length();
-            part.batches.add(batch.finish());
+            part.batches.addAll(batch.finish().parts());
         }
         return next;
     }
@@ -185,22 +186,12 @@ final class ShareFetchResponse {
                             ShareException.errorOf(part.acknowledgeFailure),
                             ShareException.messageOf(part.acknowledgeFailure),
                             Leader.UNKNOWN,
-                            concatenate(part.batches),
+                            new Records(part.batches),
                             part.acquired));
         });
         List<TopicData> topics = byTopic.entrySet().stream()
                 .map(topic -> new TopicData(topic.getKey(), topic.getValue()))
                 .toList();
         return new Response(0, KafkaError.NONE, null, session.leaseMs(), topics, List.of());
-    }
-
-    private static ByteBuffer concatenate(List<ByteBuffer> batches) {
-        if (batches.size() == 1) {
-            return batches.get(0);
-        }
-        ByteBuffer all = ByteBuffer.allocate(
-                batches.stream().mapToInt(ByteBuffer::remaining).sum());
-        batches.forEach(all::put);
-        return all.flip();
     }
 }

@@ -153,7 +153,7 @@ class KafkaClientsCodecTest {
             }
         } else if (ours instanceof UUID id) {
             assertThat(theirs).as(place).isEqualTo(new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits()));
-        } else if (!(ours instanceof ByteBuffer) && !(theirs instanceof ByteBuffer)) {
+        } else if (!(ours instanceof ByteBuffer || ours instanceof Records) && !(theirs instanceof ByteBuffer)) {
             assertThat(theirs).as(place).isEqualTo(ours instanceof KafkaError error ? error.code() : ours);
         }
     }
@@ -194,6 +194,7 @@ class KafkaClientsCodecTest {
             case STRING -> STRINGS.get(random.nextInt(STRINGS.size()));
             case BYTES -> bytes;
             case RECORDS -> ByteBuffer.wrap(bytes);
+            case SCATTERED_RECORDS -> new Records(List.of(ByteBuffer.wrap(bytes)));
         };
     }
 

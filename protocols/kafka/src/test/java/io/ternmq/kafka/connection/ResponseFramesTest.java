@@ -20,7 +20,7 @@ class ResponseFramesTest {
         new Random(bytes).nextBytes(response);
         var allocator = new UnpooledByteBufAllocator(true);
 
-        ByteBuf frame = ResponseFrames.copyOf(Unpooled.wrappedBuffer(response), allocator);
+        ByteBuf frame = ResponseFrames.of(Unpooled.wrappedBuffer(response), null, allocator);
 
         assertThat(frame.readInt()).isEqualTo(bytes);
         assertThat(ByteBufUtil.getBytes(frame)).isEqualTo(response);

@@ -250,6 +250,6 @@ class RecordConversionTest {
         for (int offset = 0; messages.next(); offset++) {
             fetched.add(offset, messages);
         }
-        return fetched.finish();
+        return fetched.finish().join();
     }
 }

@@ -101,6 +101,18 @@ public final class RecordBuffer implements RecordSink {
     }
 
     @Override
+    public @Nullable ByteBuffer spaceForBatch(int batchBytes) {
+        int length = batchBytes + BatchSlice.RANGE_BYTES;
+        if (!fits(length) || !bytes.isDirect()) {
+            return null;
+        }
+        if (end + length > view.capacity()) {
+            grow(length);
+        }
+        return bytes.nioBuffer(end, batchBytes);
+    }
+
+    @Override
     public int acceptBatch(MessageRecord batch, long offset, int countLeft) {
         if (decompressedBytes > 0 && decompressedBytes + StoredBatch.recordsBytes(batch) > DECOMPRESSED_BYTES_MAX) {
             return FULL;

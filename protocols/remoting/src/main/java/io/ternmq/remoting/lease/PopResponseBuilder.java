@@ -13,6 +13,7 @@ import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.context.RecordBuffer;
+import java.nio.ByteBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +107,11 @@ final class PopResponseBuilder implements ReceiveCollector {
         @Override
         public boolean takesBatches() {
             return buffer.takesBatches();
+        }
+
+        @Override
+        public @Nullable ByteBuffer spaceForBatch(int bytes) {
+            return buffer.spaceForBatch(bytes);
         }
 
         @Override

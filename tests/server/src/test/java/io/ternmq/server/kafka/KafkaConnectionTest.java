@@ -139,8 +139,9 @@ class KafkaConnectionTest {
             consumer.write(WireClient.frame(FetchApi.API, FETCH, 1, fetch("polled", 0, Integer.MAX_VALUE)));
             producer.call(ProduceApi.API, PRODUCE, produce("polled", 0, -1, 10));
 
-            assertThat(MemoryRecords.readableRecords(
-                                    only(consumer.read(FetchApi.API, FETCH, 1)).records())
+            assertThat(MemoryRecords.readableRecords(only(consumer.read(FetchApi.API, FETCH, 1))
+                                    .records()
+                                    .join())
                             .records())
                     .hasSize(1);
         }

@@ -82,7 +82,7 @@ class KafkaFetchTest {
 
             assertThat(data.errorCode()).isEqualTo(KafkaError.NONE);
             assertThat(data.logStartOffset()).isZero();
-            assertThat(MemoryRecords.readableRecords(data.records())
+            assertThat(MemoryRecords.readableRecords(data.records().join())
                             .records()
                             .iterator()
                             .next()
@@ -113,7 +113,7 @@ class KafkaFetchTest {
                 .partitions()
                 .get(0);
         List<String> offsets = new ArrayList<>();
-        for (var batch : MemoryRecords.readableRecords(data.records()).batches()) {
+        for (var batch : MemoryRecords.readableRecords(data.records().join()).batches()) {
             batch.ensureValid();
             assertThat(batch.countOrNull()).isPositive();
             for (var record : batch) {
@@ -206,8 +206,10 @@ class KafkaFetchTest {
                     .get();
             mq.producer().open().send(Message.to("table").key("account").body(""));
 
-            assertThat(MemoryRecords.readableRecords(
-                                    fetch(client, List.of(0), 1_000).get(0).records())
+            assertThat(MemoryRecords.readableRecords(fetch(client, List.of(0), 1_000)
+                                    .get(0)
+                                    .records()
+                                    .join())
                             .records())
                     .map(record -> record.valueSize())
                     .containsExactly(0, -1);
@@ -233,7 +235,7 @@ class KafkaFetchTest {
                     List<FetchApi.PartitionData> all = fetch(client, partitions, 1_000);
                     assertThat(all).map(FetchApi.PartitionData::highWatermark).containsOnly(1L);
                     all.stream()
-                            .filter(data -> data.records().hasRemaining())
+                            .filter(data -> data.records().sizeBytes() > 0)
                             .forEach(data -> served.add(data.partitionIndex()));
                 }
                 assertThat(served).as("step %d", step).hasSize(4);
