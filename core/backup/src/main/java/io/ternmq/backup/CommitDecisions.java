@@ -1,6 +1,6 @@
 package io.ternmq.backup;
 
-import io.ternmq.backup.CoordinatorRows.Open;
+import io.ternmq.protocol.send.TransactionalId;
 import io.ternmq.shard.ShardLog;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
  * @param committing by producer id, the committed transactions that may still be open in other shards
  * @param hasProducers whether it knows any transactional id
  */
-record CommitDecisions(long endPosition, Map<Long, Open> committing, boolean hasProducers) {
+record CommitDecisions(long endPosition, Map<Long, TransactionalId.Open> committing, boolean hasProducers) {
     static final CommitDecisions NONE = new CommitDecisions(0, Map.of(), false);
 
     static CommitDecisions of(ShardLog metadata) {
-        Map<Long, Open> committing = new HashMap<>();
-        var ids = metadata.table().all(CoordinatorRows.IDS).values();
-        for (CoordinatorRows.TransactionalId id : ids) {
-            if (id.phase().equals(CoordinatorRows.PREPARE_COMMIT)) {
-                Open open = Objects.requireNonNull(id.open());
+        Map<Long, TransactionalId.Open> committing = new HashMap<>();
+        var ids = metadata.table().all(TransactionalId.STORED).values();
+        for (TransactionalId id : ids) {
+            if (id.phase() == TransactionalId.Phase.PREPARE_COMMIT) {
+                TransactionalId.Open open = id.requireOpen();
                 committing.put(open.transaction().producerId(), open);
             }
         }
@@ -31,7 +31,7 @@ record CommitDecisions(long endPosition, Map<Long, Open> committing, boolean has
 
     /** @param number null for any transaction of the producer */
     boolean isCommitting(long producerId, @Nullable Long number) {
-        Open open = committing.get(producerId);
+        TransactionalId.Open open = committing.get(producerId);
         return open != null && (number == null || open.transaction().number() == number);
     }
 

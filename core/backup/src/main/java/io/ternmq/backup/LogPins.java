@@ -10,6 +10,7 @@ import io.ternmq.log.DataFormat;
 import io.ternmq.log.LogPin;
 import io.ternmq.node.LocalShard;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.TransactionalId;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.command.StateCommand;
 import java.io.IOException;
@@ -103,7 +104,7 @@ final class LogPins implements AutoCloseable {
         return shard.number() == 0
                 && new ShardAccess(shard.broker())
                         .<Boolean>execute(outcome -> StateCommand.read(
-                                outcome, decision -> decision.state().table().count(CoordinatorRows.IDS) > 0));
+                                outcome, decision -> decision.state().table().count(TransactionalId.STORED) > 0));
     }
 
     private synchronized long add(LogPin log) {

@@ -1,8 +1,9 @@
 package io.ternmq.backup;
 
-import io.ternmq.backup.CoordinatorRows.OffsetMetadata;
-import io.ternmq.backup.CoordinatorRows.Pending;
-import io.ternmq.backup.CoordinatorRows.TransactionalId;
+import io.ternmq.protocol.member.OffsetMetadata;
+import io.ternmq.protocol.member.PendingOffset;
+import io.ternmq.protocol.send.ProducerEpoch;
+import io.ternmq.protocol.send.TransactionalId;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.shard.OfflineSettings;
@@ -63,7 +64,7 @@ final class RestoredTransactions {
         OfflineSettings.deleteAll(opened, StateKind.PENDING_OFFSET);
         OfflineSettings.appendAll(
                 opened.log(),
-                opened.table().all(CoordinatorRows.IDS).entrySet().stream()
+                opened.table().all(TransactionalId.STORED).entrySet().stream()
                         .map(id -> fence(opened, id.getKey(), id.getValue()))
                         .toList());
     }
@@ -74,21 +75,19 @@ final class RestoredTransactions {
      * there can be no later one.
      */
     private static ControlRecord fence(ShardLog opened, StateKey<TransactionalId> key, TransactionalId id) {
-        boolean isCommit =
-                id.phase().equals(CoordinatorRows.PREPARE_COMMIT) || id.phase().equals(CoordinatorRows.COMPLETE_COMMIT);
         boolean isUsedOnce = id.number() == 1 && FLINK_ID.matcher(key.name(0)).matches();
-        if (!isCommit || (id.previous() == null && !isUsedOnce)) {
+        if (!id.phase().isCommit() || (id.previous() == null && !isUsedOnce)) {
             return new StateChanged(key.id(), null);
         }
         // A higher epoch would not fence a producer that reached it after the restore point. A new producer id does.
-        var successor = new CoordinatorRows.Producer(UUID.randomUUID().getLeastSignificantBits() & Long.MAX_VALUE, 0);
+        var successor = new ProducerEpoch(UUID.randomUUID().getLeastSignificantBits() & Long.MAX_VALUE, 0);
         return row(
                 opened,
                 key,
                 new TransactionalId(
                         successor,
                         Objects.requireNonNullElse(id.previous(), id.producer()),
-                        CoordinatorRows.COMPLETE_COMMIT,
+                        TransactionalId.Phase.COMPLETE_COMMIT,
                         id.timeoutMs(),
                         id.number(),
                         id.startMs(),
@@ -98,9 +97,9 @@ final class RestoredTransactions {
 
     private static List<ControlRecord> offsets(ShardLog opened, TransactionEnded commit) {
         List<ControlRecord> records = new ArrayList<>();
-        for (StateKey<Pending> key :
-                opened.table().keys(CoordinatorRows.PENDING_OFFSETS, Long.toString(commit.producerId()))) {
-            Pending pending = Objects.requireNonNull(opened.table().get(key));
+        for (StateKey<PendingOffset> key :
+                opened.table().keys(PendingOffset.STORED, Long.toString(commit.producerId()))) {
+            PendingOffset pending = Objects.requireNonNull(opened.table().get(key));
             if (pending.number() != commit.number()) {
                 continue;
             }
@@ -112,7 +111,7 @@ final class RestoredTransactions {
                     List.of(new CommittedOffset(group, topic, queueId, Math.max(Progress.NONE, pending.offset())))));
             if (pending.offset() >= 0) {
                 var metadata = new OffsetMetadata(pending.offset(), pending.leaderEpoch(), pending.metadata());
-                records.add(row(opened, CoordinatorRows.OFFSET_METADATA.key(group, topic, key.name(3)), metadata));
+                records.add(row(opened, OffsetMetadata.key(group, topic, queueId), metadata));
             }
             if (opened.table().contains(GroupRows.KAFKA_ONLY.key(group)) || !opened.hasOffsets(group)) {
                 records.add(row(opened, GroupRows.KAFKA_ONLY.key(group), true));

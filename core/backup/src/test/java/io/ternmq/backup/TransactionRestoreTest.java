@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.backup.CoordinatorRows.Open;
-import io.ternmq.backup.CoordinatorRows.Pending;
-import io.ternmq.backup.CoordinatorRows.TransactionalId;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.recovery.LogAssembler;
+import io.ternmq.protocol.member.PendingOffset;
+import io.ternmq.protocol.send.ProducerEpoch;
 import io.ternmq.protocol.send.ProducerSequence;
 import io.ternmq.protocol.send.ProducerTransaction;
+import io.ternmq.protocol.send.TransactionalId;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -30,6 +30,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
@@ -61,17 +63,17 @@ class TransactionRestoreTest {
     private final class Transaction {
         private final int size;
         private final ProducerTransaction id;
-        private final StateKey<Pending> offset;
+        private final StateKey<PendingOffset> offset;
         private long decisionPosition;
 
         Transaction(int size) {
             this.size = size;
             this.id = new ProducerTransaction("id" + size, size, 0, 1, START_MS);
-            this.offset = CoordinatorRows.PENDING_OFFSETS.key(Integer.toString(size), "g" + size, TOPIC, "0");
+            this.offset = PendingOffset.STORED.key(Integer.toString(size), "g" + size, TOPIC, "0");
         }
 
         void write() {
-            store("ONGOING");
+            store(TransactionalId.Phase.ONGOING);
             for (BackedUpNode node : shards) {
                 node.change(decision -> Participant.begin(decision, id));
                 var rule = new ProducerBatchRule(
@@ -83,29 +85,29 @@ class TransactionRestoreTest {
                         size);
                 rule.setTransactional(true);
                 node.sendBatch(TOPIC, size, rule);
-                node.change(decision -> decision.put(offset, new Pending(1, size, -1, "")));
+                node.change(decision -> decision.put(offset, new PendingOffset(1, size, -1, "")));
             }
         }
 
         void decide() {
-            decisionPosition = store(CoordinatorRows.PREPARE_COMMIT);
+            decisionPosition = store(TransactionalId.Phase.PREPARE_COMMIT);
             end(0, true);
         }
 
-        long store(String phase) {
+        long store(TransactionalId.Phase phase) {
             var position = new AtomicLong();
             shards.get(0).change(decision -> {
                 decision.put(
-                        CoordinatorRows.IDS.key(id.transactionalId()),
+                        TransactionalId.STORED.key(id.transactionalId()),
                         new TransactionalId(
-                                new CoordinatorRows.Producer(id.producerId(), 0),
+                                new ProducerEpoch(id.producerId(), 0),
                                 null,
                                 phase,
                                 1,
                                 2,
                                 0,
                                 0,
-                                new Open(id, 0)));
+                                new TransactionalId.Open(id, Map.of(), Set.of(), 0)));
                 position.set(decision.lastRecordPosition());
             });
             return position.get();
@@ -178,7 +180,7 @@ class TransactionRestoreTest {
     @Test
     void aBackupFailsIfRetentionHasDeletedItsExtension() throws IOException {
         open(32 * 1024, 0, 0);
-        new Transaction(2).store("EMPTY");
+        new Transaction(2).store(TransactionalId.Phase.EMPTY);
         BackedUpNode other = shards.get(1);
 
         assertThatThrownBy(() -> backUp(pin -> {
@@ -277,11 +279,11 @@ class TransactionRestoreTest {
         steps.add(first::decide); // step 3
         steps.add(() -> first.end(1, true));
         steps.add(() -> first.end(2, true));
-        steps.add(() -> first.store("COMPLETE_COMMIT"));
+        steps.add(() -> first.store(TransactionalId.Phase.COMPLETE_COMMIT));
         steps.add(second::decide); // step 7
         steps.add(() -> second.end(2, true));
         steps.add(() -> second.end(1, true));
-        steps.add(() -> second.store("COMPLETE_COMMIT"));
+        steps.add(() -> second.store(TransactionalId.Phase.COMPLETE_COMMIT));
     }
 
     private void run(int count) {
@@ -328,8 +330,8 @@ class TransactionRestoreTest {
                             .forEach(group -> offsets.addAndGet(
                                     Math.max(0, state.progress().get(group, TOPIC, 0))));
                     leftovers.set(state.producerTransactions().all().size()
-                            + state.table().count(CoordinatorRows.IDS)
-                            + state.table().count(CoordinatorRows.PENDING_OFFSETS));
+                            + state.table().count(TransactionalId.STORED)
+                            + state.table().count(PendingOffset.STORED));
                 });
                 counts.add(node.readableCount(TOPIC));
                 assertThat(offsets).hasValue(node.readableCount(TOPIC));

@@ -3,13 +3,12 @@ package io.ternmq.coordinator;
 import io.ternmq.node.messaging.TopicPartitions;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.member.PendingOffset;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProducerTransaction;
 import io.ternmq.protocol.state.StateKey;
-import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
-import io.ternmq.protocol.state.StateType;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommands;
@@ -26,17 +25,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The consumer offsets of a shard's open transactions. They become the groups' offsets at the commit. Shard thread only. */
 public final class PendingOffsets {
-    /** By producer id, group, topic and queue. */
-    private static final StateType<Pending> TYPE = StateType.of(StateKind.PENDING_OFFSET, Pending.class);
 
     /** The commit deletes the row, and writes the offset, its metadata, the end of its leases and the group's marker. */
     private static final int RECORDS_PER_OFFSET = 5;
 
     private static final int RECORD_BYTES = 64;
     private static final int UTF8_BYTES_MAX = 3;
-
-    /** @param number of the transaction */
-    record Pending(long number, long offset, int leaderEpoch, String metadata) {}
 
     private PendingOffsets() {}
 
@@ -63,9 +57,9 @@ public final class PendingOffsets {
     public static void add(
             Decision decision, ProducerTransaction transaction, String group, List<QueueOffset> offsets) {
         var rows = new RowChanges(decision);
-        Map<StateKey<Pending>, Pending> all = new HashMap<>();
+        Map<StateKey<PendingOffset>, PendingOffset> all = new HashMap<>();
         stored(decision, transaction).forEach((key, pending) -> {
-            if (pending.number < transaction.number()) {
+            if (pending.number() < transaction.number()) {
                 long unused = rows.delete(key);
             } else {
                 all.put(key, pending);
@@ -76,9 +70,10 @@ public final class PendingOffsets {
             if (topic == null || !topic.hasQueue(offset.queueId())) {
                 throw RejectedException.unknownTopic(offset.topic());
             }
-            var key = TYPE.key(
+            var key = PendingOffset.STORED.key(
                     Long.toString(transaction.producerId()), group, offset.topic(), Integer.toString(offset.queueId()));
-            var pending = new Pending(transaction.number(), offset.offset(), offset.leaderEpoch(), offset.metadata());
+            var pending =
+                    new PendingOffset(transaction.number(), offset.offset(), offset.leaderEpoch(), offset.metadata());
             all.put(key, pending);
             rows.rewrite(key, pending);
         }
@@ -92,13 +87,13 @@ public final class PendingOffsets {
     }
 
     /** One command commits all offsets, and also writes the markers. */
-    private static void requireCommittable(Decision decision, Map<StateKey<Pending>, Pending> all) {
+    private static void requireCommittable(Decision decision, Map<StateKey<PendingOffset>, PendingOffset> all) {
         long bytes = all.entrySet().stream()
                 .mapToLong(row -> (long) RECORDS_PER_OFFSET
                                 * (RECORD_BYTES
                                         + row.getKey().name(1).length()
                                         + row.getKey().name(2).length())
-                        + (long) UTF8_BYTES_MAX * row.getValue().metadata.length())
+                        + (long) UTF8_BYTES_MAX * row.getValue().metadata().length())
                 .sum();
         int bytesMax = decision.limits().commandBytesMax() / 2;
         if (bytes > bytesMax) {
@@ -113,17 +108,17 @@ public final class PendingOffsets {
         var rows = new RowChanges(decision);
         Map<String, List<QueueOffset>> byGroup = new TreeMap<>();
         stored(decision, transaction).forEach((key, pending) -> {
-            if (pending.number <= transaction.number()) {
+            if (pending.number() <= transaction.number()) {
                 long unused = rows.delete(key);
             }
-            if (pending.number == transaction.number() && isCommit) {
+            if (pending.number() == transaction.number() && isCommit) {
                 byGroup.computeIfAbsent(key.name(1), group -> new ArrayList<>())
                         .add(new QueueOffset(
                                 key.name(2),
                                 Integer.parseInt(key.name(3)),
-                                pending.offset,
-                                pending.leaderEpoch,
-                                pending.metadata));
+                                pending.offset(),
+                                pending.leaderEpoch(),
+                                pending.metadata()));
             }
         });
         rows.append(true);
@@ -133,17 +128,18 @@ public final class PendingOffsets {
         });
     }
 
-    private static Map<StateKey<Pending>, Pending> stored(Decision decision, ProducerTransaction transaction) {
+    private static Map<StateKey<PendingOffset>, PendingOffset> stored(
+            Decision decision, ProducerTransaction transaction) {
         StateTable table = decision.state().table();
-        Map<StateKey<Pending>, Pending> rows = new HashMap<>();
-        table.keys(TYPE, Long.toString(transaction.producerId()))
+        Map<StateKey<PendingOffset>, PendingOffset> rows = new HashMap<>();
+        table.keys(PendingOffset.STORED, Long.toString(transaction.producerId()))
                 .forEach(key -> rows.put(key, Objects.requireNonNull(table.get(key))));
         return rows;
     }
 
     /** Returns the queues in which the group has pending offsets, by topic. */
     static Map<String, Set<Integer>> queuesOf(Decision decision, String group) {
-        return decision.state().table().keys(TYPE).stream()
+        return decision.state().table().keys(PendingOffset.STORED).stream()
                 .filter(key -> key.name(1).equals(group))
                 .collect(Collectors.groupingBy(
                         key -> key.name(2),

@@ -1,5 +1,6 @@
 package io.ternmq.coordinator;
 
+import io.ternmq.protocol.member.OffsetMetadata;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link GroupOffset} as the partition's shard knows it. */

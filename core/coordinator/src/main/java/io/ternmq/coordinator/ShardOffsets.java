@@ -6,6 +6,7 @@ import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.member.OffsetMetadata;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.broker.request.LoopCallback;
-import io.ternmq.coordinator.transaction.TransactionalId;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.send.ProducerTransaction;
+import io.ternmq.protocol.send.TransactionalId;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.participant.Participant;

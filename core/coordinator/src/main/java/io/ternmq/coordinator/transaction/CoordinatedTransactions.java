@@ -10,6 +10,7 @@ import io.ternmq.node.messaging.PartitionDirectory;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.TransactionalId;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.command.Decision;
 import java.util.List;

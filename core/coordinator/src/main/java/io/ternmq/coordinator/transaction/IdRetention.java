@@ -1,5 +1,6 @@
 package io.ternmq.coordinator.transaction;
 
+import io.ternmq.protocol.send.TransactionalId;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -12,6 +12,7 @@ import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProducerTransaction;
+import io.ternmq.protocol.send.TransactionalId;
 import io.ternmq.protocol.upgrade.Feature;
 import java.time.Instant;
 import java.util.Comparator;

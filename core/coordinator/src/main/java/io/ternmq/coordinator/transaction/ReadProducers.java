@@ -7,6 +7,7 @@ import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.ProducerEpoch;
 import io.ternmq.protocol.send.ProducerSequence;
 import io.ternmq.protocol.send.ProducerTransaction;
 import io.ternmq.shard.catalog.Topic;

@@ -1,9 +1,10 @@
 package io.ternmq.coordinator.transaction;
 
-import io.ternmq.coordinator.transaction.TransactionalId.Open;
 import io.ternmq.node.Node;
 import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.send.ProducerTransaction;
+import io.ternmq.protocol.send.TransactionalId;
+import io.ternmq.protocol.send.TransactionalId.Open;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

@@ -10,6 +10,8 @@ import io.ternmq.coordinator.transaction.TransactionStore.Step;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.messaging.PartitionDirectory;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.send.ProducerEpoch;
+import io.ternmq.protocol.send.TransactionalId;
 import io.ternmq.protocol.state.StateKey;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,10 @@
 package io.ternmq.coordinator.transaction;
 
-import io.ternmq.coordinator.transaction.TransactionalId.Open;
-import io.ternmq.coordinator.transaction.TransactionalId.Phase;
+import io.ternmq.protocol.send.ProducerEpoch;
 import io.ternmq.protocol.send.ProducerTransaction;
+import io.ternmq.protocol.send.TransactionalId;
+import io.ternmq.protocol.send.TransactionalId.Open;
+import io.ternmq.protocol.send.TransactionalId.Phase;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;

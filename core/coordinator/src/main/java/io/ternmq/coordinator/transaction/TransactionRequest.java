@@ -7,6 +7,8 @@ import io.ternmq.coordinator.GroupOffset;
 import io.ternmq.coordinator.GroupRequest.MemberRef;
 import io.ternmq.node.ServiceRequest;
 import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.send.ProducerEpoch;
+import io.ternmq.protocol.send.TransactionalId;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

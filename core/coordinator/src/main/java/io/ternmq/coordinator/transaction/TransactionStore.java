@@ -1,12 +1,13 @@
 package io.ternmq.coordinator.transaction;
 
 import io.ternmq.coordinator.LeaderBarrier;
-import io.ternmq.coordinator.transaction.TransactionalId.Open;
-import io.ternmq.coordinator.transaction.TransactionalId.Phase;
 import io.ternmq.node.LocalShard;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.TransactionalId;
+import io.ternmq.protocol.send.TransactionalId.Open;
+import io.ternmq.protocol.send.TransactionalId.Phase;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateValue;
 import io.ternmq.protocol.upgrade.Feature;

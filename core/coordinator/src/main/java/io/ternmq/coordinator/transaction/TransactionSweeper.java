@@ -1,12 +1,13 @@
 package io.ternmq.coordinator.transaction;
 
 import io.ternmq.coordinator.LeaderBarrier;
-import io.ternmq.coordinator.transaction.TransactionalId.Open;
 import io.ternmq.node.Caller;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.protocol.send.ProducerTransaction;
+import io.ternmq.protocol.send.TransactionalId;
+import io.ternmq.protocol.send.TransactionalId.Open;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.shard.command.Decision;
 import java.util.ArrayList;

@@ -2,6 +2,8 @@ package io.ternmq.coordinator.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.protocol.send.ProducerEpoch;
+import io.ternmq.protocol.send.TransactionalId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

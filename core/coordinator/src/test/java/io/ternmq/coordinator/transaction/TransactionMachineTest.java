@@ -3,7 +3,9 @@ package io.ternmq.coordinator.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ternmq.coordinator.transaction.TransactionalId.Phase;
+import io.ternmq.protocol.send.ProducerEpoch;
+import io.ternmq.protocol.send.TransactionalId;
+import io.ternmq.protocol.send.TransactionalId.Phase;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,7 +1,6 @@
 package io.ternmq.kafka.produce;
 
 import io.ternmq.coordinator.transaction.CoordinatedTransactions;
-import io.ternmq.coordinator.transaction.ProducerEpoch;
 import io.ternmq.kafka.api.ProduceApi.PartitionData;
 import io.ternmq.kafka.api.ProduceApi.PartitionResponse;
 import io.ternmq.kafka.api.ProduceApi.Request;
@@ -18,6 +17,7 @@ import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.TopicPartitions;
 import io.ternmq.protocol.batch.InvalidBatchException;
 import io.ternmq.protocol.batch.ProducedBatch;
+import io.ternmq.protocol.send.ProducerEpoch;
 import io.ternmq.protocol.send.ProducerSequence;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.ternmq.kafka.produce;
 
 import io.ternmq.coordinator.transaction.CoordinatedTransactions;
-import io.ternmq.coordinator.transaction.ProducerEpoch;
 import io.ternmq.coordinator.transaction.TransactionReply;
 import io.ternmq.coordinator.transaction.TransactionRequest;
 import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.kafka.transaction.TransactionReplies;
+import io.ternmq.protocol.send.ProducerEpoch;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

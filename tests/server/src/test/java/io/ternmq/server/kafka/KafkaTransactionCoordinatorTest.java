@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.coordinator.transaction.ProducerEpoch;
 import io.ternmq.kafka.api.AddPartitionsToTxnApi;
 import io.ternmq.kafka.api.EndTxnApi;
 import io.ternmq.kafka.api.InitProducerIdApi;
@@ -13,6 +12,7 @@ import io.ternmq.kafka.api.OffsetFetchApi;
 import io.ternmq.kafka.api.ProduceApi;
 import io.ternmq.kafka.api.TxnOffsetCommitApi;
 import io.ternmq.kafka.codec.KafkaError;
+import io.ternmq.protocol.send.ProducerEpoch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

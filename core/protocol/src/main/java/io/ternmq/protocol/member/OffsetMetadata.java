@@ -1,4 +1,4 @@
-package io.ternmq.coordinator;
+package io.ternmq.protocol.member;
 
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
@@ -8,7 +8,7 @@ import io.ternmq.protocol.state.StateType;
 public record OffsetMetadata(long offset, int leaderEpoch, String metadata) {
     private static final StateType<OffsetMetadata> TYPE = StateType.of(StateKind.OFFSET_METADATA, OffsetMetadata.class);
 
-    static StateKey<OffsetMetadata> key(String group, String topic, int queueId) {
+    public static StateKey<OffsetMetadata> key(String group, String topic, int queueId) {
         return TYPE.key(group, topic, Integer.toString(queueId));
     }
 }

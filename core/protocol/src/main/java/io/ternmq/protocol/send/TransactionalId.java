@@ -1,6 +1,5 @@
-package io.ternmq.coordinator.transaction;
+package io.ternmq.protocol.send;
 
-import io.ternmq.protocol.send.ProducerTransaction;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateType;
 import java.util.Map;
@@ -30,7 +29,7 @@ public record TransactionalId(
     public static final StateType<TransactionalId> STORED =
             StateType.of(StateKind.TRANSACTIONAL_ID, TransactionalId.class);
 
-    static final long NO_POSITION = -1;
+    public static final long NO_POSITION = -1;
 
     /**
      * The first partition or offset makes a transaction ONGOING. The decision leads to a PREPARE phase, and its end in
@@ -70,21 +69,21 @@ public record TransactionalId(
             Set<Integer> shards,
             long decisionPosition) {}
 
-    Open requireOpen() {
+    public Open requireOpen() {
         return Objects.requireNonNull(open);
     }
 
-    boolean isOverdue(long nowMs) {
+    public boolean isOverdue(long nowMs) {
         return phase == Phase.ONGOING && nowMs - startMs > timeoutMs;
     }
 
-    TransactionalId decidedAt(long position) {
+    public TransactionalId decidedAt(long position) {
         Open was = requireOpen();
         return with(phase, new Open(was.transaction, was.partitions, was.shards, position));
     }
 
     /** Returns the state after the decided transaction has ended in every shard. */
-    TransactionalId completed() {
+    public TransactionalId completed() {
         return with(phase.isCommit() ? Phase.COMPLETE_COMMIT : Phase.COMPLETE_ABORT, null);
     }
 
