@@ -45,6 +45,7 @@ import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 
@@ -279,6 +280,24 @@ class ArchitectureTest {
                     "protocol");
 
     /** What elects leaders and orders batches can be replaced. */
+    /** A codec knows the class that it translates. Whatever stores that class chooses the codec. */
+    @ArchTest
+    static void noClassAndItsLegacyCodeUseEachOther(JavaClasses classes) {
+        Set<List<String>> uses = classes.stream()
+                .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                .map(use -> List.of(topLevelName(use.getOriginClass()), topLevelName(use.getTargetClass())))
+                .filter(pair -> pair.get(0).contains(".legacy.") != pair.get(1).contains(".legacy."))
+                .collect(Collectors.toSet());
+
+        assertThat(uses).isNotEmpty();
+        assertThat(uses.stream().filter(pair -> uses.contains(List.of(pair.get(1), pair.get(0)))))
+                .isEmpty();
+    }
+
+    private static String topLevelName(JavaClass type) {
+        return type.getBaseComponentType().getName().replaceAll("\\$.*", "");
+    }
+
     @ArchTest
     static final ArchRule codeAsksForFeaturesAndNotForLevels = noClasses()
             .that()

@@ -4,8 +4,8 @@ import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.BackupAdmin.BackupSummary;
 import io.ternmq.backup.BackupManifest.ShardImage;
 import io.ternmq.backup.BackupManifest.StoredBase;
-import io.ternmq.broker.account.AccessToken;
 import io.ternmq.broker.account.Account;
+import io.ternmq.broker.account.AccountRecords;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.account.Revocations;
 import io.ternmq.log.CommitLog;
@@ -192,12 +192,12 @@ public final class Restore {
     public List<String> users() {
         StateTable table = catalogs.get(0).table();
         Map<String, List<String>> tokens = new HashMap<>();
-        table.all(AccessToken.TYPE).forEach((key, token) -> {
+        table.all(AccountRecords.TOKENS).forEach((key, token) -> {
             if (!Revocations.isRevocation(key)) {
                 tokens.computeIfAbsent(token.user(), user -> new ArrayList<>()).add("token " + token.id());
             }
         });
-        return table.all(Account.TYPE).values().stream()
+        return table.all(AccountRecords.USERS).values().stream()
                 .sorted(Comparator.comparing(Account::name))
                 .map(user -> describe(user, tokens.getOrDefault(user.name(), List.of())))
                 .toList();
@@ -491,7 +491,7 @@ public final class Restore {
     }
 
     private static int namedShardCount(Catalog metadata) {
-        AddedShard added = AddedShard.of(metadata);
+        AddedShard added = metadata.table().get(Catalog.ADDED_SHARD);
         return Math.max(metadata.shardCount(), added == null ? 0 : added.number() + 1);
     }
 }

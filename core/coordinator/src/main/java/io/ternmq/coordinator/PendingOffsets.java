@@ -2,8 +2,8 @@ package io.ternmq.coordinator;
 
 import io.ternmq.node.messaging.TopicPartitions;
 import io.ternmq.protocol.access.Principal;
-import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.member.PendingOffset;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProducerTransaction;

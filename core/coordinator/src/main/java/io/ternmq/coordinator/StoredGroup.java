@@ -52,7 +52,7 @@ final class StoredGroup {
         this.initialDelayMs = initialDelayMs;
         this.groupRow = table.get(CoordinatedMembers.GROUP_STATE.key(name));
         this.storedState = Objects.requireNonNullElse(groupRow, GroupState.UNUSED);
-        for (StateKey<StoredMember> key : table.keys(StoredMember.TYPE, name)) {
+        for (StateKey<StoredMember> key : table.keys(CoordinatedMembers.MEMBERS, name)) {
             MemberState member = MemberRows.decode(storedState.type(), Objects.requireNonNull(table.get(key)));
             stored.put(member.identity().id(), member);
             rowBytes += RowChanges.valueBytes(table, key);
@@ -181,11 +181,11 @@ final class StoredGroup {
             String id = member.identity().id();
             current.put(id, member);
             if (!member.equals(stored.get(id))) {
-                rowBytes += rows.put(StoredMember.TYPE.key(name, id), MemberRows.encode(member));
+                rowBytes += rows.put(CoordinatedMembers.MEMBERS.key(name, id), MemberRows.encode(member));
             }
         }
         for (String id : stored.keySet()) {
-            rowBytes -= current.containsKey(id) ? 0 : rows.delete(StoredMember.TYPE.key(name, id));
+            rowBytes -= current.containsKey(id) ? 0 : rows.delete(CoordinatedMembers.MEMBERS.key(name, id));
         }
         GroupState state = machine.state();
         if (!state.equals(storedState)) {

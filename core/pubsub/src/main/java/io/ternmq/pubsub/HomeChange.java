@@ -42,7 +42,7 @@ sealed interface HomeChange {
 
     /**
      * Removes the key-value entries of retained messages and tombstones that have been copied to on-disk pages in the
-     * metadata shard. An entry that has changed since the copy is kept. Also sets {@link RetainedRef#PAGED_ROW}.
+     * metadata shard. An entry that has changed since the copy is kept. Also sets {@link HomeRows#PAGED}.
      */
     record ForgetRetained(Map<String, RetainedRef> expected) implements HomeChange {}
 

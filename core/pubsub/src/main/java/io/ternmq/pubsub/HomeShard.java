@@ -161,18 +161,18 @@ final class HomeShard {
             AtomicBatch plain = newBatch();
             AtomicBatch paged = newBatch();
             retained.expected().forEach((name, ref) -> {
-                StateKey<RetainedRef.Stored> row = RetainedRef.ROWS.key(name);
+                StateKey<RetainedRef.Stored> row = HomeRows.RETAINED.key(name);
                 plain.ifValue(row, ref.stored()::equals, removal(name));
                 AtomicBatch removal = newBatch();
                 EncodedMessage unused = appendTombstone(name, removal);
                 removal.put(row, ref.tombstone().stored());
                 paged.ifValue(row, value -> value == null || value.equals(ref.stored()), removal);
             });
-            batch.ifValue(RetainedRef.PAGED_ROW, Objects::isNull, plain);
-            batch.ifValue(RetainedRef.PAGED_ROW, Objects::nonNull, paged);
+            batch.ifValue(HomeRows.PAGED, Objects::isNull, plain);
+            batch.ifValue(HomeRows.PAGED, Objects::nonNull, paged);
         } else if (change instanceof HomeChange.ForgetRetained forgotten) {
-            batch.put(RetainedRef.PAGED_ROW, true);
-            forgotten.expected().forEach((name, ref) -> batch.removeIfEqual(RetainedRef.ROWS.key(name), ref.stored()));
+            batch.put(HomeRows.PAGED, true);
+            forgotten.expected().forEach((name, ref) -> batch.removeIfEqual(HomeRows.RETAINED.key(name), ref.stored()));
         }
         StoreAtomicBatch.submit(
                 shard,
@@ -225,17 +225,17 @@ final class HomeShard {
         String name = publication.name();
         if (publication.payload().length == 0) {
             AtomicBatch plain = newBatch();
-            plain.ifValue(RetainedRef.ROWS.key(name), Objects::nonNull, removal(name));
-            batch.ifValue(RetainedRef.PAGED_ROW, Objects::isNull, plain);
+            plain.ifValue(HomeRows.RETAINED.key(name), Objects::nonNull, removal(name));
+            batch.ifValue(HomeRows.PAGED, Objects::isNull, plain);
             AtomicBatch paged = newBatch();
             EncodedMessage tombstone = appendTombstone(name, paged);
-            paged.putComputed(RetainedRef.ROWS.key(name), RETAINED.name(), topic -> {
+            paged.putComputed(HomeRows.RETAINED.key(name), RETAINED.name(), topic -> {
                 RetainedRef ref =
                         new RetainedRef(MessageLocation.of(shard.number(), tombstone.position()), 0).tombstone();
                 retained.set(ref);
                 return ref.stored();
             });
-            batch.ifValue(RetainedRef.PAGED_ROW, Objects::nonNull, paged);
+            batch.ifValue(HomeRows.PAGED, Objects::nonNull, paged);
             return;
         }
         Map<String, String> properties = new LinkedHashMap<>(publication.properties());
@@ -243,7 +243,7 @@ final class HomeShard {
         properties.put(PropertyNames.KEYS, compactionKey(name));
         batch.createTopic(RETAINED);
         EncodedMessage copy = batch.append(RETAINED.name(), publication.payload(), properties);
-        batch.putComputed(RetainedRef.ROWS.key(name), publication.topic(), topic -> {
+        batch.putComputed(HomeRows.RETAINED.key(name), publication.topic(), topic -> {
             RetainedRef ref = new RetainedRef(
                     MessageLocation.of(shard.number(), copy.position()),
                     shard.number() == 0 ? TopicDirectory.id(topic) : append.topicId());
@@ -259,7 +259,7 @@ final class HomeShard {
     private AtomicBatch removal(String name) {
         AtomicBatch removal = newBatch();
         EncodedMessage unused = appendTombstone(name, removal);
-        removal.remove(RetainedRef.ROWS.key(name));
+        removal.remove(HomeRows.RETAINED.key(name));
         return removal;
     }
 

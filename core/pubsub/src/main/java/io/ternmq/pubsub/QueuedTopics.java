@@ -2,12 +2,6 @@ package io.ternmq.pubsub;
 
 import io.ternmq.node.messaging.MqttRecords;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.state.StateKey;
-import io.ternmq.protocol.state.StateKind;
-import io.ternmq.protocol.state.StateTable;
-import io.ternmq.protocol.state.StateType;
-import io.ternmq.pubsub.legacy.QueuedTopicsText;
-import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.retention.HeldTopics;
 import java.util.Set;
 
@@ -19,9 +13,6 @@ import java.util.Set;
  * @param names may contain {@link #ALL}
  */
 public record QueuedTopics(long sinceMs, Set<String> names) {
-    public static final StateKey<QueuedTopics> ROW = StateType.of(
-                    StateKind.MQTT_QUEUED, QueuedTopics.class, new QueuedTopicsText())
-            .key();
     public static final String ALL = "*";
     public static final QueuedTopics NONE = new QueuedTopics(Long.MAX_VALUE, Set.of());
 
@@ -35,19 +26,13 @@ public record QueuedTopics(long sinceMs, Set<String> names) {
         names = names.size() > NAMES_MAX || names.contains(ALL) ? Set.of(ALL) : Set.copyOf(names);
     }
 
-    public static QueuedTopics of(StateTable table) {
-        return table.getOrDefault(ROW, NONE);
-    }
-
     /**
      * Returns what retention must keep.
      *
-     * @param metadata the catalog of the metadata shard
      * @param sinceMsMin messages from before this time are not kept
      */
-    public static HeldTopics held(Catalog metadata, long sinceMsMin) {
-        QueuedTopics queued = of(metadata.table());
-        return new HeldTopics(Math.max(queued.sinceMs, sinceMsMin), queued::contains);
+    public HeldTopics held(long sinceMsMin) {
+        return new HeldTopics(Math.max(sinceMs, sinceMsMin), this::contains);
     }
 
     private boolean contains(String topic) {

@@ -54,22 +54,20 @@ public final class TopicMapping {
     private final Set<String> commonTopics = new HashSet<>(Set.of(Names.DEVICES_TOPIC));
     private final Set<String> applicationTopics = ConcurrentHashMap.newKeySet();
 
-    /** @param endsMs until when each rule applies, by its text in the settings */
-    public record StoredRules(Map<String, Long> endsMs) {}
-
     TopicMapping(PubSubContext context, StateStore store, TopicRules config) {
         this.catalog = context.catalog();
         this.config = config;
         this.createsTopics = context.shard().identity().creation().topics();
 
         StoredRules stored = store.table().getOrDefault(ROW, new StoredRules(Map.of()));
-        stored.endsMs.forEach((rule, endMs) ->
-                endsMs.put(Objects.requireNonNull(MappingRule.parse(rule), rule), Math.min(context.nowMs(), endMs)));
+        stored.endsMs()
+                .forEach((rule, endMs) -> endsMs.put(
+                        Objects.requireNonNull(MappingRule.parse(rule), rule), Math.min(context.nowMs(), endMs)));
         config.rules().forEach(rule -> endsMs.put(rule, IN_FORCE));
         var current = new StoredRules(new LinkedHashMap<>());
         endsMs.forEach((rule, endMs) -> {
             commonTopics.add(rule.topic());
-            current.endsMs.put(rule.toString(), endMs);
+            current.endsMs().put(rule.toString(), endMs);
         });
         if (!stored.equals(current)) {
             AtomicBatch batch = store.newBatch();

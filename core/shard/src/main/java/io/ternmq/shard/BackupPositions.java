@@ -5,7 +5,7 @@ import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.state.StateType;
-import io.ternmq.shard.legacy.BackupPositionsText;
+import io.ternmq.shard.legacy.LegacyLines;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,7 +17,9 @@ import java.util.List;
  */
 public record BackupPositions(List<Copy> copies) {
     public static final StateKey<BackupPositions> KEY = StateType.of(
-                    StateKind.BACKUP_POSITIONS, BackupPositions.class, new BackupPositionsText())
+                    StateKind.BACKUP_POSITIONS,
+                    BackupPositions.class,
+                    new LegacyLines<>(Copy.class, BackupPositions::copies, BackupPositions::new))
             .key();
 
     /** The id of the destination in the server's settings. */

@@ -18,7 +18,7 @@ import io.ternmq.log.LogSettings;
 import io.ternmq.log.TurnedClock;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
-import io.ternmq.mqtt.connection.StoredWill;
+import io.ternmq.mqtt.connection.Wills;
 import io.ternmq.mqtt.session.DelayedProgress;
 import io.ternmq.mqtt.session.MqttSessionStore;
 import io.ternmq.mqtt.session.SessionLimits;
@@ -44,8 +44,8 @@ import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateType;
 import io.ternmq.protocol.state.StateValue;
 import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.pubsub.HomeRows;
 import io.ternmq.pubsub.PubSub;
-import io.ternmq.pubsub.RetainedRef;
 import io.ternmq.pubsub.TopicRules;
 import io.ternmq.pubsub.UpgradeCheck;
 import io.ternmq.shard.Shard;
@@ -424,9 +424,9 @@ final class MqttFixture implements AutoCloseable {
         }
         return Stream.<StateType<?>>of(
                         MqttSessionStore.SESSION,
-                        StoredFlight.ROWS,
-                        StoredWill.ROWS,
-                        RetainedRef.ROWS,
+                        MqttSessionStore.FLIGHT,
+                        Wills.ROWS,
+                        HomeRows.RETAINED,
                         DelayedProgress.ROW.type())
                 .filter(type -> type.kind() == id.kind() && value.version() != StateValue.TEXT_VERSION)
                 .findFirst()
@@ -450,7 +450,7 @@ final class MqttFixture implements AutoCloseable {
 
     /** @return how many messages of a kept session its client has finished with, as far as that is stored */
     long finished(String clientId) {
-        StoredFlight row = broker.catalog().table().get(StoredFlight.ROWS.key(clientId));
+        StoredFlight row = broker.catalog().table().get(MqttSessionStore.FLIGHT.key(clientId));
         return row == null ? 0 : row.low();
     }
 

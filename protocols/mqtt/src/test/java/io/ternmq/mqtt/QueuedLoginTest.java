@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.admin.Role;
 import io.ternmq.broker.account.Account;
+import io.ternmq.broker.account.AccountRecords;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.protocol.access.PasswordHashing;
@@ -33,7 +34,7 @@ class QueuedLoginTest {
             List<Socket> busy = new ArrayList<>();
             for (String name : List.of("busy", "patient", "impatient")) {
                 var account = new Account(name, Role.OPERATOR, true, name, null, List.of(), 1, 0, null);
-                server.<Account>commit(outcome -> StateCommands.put(Account.key(name), account, outcome));
+                server.<Account>commit(outcome -> StateCommands.put(AccountRecords.USERS.key(name), account, outcome));
             }
             server.broker().authentication().configure(AccessMode.REQUIRED, SecretKeys.NONE, new PausedHashing());
             try (Socket silent = open(server);

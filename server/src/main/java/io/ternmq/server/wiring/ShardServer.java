@@ -20,7 +20,7 @@ import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.messaging.FindUnfinished;
 import io.ternmq.node.messaging.ForwardTransport;
-import io.ternmq.pubsub.QueuedTopics;
+import io.ternmq.pubsub.HomeRows;
 import io.ternmq.server.settings.DataDirectory;
 import io.ternmq.server.settings.LiveSettings;
 import io.ternmq.server.settings.NodePlan;
@@ -71,8 +71,9 @@ public final class ShardServer implements AutoCloseable {
             shard.leases().setPeerProgress(FindUnfinished.peersOf(runtime.node(), plan.number()));
             if (plan.mqtt() != null) {
                 long expiryMs = plan.mqttSessionExpiryMsMax();
-                shard.setHolds(nowMs ->
-                        QueuedTopics.held(runtime.node().router().metadata().catalog(), nowMs - expiryMs));
+                shard.setHolds(nowMs -> HomeRows.queuedTopics(
+                                runtime.node().router().metadata().catalog().table())
+                        .held(nowMs - expiryMs));
             }
             shard.start();
             Broker broker = runtime.newBroker(shard, replies);

@@ -1,10 +1,5 @@
 package io.ternmq.broker.account;
 
-import io.ternmq.broker.legacy.AccessTokenText;
-import io.ternmq.protocol.state.StateKey;
-import io.ternmq.protocol.state.StateKind;
-import io.ternmq.protocol.state.StateType;
-
 /**
  * A bearer token that authenticates a program as a user. Only its digest is stored in the log.
  *
@@ -12,8 +7,6 @@ import io.ternmq.protocol.state.StateType;
  * @param expiresMs the expiry time in epoch milliseconds; {@link Long#MAX_VALUE} for never
  */
 public record AccessToken(String digest, String user, String label, long createdMs, long expiresMs) {
-    public static final StateType<AccessToken> TYPE =
-            StateType.of(StateKind.ACCESS_TOKEN, AccessToken.class, new AccessTokenText());
 
     /** The prefix of every token, which makes a leaked token recognisable. */
     public static final String PREFIX = "tern_";
@@ -32,9 +25,5 @@ public record AccessToken(String digest, String user, String label, long created
     /** Returns a short public id that does not reveal the token. */
     public String id() {
         return digest.substring(0, ID_CHARS);
-    }
-
-    public static StateKey<AccessToken> key(String digest) {
-        return TYPE.key(digest);
     }
 }

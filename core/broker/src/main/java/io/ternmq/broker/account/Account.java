@@ -3,10 +3,6 @@ package io.ternmq.broker.account;
 import io.ternmq.admin.Acl;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Role;
-import io.ternmq.broker.legacy.AccountText;
-import io.ternmq.protocol.state.StateKey;
-import io.ternmq.protocol.state.StateKind;
-import io.ternmq.protocol.state.StateType;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +32,6 @@ public record Account(
         @Nullable PreviousSecret previous,
         List<Acl> acls,
         List<ScramKeys> scram) {
-    public static final StateType<Account> TYPE = StateType.of(StateKind.ACCOUNT, Account.class, new AccountText());
     public static final int GRANTS_MAX = 256;
 
     private static final int NAME_CHARS_MAX = 128;
@@ -137,10 +132,6 @@ public record Account(
             throw new IllegalArgumentException("user: '" + name + "' (expected: 1 to " + NAME_CHARS_MAX
                     + " letters, digits, inner spaces and ._@:+-)");
         }
-    }
-
-    public static StateKey<Account> key(String name) {
-        return TYPE.key(name);
     }
 
     /** Omits the credentials. */

@@ -6,6 +6,7 @@ import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.Acl;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Role;
+import io.ternmq.broker.legacy.AccessTokenText;
 import io.ternmq.broker.legacy.AccountText;
 import io.ternmq.protocol.access.PasswordHashing;
 import io.ternmq.protocol.access.Principal;
@@ -13,6 +14,8 @@ import io.ternmq.protocol.access.SecretKeys;
 import io.ternmq.protocol.access.SettingStore;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
 import io.ternmq.protocol.upgrade.Feature;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +33,13 @@ import org.jspecify.annotations.Nullable;
  * hashing and encryption are done beforehand, on any thread.
  */
 public final class AccountRecords {
+    /** By name. */
+    public static final StateType<Account> USERS = StateType.of(StateKind.ACCOUNT, Account.class, new AccountText());
+
+    /** By digest. */
+    public static final StateType<AccessToken> TOKENS =
+            StateType.of(StateKind.ACCESS_TOKEN, AccessToken.class, new AccessTokenText());
+
     /** The maximum number of users. The same limit applies separately to tokens. */
     public static final int COUNT_MAX = 10_000;
 
@@ -231,7 +241,7 @@ public final class AccountRecords {
             updated = updated.withScram(List.of());
         }
         if (before == null) {
-            requireCapacity(edit, edit.table().count(Account.TYPE), "users");
+            requireCapacity(edit, edit.table().count(USERS), "users");
         }
         store(edit, updated);
         if (before != null && !before.enabled() && updated.enabled()) {
@@ -316,7 +326,7 @@ public final class AccountRecords {
         if (account != null) {
             return account;
         }
-        requireCapacity(edit, edit.table().count(Account.TYPE), "users");
+        requireCapacity(edit, edit.table().count(USERS), "users");
         return new Account(name, Role.APPLICATION, true, null, null, List.of(), edit.nowMs(), 0, null);
     }
 
@@ -325,8 +335,8 @@ public final class AccountRecords {
         Account before = requireExisting(edit, name);
         requireAdministrator(edit, name, null);
         edit.requireSpace();
-        edit.delete(Account.key(name));
-        edit.table().all(AccessToken.TYPE).forEach((key, token) -> {
+        edit.delete(USERS.key(name));
+        edit.table().all(TOKENS).forEach((key, token) -> {
             if (token.user().equals(name)) {
                 edit.delete(key);
             }
@@ -342,7 +352,7 @@ public final class AccountRecords {
         }
         requireAdministrator(edit, account.name(), account);
         edit.requireSpace();
-        edit.put(Account.key(account.name()), account);
+        edit.put(USERS.key(account.name()), account);
         edit.put(Authentication.HAS_USERS, true);
         return account;
     }
@@ -361,7 +371,7 @@ public final class AccountRecords {
         if (hasUsers && (before == null || !isAdministrator(before))) {
             return; // no administrator is affected; skip the search, which parses every user on the shard thread
         }
-        if (edit.table().keys(Account.TYPE).stream()
+        if (edit.table().keys(USERS).stream()
                 .filter(key -> !key.name(0).equals(name))
                 .noneMatch(key -> isAdministrator(requireExisting(edit, key.name(0))))) {
             throw new RejectedException(
@@ -394,17 +404,17 @@ public final class AccountRecords {
         requireExisting(edit, token.user());
         requireCapacity(
                 edit,
-                edit.table().keys(AccessToken.TYPE).stream()
+                edit.table().keys(TOKENS).stream()
                         .filter(key -> !Revocations.isRevocation(key))
                         .count(),
                 "tokens");
         edit.requireSpace();
-        edit.put(AccessToken.key(token.digest()), token);
+        edit.put(TOKENS.key(token.digest()), token);
         return token;
     }
 
     public AccessToken deleteToken(SettingStore.Edit edit, AccessToken token) {
-        edit.delete(AccessToken.key(token.digest()));
+        edit.delete(TOKENS.key(token.digest()));
         return token;
     }
 
@@ -427,7 +437,7 @@ public final class AccountRecords {
     }
 
     private static @Nullable Account find(SettingStore.Edit edit, String name) {
-        return edit.table().get(Account.key(name));
+        return edit.table().get(USERS.key(name));
     }
 
     private static RejectedException unknown(String name) {

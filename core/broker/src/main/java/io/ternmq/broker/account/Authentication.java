@@ -230,7 +230,7 @@ public final class Authentication implements Authenticator {
 
     /** Returns whether a login with the user's right password would take the slow hash. Does not block. */
     public boolean needsPasswordHash(String name) {
-        Account account = isRequired() ? state.get().get(Account.key(name)) : null;
+        Account account = isRequired() ? state.get().get(AccountRecords.USERS.key(name)) : null;
         return account != null && account.passwordHash() != null && !verifiedPasswords.contains(account.passwordHash());
     }
 
@@ -304,7 +304,7 @@ public final class Authentication implements Authenticator {
         }
         // Not throttled: a token is too long to guess, and the expired tokens of others must not block a valid one.
         String digest = Secrets.digest(token);
-        StateKey<AccessToken> key = AccessToken.key(digest);
+        StateKey<AccessToken> key = AccountRecords.TOKENS.key(digest);
         AccessToken found = state.get().get(key);
         if (found != null) {
             CachedUser user = clock.time() < found.expiresMs() ? find(found.user()) : null;
@@ -421,7 +421,7 @@ public final class Authentication implements Authenticator {
 
     /** Returns whether the user exists and has this secret; null stands for none. This is not throttled like a login. */
     public boolean hasSecret(String name, @Nullable String secret) {
-        Account account = state.get().get(Account.key(name));
+        Account account = state.get().get(AccountRecords.USERS.key(name));
         return account != null
                 && Secrets.areEqual(
                         secret(account, account.sealedSecret()),
@@ -429,7 +429,7 @@ public final class Authentication implements Authenticator {
     }
 
     boolean exists(String name) {
-        return state.get().contains(Account.key(name));
+        return state.get().contains(AccountRecords.USERS.key(name));
     }
 
     /** Records a failure. An invalid name is not recorded, because it could contain anything. */
@@ -442,7 +442,7 @@ public final class Authentication implements Authenticator {
     /** Returns the current version of the user; null if the user does not exist or is disabled. */
     private @Nullable CachedUser find(String name) {
         CachedUser before = cache.get(name);
-        StateValue stored = state.get().value((before == null ? Account.key(name) : before.key).id());
+        StateValue stored = state.get().value((before == null ? AccountRecords.USERS.key(name) : before.key).id());
         if (stored == null) {
             if (before != null) {
                 cache.remove(name, before);
@@ -493,7 +493,7 @@ public final class Authentication implements Authenticator {
         private final List<UserSecret> secrets;
 
         CachedUser(String name, StateValue stored, SecretReader reader) {
-            this.key = Account.key(name);
+            this.key = AccountRecords.USERS.key(name);
             this.stored = stored;
             this.account = stored.decode(key);
             this.principal = new Principal(name, account.createdMs(), account.role(), account.grants(), account.acls());
@@ -517,7 +517,7 @@ public final class Authentication implements Authenticator {
 
     @Override
     public String credentialFingerprint(String name) {
-        Account account = state.get().get(Account.key(name));
+        Account account = state.get().get(AccountRecords.USERS.key(name));
         long epoch = Revocations.sessionEpoch(state.get(), name);
         return (account == null ? "" : fingerprint(account, account.previousAt(clock.time()) != null))
                 + (epoch == 0 ? "" : " " + epoch);

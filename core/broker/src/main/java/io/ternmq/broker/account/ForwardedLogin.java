@@ -72,7 +72,7 @@ public record ForwardedLogin(
                 yield token == null || user.name().isEmpty()
                         ? user
                         : authentication.current(user.with(new Principal.TokenLogin(
-                                AccessToken.key(token.key()).id(), tokenExpiresMs)));
+                                AccountRecords.TOKENS.key(token.key()).id(), tokenExpiresMs)));
             }
         };
     }

@@ -22,7 +22,7 @@ public final class Revocations {
     private static final int SESSIONS_MAX = 1_000;
     private static final String PREFIX = "revoked-";
     private static final int DIGEST_CHARS = 32;
-    private static final StateKey<AccessToken> SETUP_TOKEN = AccessToken.key(PREFIX + "setup");
+    private static final StateKey<AccessToken> SETUP_TOKEN = AccountRecords.TOKENS.key(PREFIX + "setup");
 
     private Revocations() {}
 
@@ -51,7 +51,7 @@ public final class Revocations {
     /** Also deletes the revocations of sessions that have expired. */
     static AccessToken addSession(SettingStore.Edit edit, String owner, long expiresMs, long nowMs) {
         edit.requireSpace();
-        List<AccessToken> sessions = edit.table().keys(AccessToken.TYPE).stream()
+        List<AccessToken> sessions = edit.table().keys(AccountRecords.TOKENS).stream()
                 .filter(Revocations::isRevocation)
                 .map(key -> Objects.requireNonNull(edit.table().get(key)))
                 .filter(row -> row.expiresMs() != Long.MAX_VALUE)
@@ -65,7 +65,7 @@ public final class Revocations {
         sessions.stream()
                 .filter(row ->
                         row.expiresMs() <= nowMs || (endsAll && row.user().equals(owner)))
-                .forEach(row -> edit.delete(AccessToken.key(row.digest())));
+                .forEach(row -> edit.delete(AccountRecords.TOKENS.key(row.digest())));
         return added;
     }
 
@@ -81,7 +81,8 @@ public final class Revocations {
     }
 
     private static StateKey<AccessToken> key(String owner, long expiresMs) {
-        return AccessToken.key(PREFIX + Secrets.digest(owner + "/" + expiresMs).substring(0, DIGEST_CHARS));
+        return AccountRecords.TOKENS.key(
+                PREFIX + Secrets.digest(owner + "/" + expiresMs).substring(0, DIGEST_CHARS));
     }
 
     private static AccessToken put(

@@ -109,7 +109,7 @@ public final class VerifiedPasswords {
     private Set<Long> currentIds() {
         StateTable table = state.get();
         Set<Long> ids = new HashSet<>();
-        for (StateKey<Account> key : table.keys(Account.TYPE)) {
+        for (StateKey<Account> key : table.keys(AccountRecords.USERS)) {
             Account account = table.get(key);
             if (account != null && account.passwordHash() != null) {
                 ids.add(id(account.passwordHash()));

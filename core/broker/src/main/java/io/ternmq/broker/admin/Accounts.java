@@ -61,7 +61,8 @@ public final class Accounts implements AccountAdmin {
     }
 
     private Stream<Account> all() {
-        return store.committed().all(Account.TYPE).values().stream().sorted(Comparator.comparing(Account::name));
+        return store.committed().all(AccountRecords.USERS).values().stream()
+                .sorted(Comparator.comparing(Account::name));
     }
 
     @Override
@@ -69,7 +70,7 @@ public final class Accounts implements AccountAdmin {
         if (!caller.name().equals(name)) {
             caller.requireAdmin();
         }
-        Account account = store.committed().get(Account.key(name));
+        Account account = store.committed().get(AccountRecords.USERS.key(name));
         if (account == null) {
             throw new RejectedException(ErrorCode.UNKNOWN_NAME, "user: " + name + " (expected: one that exists)");
         }
@@ -244,7 +245,7 @@ public final class Accounts implements AccountAdmin {
     }
 
     private List<AccessToken> tokens() {
-        return store.committed().all(AccessToken.TYPE).entrySet().stream()
+        return store.committed().all(AccountRecords.TOKENS).entrySet().stream()
                 .filter(row -> !Revocations.isRevocation(row.getKey()))
                 .map(Map.Entry::getValue)
                 .sorted(Comparator.comparing(AccessToken::createdMs))

@@ -5,6 +5,7 @@ import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.common.DeadLetterRules;
 import io.ternmq.admin.common.Jobs;
+import io.ternmq.broker.legacy.RedrivenLettersText;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.TagFilter;
@@ -17,6 +18,8 @@ import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.catalog.TopicTemplate;
@@ -42,6 +45,10 @@ import org.jspecify.annotations.Nullable;
  * letters that have been retried or redriven. It is written atomically with each resent message. Admin threads only.
  */
 public final class DeadLetters extends DeadLetterRules<Topic> {
+    /** By dead-letter topic, broker and queue id. */
+    static final StateType<RedrivenLetters> MARKS =
+            StateType.of(StateKind.REDRIVE_MARKS, RedrivenLetters.class, new RedrivenLettersText());
+
     private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
 
     private final ShardAccess shard;
@@ -319,6 +326,6 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
     }
 
     private StateKey<RedrivenLetters> key(Topic topic) {
-        return RedrivenLetters.TYPE.key(topic.name(), shard.brokerName(), "0");
+        return MARKS.key(topic.name(), shard.brokerName(), "0");
     }
 }

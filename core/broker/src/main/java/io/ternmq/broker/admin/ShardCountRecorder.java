@@ -5,6 +5,7 @@ import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.AddedShard;
+import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.ShardCountChanges;
 import io.ternmq.shard.command.StateCommand;
@@ -75,7 +76,7 @@ public final class ShardCountRecorder {
         if (count == 1 || count == stored) {
             return;
         }
-        AddedShard added = AddedShard.of(shard.catalog());
+        AddedShard added = shard.catalog().table().get(Catalog.ADDED_SHARD);
         // This node may not have started an added shard yet, and new topics must not get one that has no leader.
         if (added != null && (count < stored || (count == added.number() + 1 && !hasLeader.test(added.number())))) {
             return;

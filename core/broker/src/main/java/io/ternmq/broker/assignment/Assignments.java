@@ -2,6 +2,7 @@ package io.ternmq.broker.assignment;
 
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.ConsumerRules;
+import io.ternmq.broker.legacy.RequestModeText;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.receive.LeaseRequest;
 import io.ternmq.broker.request.Client;
@@ -13,6 +14,8 @@ import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
@@ -22,6 +25,10 @@ import java.util.Optional;
 
 /** Assigns the partitions of a topic to the members of a group, according to the configured request mode. Thread-safe. */
 public final class Assignments {
+    /** By topic and group. */
+    private static final StateType<RequestMode> MODES =
+            StateType.of(StateKind.REQUEST_MODE, RequestMode.class, new RequestModeText());
+
     private final Broker broker;
     private final ConsumerRules rules;
 
@@ -131,7 +138,7 @@ public final class Assignments {
         var value = new RequestMode(byLease, sharedCount);
         client.submit(
                 StateCommand.write(outcome, decision -> {
-                    StateCommands.put(decision, RequestMode.key(topic, group), value);
+                    StateCommands.put(decision, MODES.key(topic, group), value);
                     return mode;
                 }),
                 callback);
@@ -166,7 +173,7 @@ public final class Assignments {
     }
 
     private RequestMode mode(String topic, String group) {
-        StateKey<RequestMode> key = RequestMode.key(topic, group);
+        StateKey<RequestMode> key = MODES.key(topic, group);
         RequestMode value = broker.catalog().table().get(key);
         if (value == null) { // the mode may have been set before this shard was added
             value = broker.metadataShard()

@@ -1,10 +1,5 @@
 package io.ternmq.broker.assignment;
 
-import io.ternmq.broker.legacy.RequestModeText;
-import io.ternmq.protocol.state.StateKey;
-import io.ternmq.protocol.state.StateKind;
-import io.ternmq.protocol.state.StateType;
-
 /**
  * How a group's members fetch a topic's messages. Stored in the log.
  *
@@ -16,12 +11,6 @@ public record RequestMode(boolean byLease, int sharedCount) {
 
     static final String POP = "POP";
     static final String PULL = "PULL";
-    private static final StateType<RequestMode> TYPE =
-            StateType.of(StateKind.REQUEST_MODE, RequestMode.class, new RequestModeText());
-
-    static StateKey<RequestMode> key(String topic, String group) {
-        return TYPE.key(topic, group);
-    }
 
     String wireName() {
         return byLease ? POP : PULL;

@@ -1,6 +1,7 @@
 package io.ternmq.broker.member;
 
 import io.ternmq.broker.legacy.GroupStateText;
+import io.ternmq.broker.legacy.StoredMemberText;
 import io.ternmq.protocol.member.GroupState;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateType;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public record CoordinatedMembers(Catalog metadata) {
+    /** By group and member id, in the metadata shard. */
+    public static final StateType<StoredMember> MEMBERS =
+            StateType.of(StateKind.GROUP_MEMBER, StoredMember.class, new StoredMemberText());
 
     /** By group, in the metadata shard. */
     public static final StateType<GroupState> GROUP_STATE =
@@ -37,7 +41,7 @@ public record CoordinatedMembers(Catalog metadata) {
 
     /** Returns the group's members, sorted by id. */
     public List<CoordinatedMember> of(String group) {
-        return metadata.table().keys(StoredMember.TYPE, group).stream()
+        return metadata.table().keys(MEMBERS, group).stream()
                 .flatMap(key -> Stream.ofNullable(metadata.table().get(key)))
                 .map(StoredMember::shown)
                 .sorted(Comparator.comparing(CoordinatedMember::id))

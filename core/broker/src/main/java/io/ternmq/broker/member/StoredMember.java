@@ -1,8 +1,5 @@
 package io.ternmq.broker.member;
 
-import io.ternmq.broker.legacy.StoredMemberText;
-import io.ternmq.protocol.state.StateKind;
-import io.ternmq.protocol.state.StateType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,8 +10,4 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record StoredMember(
-        CoordinatedMember shown, @Nullable String instanceId, byte[] protocolState) {
-    /** By group and member id. */
-    public static final StateType<StoredMember> TYPE =
-            StateType.of(StateKind.GROUP_MEMBER, StoredMember.class, new StoredMemberText());
-}
+        CoordinatedMember shown, @Nullable String instanceId, byte[] protocolState) {}

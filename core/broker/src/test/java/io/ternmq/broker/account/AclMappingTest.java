@@ -63,7 +63,7 @@ class AclMappingTest {
     @Test
     void nothingThatLevel2LacksIsStoredBeforeFinalizing() {
         var edit = new EditAtLevel2(new StateTable(), 1);
-        edit.put(Account.key("ann"), account());
+        edit.put(AccountRecords.USERS.key("ann"), account());
         AccountRecords records = new Authentication(edit::table, edit::nowMs).records();
         List<ThrowingCallable> changes = List.of(
                 () -> records.grant(edit, "ann", List.of(Grant.parse("transaction:a=send"))),

@@ -116,7 +116,7 @@ class ExpiredSecretTest {
     }
 
     private void replaceScramPassword() throws GeneralSecurityException {
-        edit.delete(Account.key("shop"));
+        edit.delete(AccountRecords.USERS.key("shop"));
         for (String password : List.of(OLD, NEW)) {
             byte[] salted = hmac("SHA256", password.getBytes(UTF_8), "salt\0\0\0\1");
             ScramKeys keys = Scram.keys(new ScramCredential(256, 1, "salt".getBytes(UTF_8), salted));
@@ -185,7 +185,8 @@ class ExpiredSecretTest {
 
             ended.add(ForwardedLogin.of(login));
             assertThat(ended).noneMatch(each -> each.resolve(authentication).isAuthenticated());
-            assertThat(edit.table().count(AccessToken.TYPE)).isLessThanOrEqualTo(Revocations.SESSIONS_OF_OWNER_MAX + 1);
+            assertThat(edit.table().count(AccountRecords.TOKENS))
+                    .isLessThanOrEqualTo(Revocations.SESSIONS_OF_OWNER_MAX + 1);
         }
     }
 

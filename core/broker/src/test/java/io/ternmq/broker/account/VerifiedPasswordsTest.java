@@ -62,7 +62,7 @@ class VerifiedPasswordsTest implements PasswordHashing {
 
     private String store(String password) {
         var account = new Account("device", Role.APPLICATION, true, hash(password), null, List.of(), 1, 0, null);
-        table.apply(Account.key("device").id(), Account.TYPE.encode(account, FeatureLevel.V0_2));
+        table.apply(AccountRecords.USERS.key("device").id(), AccountRecords.USERS.encode(account, FeatureLevel.V0_2));
         return hash(password);
     }
 

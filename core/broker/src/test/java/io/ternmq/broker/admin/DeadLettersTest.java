@@ -111,7 +111,7 @@ class DeadLettersTest {
         redrive(0L);
         // The listener runs during the commit that deletes the topic, so its read precedes any later command.
         var hasMarks = new CompletableFuture<Boolean>();
-        var marks = RedrivenLetters.TYPE.key(topic, "broker", "0");
+        var marks = DeadLetters.MARKS.key(topic, "broker", "0");
         assertThat(shard.catalog().table().get(marks)).isNotNull();
         shard.catalog().addTopicListener(name -> {
             boolean unused = shard.submit(StateCommand.read(

@@ -4,7 +4,6 @@ import io.ternmq.cluster.config.FollowerView;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.ReplicaPlacement;
 import io.ternmq.cluster.config.ShardSpec;
-import io.ternmq.cluster.legacy.UpgradeTakeover;
 import io.ternmq.cluster.peer.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +81,7 @@ public final class LeaderBalance {
 
     /**
      * Returns whether the successor could serve immediately and stay leader. A node without free disk space would
-     * transfer leadership straight back, and so would a node of an older version; see {@link UpgradeTakeover}.
+     * transfer leadership straight back, and so would a node of an older version; see {@code UpgradeTakeover}.
      */
     public static boolean canLead(NodeStatus successor) {
         return successor.phase() == NodeStatus.Phase.STARTED && successor.freeBytes() > DiskMonitor.MARGIN_BYTES;

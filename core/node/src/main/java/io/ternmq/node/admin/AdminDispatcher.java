@@ -17,7 +17,6 @@ import io.ternmq.node.admin.history.History;
 import io.ternmq.node.admin.local.AdminServices;
 import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.node.admin.local.LocalAdmin;
-import io.ternmq.node.rpc.RpcServer;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
@@ -187,10 +186,10 @@ final class AdminDispatcher implements AutoCloseable {
     <R> Supplier<Optional<R>> request(ShardHandle shard, ShardRequest<R> request) {
         CompletableFuture<R> call = node.callAsync(shard, node.internalCaller(), request);
         CompletableFuture<Optional<R>> response = call.thenApply(Optional::of)
-                .exceptionallyCompose(failure -> failure.getCause() instanceof RejectedException rejection
-                                && RpcServer.isUnknownRequest(rejection)
-                        ? CompletableFuture.completedFuture(Optional.empty())
-                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(failure ->
+                        failure.getCause() instanceof RejectedException rejection && rejection.isUnknownRequest()
+                                ? CompletableFuture.completedFuture(Optional.empty())
+                                : CompletableFuture.failedFuture(failure));
         return () -> {
             try {
                 return await(shard, response);

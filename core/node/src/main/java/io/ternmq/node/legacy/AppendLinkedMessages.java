@@ -5,7 +5,6 @@ import io.ternmq.node.Caller;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRequest;
-import io.ternmq.node.rpc.RpcServer;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -18,7 +17,7 @@ public record AppendLinkedMessages(AppendMessages append, BatchLink link) implem
         var unused = shard.call(caller, this, Callback.<Long>of(callback::onSuccess, failure -> {
             if (failure.errorCode() == ErrorCode.OUTCOME_UNKNOWN) {
                 callback.onUnknown(failure.detail());
-            } else if (!RpcServer.isUnknownRequest(failure)) {
+            } else if (!failure.isUnknownRequest()) {
                 callback.onRejected(failure);
             } else if (link.previousId() == BatchLink.NONE) {
                 var unusedCall = shard.call(caller, append, callback);

@@ -16,8 +16,10 @@ import io.ternmq.node.ShardRouter;
 import io.ternmq.node.legacy.AppendLinkedMessages;
 import io.ternmq.node.legacy.AppendMessages;
 import io.ternmq.protocol.attribute.Priority;
+import io.ternmq.protocol.attribute.SendRules;
 import io.ternmq.protocol.attribute.ShareGroupAttributes;
 import io.ternmq.protocol.batch.ProducedBatch;
+import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.RecordSink;
@@ -221,10 +223,36 @@ public final class Messaging {
 
     /**
      * Stores the messages atomically in the partition of this shard that the request names. The request's
-     * buffers may be reused once this returns.
+     * buffers may be reused once this returns. They are copied only if another node leads the shard.
      */
     public void append(Caller caller, int shard, ProducedBatch request, Callback<Appended> callback) {
-        AppendBatch.call(router.shard(shard), caller, request, node.timeMs(), callback);
+        ShardHandle leader = router.shard(shard);
+        LocalShard local = leader.local();
+        try {
+            Topic topic = leader.catalog().topic(request.topic());
+            String problem = (topic == null ? SendRules.NONE : topic.sendRules()).sizeProblem(request.sentBytes());
+            if (problem != null) {
+                throw new RejectedException(ErrorCode.TOO_LARGE, problem);
+            }
+            if (local != null) {
+                AppendBatch.store(local, local.client(caller), request, callback);
+                return;
+            }
+            caller.principal().requireSend(request.topic());
+            // count the send here, because the node that stores it cannot apply this connection's rate limit
+            caller.onSent(request.count(), request.sentBytes(), node.timeMs());
+            // This node's catalog may lag, and the older request would drop the transaction.
+            if (leader.catalog().featureLevel().has(Feature.STORED_BATCHES) || request.isTransactional()) {
+                var append = new AppendBatch(request.topic(), request.queueId(), request.copyOfBytes(), request.link());
+                var unused = leader.call(caller, append, callback);
+            } else {
+                AppendMessages.call(leader, caller, request, callback);
+            }
+        } catch (RejectedException rejection) {
+            callback.onRejected(rejection);
+        } catch (MalformedMessageException e) {
+            callback.onRejected(new RejectedException(ErrorCode.BAD_MESSAGE, String.valueOf(e.getMessage())));
+        }
     }
 
     RoutedSend route(Caller caller, Send send, Callback<Sent> callback) {

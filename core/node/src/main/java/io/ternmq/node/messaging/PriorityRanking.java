@@ -3,7 +3,6 @@ package io.ternmq.node.messaging;
 import io.ternmq.node.Caller;
 import io.ternmq.node.Cancellable;
 import io.ternmq.node.ShardHandle;
-import io.ternmq.node.rpc.RpcServer;
 import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.request.Callback;
 import java.util.ArrayList;
@@ -109,7 +108,7 @@ final class PriorityRanking {
                 new FindDeliverableQueues(query),
                 Callback.<FindDeliverableQueues.Found>of(found -> onResponse(shard, found.queueIds()), rejection -> {
                     // A leader of an earlier version would never be chosen while another shard has messages.
-                    if (!isEnded && RpcServer.isUnknownRequest(rejection)) {
+                    if (!isEnded && rejection.isUnknownRequest()) {
                         silent.clear();
                         candidates.clear();
                         finish();

@@ -7,7 +7,6 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
-import io.ternmq.node.rpc.RpcServer;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.Callback;
@@ -216,7 +215,7 @@ final class ShardDuplicates implements DuplicateLookup {
                 .thenApply(Optional::of)
                 .exceptionallyCompose(failure -> other.isLeaderOutdated()
                                 || (failure.getCause() instanceof RejectedException rejection
-                                        && RpcServer.isUnknownRequest(rejection))
+                                        && rejection.isUnknownRequest())
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : CompletableFuture.failedFuture(failure));
     }

@@ -5,7 +5,6 @@ import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.broker.send.ProduceService;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
-import io.ternmq.node.rpc.RpcServer;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
@@ -89,8 +88,7 @@ final class TopicCreations {
                     if (failure == null) {
                         awaitReplication(key, POLLS_MAX);
                     } else if (node.router().metadata().isLeaderOutdated()
-                            || (failure instanceof RejectedException rejection
-                                    && RpcServer.isUnknownRequest(rejection))) {
+                            || (failure instanceof RejectedException rejection && rejection.isUnknownRequest())) {
                         end(key, null); // this shard then answers as in the older version
                     } else if (failure instanceof RejectedException rejection && !isTransient(rejection.errorCode())) {
                         end(key, rejection);

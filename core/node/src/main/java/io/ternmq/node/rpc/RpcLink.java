@@ -211,7 +211,7 @@ final class RpcLink implements FrameStream.Listener {
         if (frame instanceof RpcFrame.Result result) {
             complete(result.id(), call -> call.deliver(result, 0));
         } else if (frame instanceof RpcFrame.Rejected no) {
-            complete(no.id(), call -> call.callback.onRejected(new RejectedException(no.code(), no.detail())));
+            complete(no.id(), call -> call.callback.onRejected(no.toException()));
         } else if (frame instanceof RpcFrame.Unknown unknown) {
             complete(unknown.id(), call -> call.callback.onUnknown(unknown.detail()));
         }

@@ -4,15 +4,11 @@ import io.ternmq.node.CallerLoop;
 import io.ternmq.node.Node;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.net.FrameStream;
-import io.ternmq.protocol.request.ErrorCode;
-import io.ternmq.protocol.request.RejectedException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Executes the calls that other nodes forward to this node's shards. Thread-safe. */
 public final class RpcServer {
-    /** Part of the wire format: released versions mark a request that they cannot decode by this text alone. */
-    static final String OTHER_VERSION = " may run another version: ";
 
     private static final long UNCONFIRMED_BYTES_MAX = 32L * 1024 * 1024;
     private static final long CALL_BYTES_MAX = 16L * 1024 * 1024;
@@ -40,10 +36,5 @@ public final class RpcServer {
         var session = new RpcSession(node, node.router().shard(shard), stream, loop, responses, silentPingsMax);
         loop.execute(session::tick);
         return session;
-    }
-
-    /** Returns whether a leader rejected a request because its version does not know it. */
-    public static boolean isUnknownRequest(RejectedException rejection) {
-        return rejection.errorCode() == ErrorCode.FAILED && rejection.detail().contains(OTHER_VERSION);
     }
 }

@@ -9,6 +9,7 @@ import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.codec.RecordCodec;
+import io.ternmq.protocol.legacy.UnknownRequestText;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.HostAddress;
@@ -87,7 +88,7 @@ final class RpcSession implements FrameStream.Listener {
             try {
                 start(call, decode(call));
             } catch (RejectedException rejection) {
-                new RpcFrame.Rejected(call.id(), rejection.errorCode(), rejection.detail()).sendTo(stream);
+                new RpcFrame.Rejected(call.id(), rejection).sendTo(stream);
             }
         } else if (frame instanceof RpcFrame.Cancel cancel) {
             Optional.ofNullable(calls.get(cancel.id())).ifPresent(ForwardedCall::abandon);
@@ -106,7 +107,8 @@ final class RpcSession implements FrameStream.Listener {
         } catch (IllegalArgumentException e) {
             throw new RejectedException(
                     ErrorCode.FAILED,
-                    "the leader of " + handle.brokerName() + RpcServer.OTHER_VERSION + e.getMessage());
+                    "the leader of " + handle.brokerName() + UnknownRequestText.MARKER + e.getMessage(),
+                    true);
         }
     }
 
@@ -202,7 +204,7 @@ final class RpcSession implements FrameStream.Listener {
 
         @Override
         public void onRejected(RejectedException rejection) {
-            new RpcFrame.Rejected(callId, rejection.errorCode(), rejection.detail()).sendTo(stream);
+            new RpcFrame.Rejected(callId, rejection).sendTo(stream);
             finish();
         }
 

@@ -265,8 +265,7 @@ final class MessagingFixture implements AutoCloseable {
                 return () -> {};
             }
             if (released.contains(shard.number()) && request instanceof FindDeliverableQueues) {
-                callback.onRejected(
-                        new RejectedException(ErrorCode.FAILED, "the leader may run another version: unknown request"));
+                callback.onRejected(new RejectedException(ErrorCode.FAILED, "unknown request", true));
                 return () -> {};
             }
             Consumer<R> respond = result -> {

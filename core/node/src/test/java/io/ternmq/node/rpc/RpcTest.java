@@ -22,10 +22,12 @@ import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.protocol.access.PasswordHashing;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.SecretKeys;
+import io.ternmq.protocol.codec.RecordCodec;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.net.FrameStream;
 import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
@@ -191,7 +193,8 @@ class RpcTest {
 
             @Override
             public void onRejected(RejectedException rejection) {
-                outcomes.add(rejection.errorCode() + ": " + rejection.detail());
+                outcomes.add(rejection.errorCode() + ": " + rejection.detail()
+                        + (rejection.isUnknownRequest() ? " (unknown request)" : ""));
             }
 
             @Override
@@ -223,7 +226,31 @@ class RpcTest {
     void executesOnlyRegisteredRequests() {
         call(new Unregistered());
         time.run(0);
-        assertThat(outcomes).singleElement().asString().contains("FAILED", "request: Unregistered");
+        assertThat(outcomes)
+                .singleElement()
+                .asString()
+                .contains("FAILED", "request: Unregistered", "(unknown request)");
+    }
+
+    @Test
+    void releasedNodesAndThisOneRecognizeEachOthersUnknownRequests() {
+        record Rejected(long id, ErrorCode code, String detail) {}
+        String text = "the leader of broker-a may run another version: request: Unregistered";
+        byte[] ofReleased = RecordCodec.encode(new Rejected(1, ErrorCode.FAILED, text));
+
+        assertThat(RecordCodec.decode(ofReleased, RpcFrame.Rejected.class)
+                        .toException()
+                        .isUnknownRequest())
+                .isTrue();
+        var unflagged = new RpcFrame.Rejected(1, new RejectedException(ErrorCode.FAILED, text));
+        assertThat(unflagged.toException().isUnknownRequest()).isFalse();
+        assertThat(RecordCodec.decode(RecordCodec.encode(unflagged), Rejected.class)
+                        .detail())
+                .isEqualTo(text);
+
+        call(new Unregistered());
+        time.run(0);
+        assertThat(outcomes).singleElement().asString().contains(" may run another version: ");
     }
 
     @Test

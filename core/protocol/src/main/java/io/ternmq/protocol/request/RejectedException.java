@@ -9,11 +9,18 @@ import java.util.Locale;
 public final class RejectedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private final ErrorCode errorCode;
+    private final boolean isUnknownRequest;
 
     /** @param detail sent to the client, in the form {@code name: value (expected: ...)} */
     public RejectedException(ErrorCode errorCode, String detail) {
+        this(errorCode, detail, false);
+    }
+
+    /** @param isUnknownRequest whether a leader has rejected the request because its version does not know it */
+    public RejectedException(ErrorCode errorCode, String detail, boolean isUnknownRequest) {
         super(detail, null, false, false);
         this.errorCode = errorCode;
+        this.isUnknownRequest = isUnknownRequest;
     }
 
     /** Returns the back-pressure rejection for a full internal queue. */
@@ -36,6 +43,10 @@ public final class RejectedException extends RuntimeException {
 
     public ErrorCode errorCode() {
         return errorCode;
+    }
+
+    public boolean isUnknownRequest() {
+        return isUnknownRequest;
     }
 
     public String detail() {

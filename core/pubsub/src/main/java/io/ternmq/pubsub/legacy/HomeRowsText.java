@@ -10,7 +10,6 @@ import io.ternmq.protocol.state.StateType;
 import io.ternmq.protocol.state.StateValue;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.pubsub.HomeRows;
-import io.ternmq.pubsub.RetainedRef;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -38,7 +37,7 @@ public final class HomeRowsText {
     /** Returns the rows by key. Each value is formatted on demand, and is empty if the row has been removed by then. */
     public static NavigableMap<String, Supplier<Optional<String>>> format(StateTable table) {
         NavigableMap<String, Supplier<Optional<String>>> rows = new TreeMap<>();
-        for (StateType<?> type : List.of(HomeRows.RECEIPTS, RetainedRef.ROWS, RetainedRef.PAGED_ROW.type())) {
+        for (StateType<?> type : List.of(HomeRows.RECEIPTS, HomeRows.RETAINED, HomeRows.PAGED.type())) {
             table.keys(type).forEach(key -> rows.put(key(key.id()), () -> text(table, key)));
         }
         return rows;

@@ -1,25 +1,25 @@
 package io.ternmq.pubsub.legacy;
 
 import io.ternmq.protocol.legacy.LegacyText;
-import io.ternmq.pubsub.TopicMapping;
+import io.ternmq.pubsub.StoredRules;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
 /** One line for each rule: {@code END_MS RULE}. */
-public final class StoredRulesText implements LegacyText<TopicMapping.StoredRules> {
+public final class StoredRulesText implements LegacyText<StoredRules> {
     @Override
-    public String format(TopicMapping.StoredRules value) {
+    public String format(StoredRules value) {
         return value.endsMs().entrySet().stream()
                 .map(rule -> rule.getValue() + " " + rule.getKey() + "\n")
                 .collect(Collectors.joining());
     }
 
     @Override
-    public TopicMapping.StoredRules parse(List<String> names, String text) {
+    public StoredRules parse(List<String> names, String text) {
         Map<String, Long> endsMs = new LinkedHashMap<>();
         text.lines().map(line -> line.split(" ", 2)).forEach(words -> endsMs.put(words[1], Long.parseLong(words[0])));
-        return new TopicMapping.StoredRules(endsMs);
+        return new StoredRules(endsMs);
     }
 }

@@ -5,10 +5,14 @@ import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.partition.EpochHistory;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.state.StateId;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.state.StateType;
 import io.ternmq.protocol.state.StateValue;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.shard.legacy.AddedShardText;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -26,6 +30,11 @@ import org.jspecify.annotations.Nullable;
  * commit; any thread may read without blocking.
  */
 public final class Catalog {
+    /** In the metadata shard; absent if no shard was ever added. */
+    public static final StateKey<AddedShard> ADDED_SHARD = StateType.of(
+                    StateKind.ADDED_SHARD, AddedShard.class, new AddedShardText())
+            .key();
+
     private final ConcurrentHashMap<String, Topic> topics = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<String, GroupConfig> groups = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<SettingKey, String> settings = new ConcurrentHashMap<>();
@@ -138,7 +147,7 @@ public final class Catalog {
 
     /** Like {@link #shardCount}, but 0 unless a shard was added to a running cluster. */
     public int addedShardCount() {
-        return table.contains(AddedShard.KEY) ? shardCount() : 0;
+        return table.contains(ADDED_SHARD) ? shardCount() : 0;
     }
 
     /** Returns whether the shard came after the first stored shard count. */

@@ -5,6 +5,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.AddedShard;
+import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.ShardCount;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.record.TopicPut;
@@ -92,7 +93,7 @@ public final class ShardCountChanges {
             return false;
         }
         decision.requireSpace(Decision.RECORDS_BYTES);
-        decision.put(AddedShard.KEY, added);
+        decision.put(Catalog.ADDED_SHARD, added);
         return true;
     }
 }

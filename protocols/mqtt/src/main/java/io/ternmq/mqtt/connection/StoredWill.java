@@ -1,10 +1,7 @@
 package io.ternmq.mqtt.connection;
 
 import io.netty.buffer.ByteBufUtil;
-import io.ternmq.mqtt.legacy.StoredWillText;
 import io.ternmq.mqtt.message.PublishContent;
-import io.ternmq.protocol.state.StateKind;
-import io.ternmq.protocol.state.StateType;
 
 /**
  * The stored form of a {@link LastWill}.
@@ -12,9 +9,6 @@ import io.ternmq.protocol.state.StateType;
  * @param content the result of {@link PublishContent#text}
  */
 public record StoredWill(long dueMs, long delayS, String identity, String content) {
-    /** By client id. */
-    public static final StateType<StoredWill> ROWS =
-            StateType.of(StateKind.MQTT_WILL, StoredWill.class, new StoredWillText());
 
     /** Returns the size that limits count, which is the same at every feature level. */
     long sizeBytes() {

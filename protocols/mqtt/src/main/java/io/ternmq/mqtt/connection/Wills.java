@@ -1,6 +1,7 @@
 package io.ternmq.mqtt.connection;
 
 import io.netty.buffer.ByteBufUtil;
+import io.ternmq.mqtt.legacy.StoredWillText;
 import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.mqtt.session.PublishService;
 import io.ternmq.protocol.access.Principal;
@@ -9,7 +10,9 @@ import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.state.StateType;
 import io.ternmq.pubsub.AtomicBatch;
 import io.ternmq.pubsub.PubSub;
 import java.util.Comparator;
@@ -35,7 +38,11 @@ import org.slf4j.LoggerFactory;
  * <p>Wills share the stored state with sessions and retained messages, so they are limited to
  * {@code mqtt.wills-size-max}. Large wills may use only the first half of that limit. Event loop only.
  */
-final class Wills {
+public final class Wills {
+    /** By client id. */
+    public static final StateType<StoredWill> ROWS =
+            StateType.of(StateKind.MQTT_WILL, StoredWill.class, new StoredWillText());
+
     private static final Logger LOG = LoggerFactory.getLogger(Wills.class);
 
     /** An upper bound of the fixed heap overhead that the shard charges for each stored will. */
@@ -78,7 +85,7 @@ final class Wills {
     void restore(long graceMs) {
         long nowMs = pubSub.nowMs();
         StateTable table = pubSub.state().table();
-        table.keys(StoredWill.ROWS).forEach(key -> {
+        table.keys(ROWS).forEach(key -> {
             String clientId = key.name(0);
             LastWill will;
             try {
@@ -335,9 +342,9 @@ final class Wills {
         unsaved.remove(clientId);
         AtomicBatch batch = pubSub.state().newBatch();
         if (row == null) {
-            batch.remove(StoredWill.ROWS.key(clientId));
+            batch.remove(ROWS.key(clientId));
         } else {
-            batch.putForClient(StoredWill.ROWS.key(clientId), row);
+            batch.putForClient(ROWS.key(clientId), row);
         }
         pubSub.state().store(batch, Callback.of(stored -> done.accept(null), failure -> {
             unsaved.add(clientId);

@@ -1,7 +1,7 @@
 package io.ternmq.mqtt.legacy;
 
-import io.ternmq.mqtt.session.MqttSessionStore.MoreSubscriptions;
-import io.ternmq.mqtt.session.MqttSessionStore.Options;
+import io.ternmq.mqtt.session.MoreSubscriptions;
+import io.ternmq.mqtt.session.SubscriptionOptions;
 import io.ternmq.mqtt.topic.SharedFilter;
 import io.ternmq.protocol.legacy.LegacyText;
 import io.ternmq.protocol.mqtt.TopicFilter;
@@ -30,11 +30,11 @@ public final class SubscriptionsText implements LegacyText<MoreSubscriptions> {
     @Override
     public MoreSubscriptions parse(List<String> names, String text) {
         String[] lines = text.split("\n", -1);
-        List<Options> subscriptions = new ArrayList<>();
+        List<SubscriptionOptions> subscriptions = new ArrayList<>();
         for (int i = 1; i < lines.length; i++) {
             String[] fields = lines[i].split(" ", FIELDS);
             if (LINE.matcher(lines[i]).lookingAt() && isValid(fields[5])) {
-                subscriptions.add(new Options(
+                subscriptions.add(new SubscriptionOptions(
                         fields[5],
                         Integer.parseInt(fields[1]),
                         Boolean.parseBoolean(fields[2]),

@@ -71,7 +71,7 @@ public final class MqttDelivery {
     }
 
     /** Creates the delivery of a retained message for a new subscription. */
-    static MqttDelivery ofRetained(RetainedRef entry, MqttSessionStore.Options options) {
+    static MqttDelivery ofRetained(RetainedRef entry, SubscriptionOptions options) {
         return of(entry.location(), entry.topicId(), options.qos(), true, identifiers(options));
     }
 
@@ -93,7 +93,7 @@ public final class MqttDelivery {
 
     /** Creates a delivery for one member of a shared subscription. */
     static MqttDelivery ofShared(
-            ApplicationMessage message, int topicId, MqttSessionStore.Options options, SharedLease lease) {
+            ApplicationMessage message, int topicId, SubscriptionOptions options, SharedLease lease) {
         MqttDelivery shared = of(
                 message.location(),
                 topicId,
@@ -104,7 +104,7 @@ public final class MqttDelivery {
         return shared;
     }
 
-    private static int[] identifiers(MqttSessionStore.Options options) {
+    private static int[] identifiers(SubscriptionOptions options) {
         return options.identifier() == 0 ? NO_IDENTIFIERS : new int[] {options.identifier()};
     }
 

@@ -232,10 +232,10 @@ public final class MqttSession {
         sharedMembers.values().forEach(SharedSubscriptionMember::renewMembership);
     }
 
-    MqttSessionStore.Row row(long rowExpiryS) {
-        List<MqttSessionStore.Options> options =
+    StoredSession row(long rowExpiryS) {
+        List<SubscriptionOptions> options =
                 subscribers.values().stream().map(Subscriber::options).toList();
-        return new MqttSessionStore.Row(rowExpiryS, owner, queue == null ? "" : queue.topic(), options);
+        return new StoredSession(rowExpiryS, owner, queue == null ? "" : queue.topic(), options);
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.ternmq.mqtt.session;
 
 import io.netty.buffer.ByteBufUtil;
-import io.ternmq.admin.WireName;
 import io.ternmq.mqtt.legacy.SessionText;
+import io.ternmq.mqtt.legacy.StoredFlightText;
 import io.ternmq.mqtt.legacy.SubscriptionsText;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
@@ -17,7 +17,10 @@ import java.util.function.BiConsumer;
 
 /** Persists session state, apart from the queues, as rows of the metadata shard, by client id. */
 public final class MqttSessionStore {
-    public static final StateType<Row> SESSION = StateType.of(StateKind.MQTT_SESSION, Row.class, new SessionText());
+    public static final StateType<StoredFlight> FLIGHT =
+            StateType.of(StateKind.MQTT_FLIGHT, StoredFlight.class, new StoredFlightText());
+    public static final StateType<StoredSession> SESSION =
+            StateType.of(StateKind.MQTT_SESSION, StoredSession.class, new SessionText());
 
     /** When an offline session ends, in epoch milliseconds. */
     private static final StateType<Long> EXPIRES = StateType.of(StateKind.MQTT_EXPIRY, Long.class);
@@ -49,41 +52,6 @@ public final class MqttSessionStore {
     }
 
     /**
-     * A persisted session. The stored names are short, because there may be very many.
-     *
-     * @param expiryS the Session Expiry Interval in seconds
-     * @param user the owner's identity, or a bare name from an earlier version; empty without a login
-     * @param queue the topic that holds its message references
-     */
-    @WireName("Sess")
-    public record Row(
-            long expiryS,
-            String user,
-            String queue,
-            @WireName("subs") List<Options> subscriptions) {
-        Row with(List<Options> others) {
-            return new Row(expiryS, user, queue, others);
-        }
-    }
-
-    /** A part of the subscriptions that do not fit in the main row. */
-    public record MoreSubscriptions(List<Options> subscriptions) {}
-
-    /**
-     * A subscription and its MQTT options.
-     *
-     * @param qos the maximum QoS, 0 to 2
-     * @param identifier the Subscription Identifier; 0 for none
-     */
-    @WireName("Sub")
-    public record Options(
-            String filter,
-            int qos,
-            @WireName("nl") boolean isNoLocal,
-            @WireName("rap") boolean isRetainAsPublished,
-            @WireName("id") int identifier) {}
-
-    /**
      * Returns an upper bound of the memory that the shard charges for storing this text, either as a new row
      * or added to an existing row.
      */
@@ -92,8 +60,8 @@ public final class MqttSessionStore {
     }
 
     /** @param addedCount the number of subscriptions at the end that are not stored yet */
-    void putSession(AtomicBatch batch, String clientId, Row row, int addedCount) {
-        int count = row.subscriptions.size();
+    void putSession(AtomicBatch batch, String clientId, StoredSession row, int addedCount) {
+        int count = row.subscriptions().size();
         int storedCount = Math.max(0, count - addedCount);
         if (storedCount < FIRST_PART_COUNT) {
             batch.putForClient(SESSION.key(clientId), row.with(part(row, 0, FIRST_PART_COUNT)));
@@ -107,8 +75,9 @@ public final class MqttSessionStore {
         removeParts(batch, clientId, part);
     }
 
-    private static List<Options> part(Row row, int from, int to) {
-        return List.copyOf(row.subscriptions.subList(from, Math.min(to, row.subscriptions.size())));
+    private static List<SubscriptionOptions> part(StoredSession row, int from, int to) {
+        return List.copyOf(row.subscriptions()
+                .subList(from, Math.min(to, row.subscriptions().size())));
     }
 
     private static StateKey<MoreSubscriptions> moreKey(int part, String clientId) {
@@ -120,28 +89,28 @@ public final class MqttSessionStore {
     }
 
     /** Visits each stored session, with all its subscriptions. */
-    void forEach(BiConsumer<String, Row> action) {
-        for (StateKey<Row> key : state.table().keys(SESSION)) {
-            Row row = state.table().get(key);
+    void forEach(BiConsumer<String, StoredSession> action) {
+        for (StateKey<StoredSession> key : state.table().keys(SESSION)) {
+            StoredSession row = state.table().get(key);
             if (row != null) {
                 action.accept(key.name(0), withMore(key.name(0), row));
             }
         }
     }
 
-    private Row withMore(String clientId, Row row) {
-        List<Options> all = new ArrayList<>(row.subscriptions);
+    private StoredSession withMore(String clientId, StoredSession row) {
+        List<SubscriptionOptions> all = new ArrayList<>(row.subscriptions());
         for (int part = 0; ; part++) {
             MoreSubscriptions more = state.table().get(moreKey(part, clientId));
             if (more == null) {
                 return row.with(all);
             }
-            all.addAll(more.subscriptions);
+            all.addAll(more.subscriptions());
         }
     }
 
     void putFlight(AtomicBatch batch, String clientId, InFlightState flight, long expiresMs) {
-        batch.put(StoredFlight.ROWS.key(clientId), flight.stored());
+        batch.put(FLIGHT.key(clientId), flight.stored());
         if (flight.sentTo() == InFlightState.ANY) {
             batch.remove(EXPIRES.key(clientId));
         } else {
@@ -153,14 +122,14 @@ public final class MqttSessionStore {
      * Returns when the session expires. If its client was connected when the server last stopped, the expiry interval
      * starts now.
      */
-    long expiresMs(String clientId, Row row, InFlightState flight, long nowMs) {
+    long expiresMs(String clientId, StoredSession row, InFlightState flight, long nowMs) {
         Long stored =
                 flight.sentTo() == InFlightState.ANY ? null : state.table().get(EXPIRES.key(clientId));
-        return stored == null ? nowMs + TimeUnit.SECONDS.toMillis(row.expiryS) : stored;
+        return stored == null ? nowMs + TimeUnit.SECONDS.toMillis(row.expiryS()) : stored;
     }
 
     InFlightState flight(String clientId) {
-        StoredFlight stored = state.table().get(StoredFlight.ROWS.key(clientId));
+        StoredFlight stored = state.table().get(FLIGHT.key(clientId));
         return stored == null ? InFlightState.initial() : InFlightState.of(stored);
     }
 
@@ -182,7 +151,7 @@ public final class MqttSessionStore {
 
     void removeSession(AtomicBatch batch, String clientId, String queue) {
         batch.remove(SESSION.key(clientId));
-        batch.remove(StoredFlight.ROWS.key(clientId));
+        batch.remove(FLIGHT.key(clientId));
         batch.remove(EXPIRES.key(clientId));
         removeParts(batch, clientId, 0);
         batch.deleteQueue(queue);

@@ -114,7 +114,7 @@ public final class MqttSessions {
         });
     }
 
-    private void restore(String clientId, MqttSessionStore.Row row) {
+    private void restore(String clientId, StoredSession row) {
         InFlightState progress = rows.flight(clientId);
         register(
                 clientId,
@@ -132,15 +132,10 @@ public final class MqttSessions {
      * @param isRestored true at startup, when tailing resumes at the stored offsets
      */
     MqttSession register(
-            String clientId,
-            MqttSessionStore.Row row,
-            InFlightState progress,
-            long end,
-            long expiresMs,
-            boolean isRestored) {
+            String clientId, StoredSession row, InFlightState progress, long end, long expiresMs, boolean isRestored) {
         MqttSession session = registerPersistent(clientId, row.user(), row.expiryS(), row.queue(), progress, end);
         Objects.requireNonNull(session.queue()).restore();
-        for (MqttSessionStore.Options options : row.subscriptions()) {
+        for (SubscriptionOptions options : row.subscriptions()) {
             Subscriber subscriber = new Subscriber(session, options);
             session.subscribers().put(options.filter(), subscriber);
             subscriptions.add(subscriber);

@@ -15,12 +15,7 @@ import java.util.List;
  * @param flight the client's progress in these entries
  */
 record ParkedSession(
-        long position,
-        long parkedMs,
-        long expiresMs,
-        List<String> entries,
-        InFlightState flight,
-        MqttSessionStore.Row row) {
+        long position, long parkedMs, long expiresMs, List<String> entries, InFlightState flight, StoredSession row) {
     private static final int FIELDS = 5;
 
     static ParkedSession parse(String text) {
@@ -44,7 +39,7 @@ record ParkedSession(
     List<String> queueingFilters() {
         return row.subscriptions().stream()
                 .filter(options -> options.qos() > 0)
-                .map(MqttSessionStore.Options::filter)
+                .map(SubscriptionOptions::filter)
                 .toList();
     }
 

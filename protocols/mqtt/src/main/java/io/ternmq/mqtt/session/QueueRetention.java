@@ -5,6 +5,7 @@ import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.pubsub.AtomicBatch;
+import io.ternmq.pubsub.HomeRows;
 import io.ternmq.pubsub.PubSub;
 import io.ternmq.pubsub.QueuedTopics;
 import java.util.Collection;
@@ -38,7 +39,7 @@ final class QueueRetention {
 
     /** Returns since when messages may have been waiting in a queue that is loaded from disk. */
     static long restoredSinceMs(PubSub pubSub) {
-        long storedMs = QueuedTopics.of(pubSub.state().table()).sinceMs();
+        long storedMs = HomeRows.queuedTopics(pubSub.state().table()).sinceMs();
         return Math.min(storedMs, pubSub.nowMs() - MARGIN_MS) + MARGIN_MS;
     }
 
@@ -47,7 +48,7 @@ final class QueueRetention {
         if (isStoring) {
             return;
         }
-        QueuedTopics stored = QueuedTopics.of(pubSub.state().table());
+        QueuedTopics stored = HomeRows.queuedTopics(pubSub.state().table());
         boolean isReview = nowMs >= nextReviewMs;
         long sinceMs = isReview ? Long.MAX_VALUE : stored.sinceMs();
         Set<String> names = new HashSet<>(isReview ? Set.of() : stored.names());
@@ -96,9 +97,9 @@ final class QueueRetention {
     private void store(QueuedTopics topics) {
         AtomicBatch batch = pubSub.state().newBatch();
         if (topics.equals(QueuedTopics.NONE)) {
-            batch.remove(QueuedTopics.ROW);
+            batch.remove(HomeRows.QUEUED);
         } else {
-            batch.put(QueuedTopics.ROW, topics);
+            batch.put(HomeRows.QUEUED, topics);
         }
         isStoring = true;
         pubSub.state().store(batch, Callback.of(committed -> isStoring = false, failure -> {

@@ -20,7 +20,7 @@ final class RetainedMatches {
     static final int SLICES_PER_POLL = 16;
 
     private final RetainedIndex index;
-    private final MqttSessionStore.Options options;
+    private final SubscriptionOptions options;
     private final Predicate<String> isPermitted;
     private final Predicate<RetainedRef> isLater;
 
@@ -34,7 +34,7 @@ final class RetainedMatches {
     private int sliceCount;
     private @Nullable String next;
 
-    RetainedMatches(RetainedIndex index, MqttSessionStore.Options options, Predicate<String> isPermitted) {
+    RetainedMatches(RetainedIndex index, SubscriptionOptions options, Predicate<String> isPermitted) {
         this.index = index;
         this.options = options;
         this.isPermitted = isPermitted;

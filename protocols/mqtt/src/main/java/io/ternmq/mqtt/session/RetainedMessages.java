@@ -40,7 +40,7 @@ final class RetainedMessages {
     private final RetainedIndex index;
     private final ResidentLimit limit;
 
-    /** The shards that may have index entries on disk, as recorded by {@link RetainedRef#PAGED_ROW}. */
+    /** The shards that may have index entries on disk, as recorded by {@link HomeRows#PAGED}. */
     private final BitSet pagedShards = new BitSet();
 
     /**

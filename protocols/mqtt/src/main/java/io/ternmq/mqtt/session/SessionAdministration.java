@@ -147,7 +147,7 @@ public final class SessionAdministration {
         matching(session, topic)
                 .map(Subscriber::options)
                 .filter(options -> options.filter().compareTo(after) > 0)
-                .sorted(Comparator.comparing(MqttSessionStore.Options::filter))
+                .sorted(Comparator.comparing(SubscriptionOptions::filter))
                 .limit(countMax - (long) found.size())
                 .forEach(options -> found.add(new MqttAdmin.MqttSubscriptionView(
                         session.clientId(),

@@ -39,7 +39,7 @@ final class SessionListing {
     }
 
     private MqttSession copy(String clientId, ParkedSession parked) {
-        MqttSessionStore.Row row = parked.row();
+        StoredSession row = parked.row();
         SessionQueue queue = new SessionQueue(
                 sessions.context(),
                 clientId,

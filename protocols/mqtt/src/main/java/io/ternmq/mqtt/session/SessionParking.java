@@ -198,14 +198,14 @@ final class SessionParking {
                 }
                 entries.add(Base64.getEncoder().encodeToString(entry));
             }
-            MqttSessionStore.Row row = session.row(session.expiryS());
+            StoredSession row = session.row(session.expiryS());
             return new ParkedSession(
                     state.reads().endPosition(),
                     context.pubSub().nowMs(),
                     session.expiresMs(),
                     entries,
                     flight.fromZero(),
-                    new MqttSessionStore.Row(
+                    new StoredSession(
                             row.expiryS(),
                             row.user(),
                             queue.successor(sessions.newQueue(), flight.low()),
@@ -259,7 +259,7 @@ final class SessionParking {
         } else if (!reserved.tryAdd(heapBytes(
                 clientId,
                 stored.row().subscriptions().stream()
-                        .map(MqttSessionStore.Options::filter)
+                        .map(SubscriptionOptions::filter)
                         .toList()))) {
             callback.onRejected(RejectedException.overBudget(context.account(), MemoryUse.METADATA));
         } else {

@@ -39,7 +39,7 @@ final class SessionResumption implements Callback<Boolean> {
 
     private final Charge working;
     private final Callback<Boolean> callback;
-    private final FilterTree<MqttSessionStore.Options> filters = new FilterTree<>();
+    private final FilterTree<SubscriptionOptions> filters = new FilterTree<>();
 
     /** Recently routed deliveries, keyed by message location. This round's log lookup may miss them. */
     private final Map<Long, MqttDelivery> recent = new LinkedHashMap<>();

@@ -43,7 +43,7 @@ final class SharedSubscriptionMember implements Callback<Received> {
     private final PubSub pubSub;
     private final MqttSession session;
     private final SessionConnection connection;
-    private final MqttSessionStore.Options options;
+    private final SubscriptionOptions options;
     private final SharedFilter shared;
     private final String topic;
     private final ReceivingCaller caller;
@@ -60,10 +60,7 @@ final class SharedSubscriptionMember implements Callback<Received> {
     private boolean isEnded;
 
     SharedSubscriptionMember(
-            SessionContext context,
-            MqttSession session,
-            SessionConnection connection,
-            MqttSessionStore.Options options) {
+            SessionContext context, MqttSession session, SessionConnection connection, SubscriptionOptions options) {
         this.context = context;
         this.pubSub = context.pubSub();
         this.session = session;

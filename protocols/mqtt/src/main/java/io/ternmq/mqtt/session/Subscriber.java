@@ -7,9 +7,9 @@ import io.ternmq.protocol.mqtt.TopicFilter;
 final class Subscriber {
     private final MqttSession session;
 
-    private final MqttSessionStore.Options options;
+    private final SubscriptionOptions options;
 
-    Subscriber(MqttSession session, MqttSessionStore.Options options) {
+    Subscriber(MqttSession session, SubscriptionOptions options) {
         this.session = session;
         this.options = options;
     }
@@ -30,7 +30,7 @@ final class Subscriber {
         return isShared() ? SharedFilter.of(options.filter()).filter() : TopicFilter.of(options.filter());
     }
 
-    MqttSessionStore.Options options() {
+    SubscriptionOptions options() {
         return options;
     }
 }

@@ -10,7 +10,7 @@ final class SubscriptionMatch {
     private boolean isRetainAsPublished;
     private int[] identifiers = NONE;
 
-    void add(MqttSessionStore.Options options) {
+    void add(SubscriptionOptions options) {
         qos = Math.max(qos, options.qos());
         isRetainAsPublished |= options.isRetainAsPublished();
         if (options.identifier() > 0) {

@@ -21,7 +21,7 @@ public record SubscriptionRequest(
         NEVER
     }
 
-    MqttSessionStore.Options options() {
-        return new MqttSessionStore.Options(filter, qos, isNoLocal, isRetainAsPublished, identifier);
+    SubscriptionOptions options() {
+        return new SubscriptionOptions(filter, qos, isNoLocal, isRetainAsPublished, identifier);
     }
 }

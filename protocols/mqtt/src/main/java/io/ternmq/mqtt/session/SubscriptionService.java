@@ -219,7 +219,7 @@ public final class SubscriptionService {
             }
         }
 
-        private void deliverRetained(MqttSessionStore.Options options) {
+        private void deliverRetained(SubscriptionOptions options) {
             Principal user = session.principal();
             String clientId = session.clientId();
             RetainedMatches matches = new RetainedMatches(sessions.retained(), options, mayReceive(user, clientId));

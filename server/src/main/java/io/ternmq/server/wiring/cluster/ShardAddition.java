@@ -116,7 +116,7 @@ public final class ShardAddition implements AutoCloseable {
 
     private boolean startIfAdded(int number) throws IOException {
         Catalog catalog = metadata().catalog();
-        AddedShard added = AddedShard.of(catalog);
+        AddedShard added = catalog.table().get(Catalog.ADDED_SHARD);
         if (added == null || added.number() < number) {
             return false;
         }
@@ -179,7 +179,7 @@ public final class ShardAddition implements AutoCloseable {
 
     /** See {@link io.ternmq.admin.ClusterAdmin#addShard}. Call on the metadata shard's leader. Blocks. */
     boolean add(int shardCount) {
-        AddedShard last = AddedShard.of(metadata().catalog());
+        AddedShard last = metadata().catalog().table().get(Catalog.ADDED_SHARD);
         // A new leader may not have begun the last shard yet, and must not choose other founders for it.
         int current = Math.max(metadata().layout().shards(), last != null && hasFounders(last) ? last.number() + 1 : 0);
         NewShard.checkCount(shardCount, current);
