@@ -1,5 +1,6 @@
 package io.ternmq.admin;
 
+import java.util.Arrays;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -82,4 +83,9 @@ public record MessageView(
     public List<String> keys() {
         return MessageKeys.split(key);
     }
+
+/** Returns this message with at most that many bytes of its body. */
+public MessageView truncatedTo(int bytesMax) {
+return body.length <= bytesMax ? this : new MessageView(id, offsetId, topic, partition, offset, key, tag, sent, stored, sender, attempts, properties, bodyBytes, Arrays.copyOf(body, bytesMax), packed, broker, partitionNumber);
+}
 }

@@ -222,6 +222,7 @@ public interface OffsetAdmin {
      *
      * @param orderingKey empty for the partition's messages that have none
      * @param waiting how many later messages the group has found so far
+     * @param failure the last error that a consumer has reported for the message; null if none is known
      */
     record BlockedKeyView(
             String orderingKey,
@@ -229,9 +230,7 @@ public interface OffsetAdmin {
             int partition,
             long offset,
             int attempts,
-            long waiting,
-            @Nullable String broker,
-            @Nullable Integer partitionNumber)
+            long waiting, @Nullable String broker, @Nullable Integer partitionNumber, @Nullable String failure)
             implements InPartition {
 
         /** For a queue with one shard. */
@@ -243,7 +242,7 @@ public interface OffsetAdmin {
                 int attempts,
                 long waiting,
                 @Nullable String broker) {
-            this(orderingKey, topic, partition, offset, attempts, waiting, broker, partition);
+            this(orderingKey, topic, partition, offset, attempts, waiting, broker, partition, null);
         }
 
         public static final Comparator<BlockedKeyView> LONGEST_FIRST =

@@ -1,5 +1,7 @@
 package io.ternmq.shard.lease;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -15,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  * key. Shard thread only.
  */
 final class KeyChains {
+private static final int FAILURES_MAX = 16;
+
+/** The latest reported failures by offset, oldest first, to show with the blocked keys. */
+private final Map<Long, String> failures = new LinkedHashMap<>();
     private static final Deque<MessageLease> NONE = new ArrayDeque<>(0);
 
     private final Long2ObjectHashMap<Deque<MessageLease>> byKey = new Long2ObjectHashMap<>();
@@ -90,4 +96,16 @@ final class KeyChains {
         }
         return wasFirst ? chain.peekFirst() : null;
     }
+
+void noteFailure(MessageLease lease, String failure) {
+failures.remove(lease.offset());
+failures.put(lease.offset(), failure);
+if (failures.size() > FAILURES_MAX) {
+failures.remove(failures.keySet().iterator().next());
+}
+}
+
+@Nullable String failureOf(MessageLease lease) {
+return failures.get(lease.offset());
+}
 }

@@ -140,7 +140,7 @@ public final class Leases {
         return StateCommand.write(outcome, d -> {
             if (retried.attempt()
                     <= Math.max(retried.retryMax(), retryMax(handle.queue().group()))) {
-                return nack(handle, retried.delayMs(), retried.retryMax(), d);
+                return nack(handle, retried, d);
             }
             String failure = SendBackCopier.Options.oneLine(retried.failure());
             return renew(handle, retried.delayMs(), d, (queue, lease) -> queue.deadLetter(lease, failure));
@@ -287,7 +287,7 @@ public final class Leases {
     }
 
     /** A delivered message for which later ones with its ordering key wait. */
-    public record BlockingLease(LeaseSnapshot lease, int queueNo, long waitingCount) {}
+    public record BlockingLease(LeaseSnapshot lease, int queueNo, long waitingCount, @Nullable String failure) {}
 
     /** Lists up to {@code countMax} blocking messages of a group across all topics, longest backlog first. */
     public Command listBlocking(String group, int countMax, Outcome<List<BlockingLease>> outcome) {
@@ -615,10 +615,10 @@ public final class Leases {
         });
     }
 
-    private ChangedLease nack(LeaseHandle handle, long delayMs, int retryMax, Decision decision) {
-        return renew(handle, delayMs, decision, (queue, messageLease) -> {
-            messageLease.raiseRetryMax(retryMax);
-            queue.retryLater(messageLease, delayMs);
+    private ChangedLease nack(LeaseHandle handle, Settlement.Retried retried, Decision decision) {
+return renew(handle, retried.delayMs(), decision, (queue, messageLease) -> { messageLease.raiseRetryMax(retried.retryMax());
+queue.noteFailure(messageLease, retried.failure());
+queue.retryLater(messageLease, retried.delayMs());
         });
     }
 

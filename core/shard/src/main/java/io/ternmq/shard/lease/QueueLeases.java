@@ -1,5 +1,6 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.shard.retry.SendBackCopier;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.partition.ParkedKey;
 import io.ternmq.protocol.partition.ParkedKeys;
@@ -531,11 +532,17 @@ final class QueueLeases implements LeasedQueue {
                 : known.firsts().stream()
                         .filter(first -> first.attempts() > 0 || first.isHeldSinceRestart())
                         .map(first -> new Leases.BlockingLease(
-                                first.view(), queueNo, known.of(first).size() - 1 + parked.count(first.orderingKey())))
+                                first.view(), queueNo, known.of(first).size() - 1 + parked.count(first.orderingKey()), known.failureOf(first)))
                         .filter(each -> each.waitingCount() > 0);
     }
 
-    ParkedKeys parked() {
+    void noteFailure(MessageLease lease, String failure) {
+if (chains != null && !failure.isBlank()) {
+chains.noteFailure(lease, SendBackCopier.Options.oneLine(failure));
+}
+}
+
+ParkedKeys parked() {
         return parked;
     }
 

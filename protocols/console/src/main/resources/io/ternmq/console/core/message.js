@@ -48,10 +48,11 @@ export function headersFrom(lines) {
   });
 }
 
-/** The key for display; a binary one in hexadecimal. */
+/** The key for display; a binary one in hexadecimal. An ordered message may have only its ordering key. */
 export function keyOf(message) {
   if (message.binary?.key !== undefined) return digitsOf(message.binary.key);
-  return message.key && hasControls(message.key) ? digitsOfText(message.key) : message.key;
+  const key = message.key ?? message.properties.__SHARDINGKEY;
+  return key && hasControls(key) ? digitsOfText(key) : key;
 }
 
 /** The headers for display, as pairs; null if the properties show them all. */

@@ -114,7 +114,8 @@ function columns(chosen, withGroup) {
     }) },
     { title: t('Dead-lettered at'), class: 'keep', cell: (dead) => h('a', { href: to(route.parts, { ...route.query, at: dead.message.offsetId }) }, clock(dead.message.stored)) },
     withGroup && { title: t('Group'), class: 'name secondary', cell: (dead) => dead.group },
-    { title: t('Key'), class: 'name', cell: (dead) => mono(keyOf(dead.message) || dead.message.id) },
+    { title: t('Topic'), class: 'name secondary', cell: (dead) => (dead.originTopic ? link(dead.originTopic, to(['topics', dead.originTopic])) : '–') },
+    { title: t('Key'), class: 'name', cell: (dead) => (keyOf(dead.message) ? mono(keyOf(dead.message)) : '–') },
     { title: t('Error message'), class: 'text', cell: (dead) => reasonOf(dead) || h('span', { class: 'muted' }, t('not reported')) },
     { title: t('Retries'), num: true, class: 'secondary', cell: (dead) => (dead.message.attempts > 0 ? number(dead.message.attempts) : '–') },
     { title: h('span', { class: 'unseen' }, t('Resolved')), class: 'keep', cell: (dead) => dead.redriven && tag(t('resolved'), 'good') },
@@ -135,7 +136,7 @@ function deadView(dead, done) {
       [t('Group'), dead.group],
       [t('Last consumer'), failure(dead).member && mono(failure(dead).member)],
       [t('Last failed at'), dead.message.properties.FAILURE_MS && fullTime(Number(dead.message.properties.FAILURE_MS))],
-      [t('Original topic'), !dead.message.properties.ORIGIN_MESSAGE_ID && dead.originTopic && link(dead.originTopic, to(['topics', dead.originTopic]))],
+      [t('Original topic'), dead.originTopic && link(dead.originTopic, to(['topics', dead.originTopic]))],
       [t('Resolved'), dead.redriven && t('yes')],
     ],
   });

@@ -2,6 +2,7 @@
 import { defineComponent, h, reactive, watch } from '../lib/vue.js';
 import { del, get, path, post, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
+import { failureOf } from '../core/message.js';
 import { topicLabel } from '../core/names.js';
 import { byNumber, onlyPartition, partitionOf, placeOf } from '../core/partition.js';
 import { change, go, route, to } from '../core/route.js';
@@ -77,9 +78,10 @@ const messageLink = ({ topic, partition, partitionNumber, offset, broker }) => l
 
 function blockedKeys(group, blocked) {
   return blocked.data && blocked.data.items.length > 0 && card(t('Blocked keys'), number(blocked.data.items.length), ...table(t('Blocked keys'), [
-    { title: t('Key'), class: 'wrap', cell: (row) => (row.orderingKey ? mono(row.orderingKey) : '–') },
+    { title: t('Key'), class: 'name', cell: (row) => (row.orderingKey ? mono(row.orderingKey) : '–') },
     { title: t('Message'), class: 'keep', cell: messageLink },
     { title: t('Attempts'), num: true, cell: (row) => number(row.attempts) },
+    ...(blocked.data.items.some((row) => row.failure) ? [{ title: t('Error message'), class: 'wrap', cell: (row) => failureOf(row.failure)?.reason }] : []),
     { title: t('Messages waiting'), num: true, cell: (row) => number(row.waiting) },
     { title: h('span', { class: 'unseen' }, t('Actions')), cell: (row) => hasRole('operator') && button(t('Skip'), () => skipOne(group, row.topic, row, blocked.reload), { isSmall: true, kind: 'quiet' }) },
   ], blocked, { key: (row) => row.topic + row.partition + '-' + row.offset + row.broker }));
@@ -144,7 +146,7 @@ function settings(group) {
   const delivery = isKafkaOnly(group) ? [] : [
     [t('Maximum retries'), number(group.retriesMax)],
     ...(has('settings') ? [[t('Retry delays'), group.retryDelays.slice(0, group.retriesMax).map(delayText).join(', ') + (group.retriesMax > group.retryDelays.length ? ' …' : '')]] : []),
-    [t('Ordered consumption'), group.ordered ? t('yes') : t('no')],
+    [t('Ordered consumption'), group.ordered ? t('yes') : t('if the consumer asks for it')],
     [t('Broadcast'), group.broadcastEnabled ? t('allowed') : t('not allowed')],
   ];
   const all = [...delivery, ...Object.entries(group.attributes).map(([key, value]) => [mono(key), mono(value)])];

@@ -21,8 +21,8 @@ const LIVE_MAX = 200;
 const FOLLOWED = { text: 1, key: 1, tag: 1, sql: 1 };
 
 /** The label of each search mode. */
-const BY = { text: phrase('Body contains'), key: phrase('Key'), 'binary-key': phrase('Binary key'), tag: phrase('Tag'), id: phrase('Message ID'), sql: phrase('SQL filter') };
-const HINTS = { text: 'paid', key: '42', 'binary-key': '0x00ff', tag: 'paid', id: 'AC11…', sql: "region = 'north' AND amount > 100" };
+const BY = { text: phrase('Body contains'), field: phrase('JSON field'), key: phrase('Key'), 'binary-key': phrase('Binary key'), tag: phrase('Tag'), id: phrase('Message ID'), sql: phrase('SQL filter') };
+const HINTS = { text: 'paid', field: 'customer.id=42', key: '42', 'binary-key': '0x00ff', tag: 'paid', id: 'AC11…', sql: "region = 'north' AND amount > 100" };
 
 function queryOf({ order, number: partitionNumber, partition, broker, from, to: until, offset, by, q, cursor }) {
   return {
@@ -56,7 +56,8 @@ async function find(topic, query, signal) {
 export const Messages = defineComponent({
   props: { topic: String, partitions: Number },
   setup(props) {
-    const isLive = () => hasRole('reader') && route.query.live && !route.query.cursor;
+    const mayFollow = () => hasRole('reader') && !(route.query.by === 'field' && route.query.q);
+    const isLive = () => mayFollow() && route.query.live && !route.query.cursor;
     const shown = () => {
       const { at, tab, live, ...query } = route.query;
       return query;
@@ -86,7 +87,7 @@ export const Messages = defineComponent({
       const isSingle = by === 'id' && Boolean(q); // its panel has Download
       return h('span', { class: 'tools' }, [
         list.isLoading && !live && h('span', t('Searching…')),
-        hasRole('reader') && h('button', {
+        mayFollow() && h('button', {
           type: 'button', 'aria-pressed': String(Boolean(live)), class: ['small', { primary: live }], title: t('Show new messages as they arrive'),
           onClick: () => change({ live: live ? '' : 1, cursor: '', order: '' }),
         }, t('Live')),
@@ -111,14 +112,14 @@ export const Messages = defineComponent({
           route.query.broker && filterChoice(t('Broker'), 'broker', [['', t('All')], [route.query.broker, route.query.broker]]),
           (route.query.number || route.query.partition) && filterField(t('Offset'), 'offset', { type: 'number' }),
         ]),
-        h('div', { class: ['split', { choosing: at }] }, [
+        h('div', { class: ['split wide-list', { choosing: at }] }, [
           h('div', { class: 'list' }, card(t('Messages'), tools(), ...table(t('Messages'), columns(props.topic), list, {
             key: place, chosen: (message) => place(message) === at, foot: pager(list),
             none: isFiltered
               ? empty(t('No matching messages'), null, button(t('Show all'), () => change({ q: '', from: '', to: '', number: '', partition: '', broker: '', offset: '', cursor: '' })))
               : empty(t('The topic is empty'), t('Messages stay here until the retention period ends, even after they are consumed.'), may('send', 'topic', props.topic) && button(t('Send message'), () => sendTo(props.topic))),
           }))),
-          at ? h(Chosen, { key: at, topic: props.topic, at, class: 'side' }) : h('div', { class: 'side card placeholder' }, empty(t('Select a message'), t('The body and properties appear here.'))),
+          at && h(Chosen, { key: at, topic: props.topic, at, class: 'side' }),
         ]),
       ];
     };
@@ -129,15 +130,17 @@ export const Messages = defineComponent({
 const place = ({ partition, offset, broker }) => [partition, offset, ...(broker ? [broker] : [])].join('-');
 
 function columns(topic) {
+  const opened = (message) => to(['topics', topic], { ...route.query, at: place(message) });
   return [
-    { title: t('Stored at'), class: 'keep', cell: (message) => h('a', { href: to(['topics', topic], { ...route.query, at: place(message) }) }, clock(message.stored)) },
+    { title: t('Stored at'), class: 'keep', cell: (message) => h('a', { href: opened(message) }, clock(message.stored)) },
     { title: t('Key'), class: 'name', cell: (message) => keyOf(message) && mono(keyOf(message)) },
     { title: t('Tag'), cell: (message) => message.tag && tag(message.tag) },
     { title: t('Body'), class: 'text', cell: (message) => {
       const text = preview(message);
-      return text === null ? h('span', { class: 'muted' }, t('{n} byte{n:s}', { n: message.bodyBytes })) : mono(text);
+      return h('a', { class: 'body', href: opened(message) },
+        text?.trim() ? mono(text) : h('span', { class: 'muted' }, t('{n} byte{n:s}', { n: message.bodyBytes })));
     } },
-    { title: t('Partition : offset'), num: true, cell: (message) => h('span', { class: 'muted', title: t('Partition {partition}, offset {offset}', placeOf(message)) }, partitionOf(message) + ' : ' + number(message.offset)) },
+    { title: t('Partition : offset'), num: true, class: 'secondary keep', cell: (message) => h('span', { class: 'muted', title: t('Partition {partition}, offset {offset}', placeOf(message)) }, partitionOf(message) + ' : ' + number(message.offset)) },
   ];
 }
 

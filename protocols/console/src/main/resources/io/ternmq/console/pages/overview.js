@@ -7,7 +7,7 @@ import { failureOf } from '../core/message.js';
 import { change, route, to } from '../core/route.js';
 import { has } from '../core/session.js';
 import { bytes, duration, number, percent, rate, rich, serverText, span, t } from '../core/text.js';
-import { button, card, copy, head, link, segmented, tag } from '../parts/basics.js';
+import { button, card, copy, head, link, mono, segmented, tag } from '../parts/basics.js';
 import { Chart, legend, spark } from '../parts/chart.js';
 import { say } from '../parts/dialog.js';
 import { Storage } from '../parts/storage.js';
@@ -66,7 +66,7 @@ const NEEDS = {
     t('Lag: {n} message{n:s}', { n: item.messages }),
     link(t('View group'), to(['groups', item.group]), { class: 'button' }),
   ],
-  behind: (item) => [
+  behind: (item) => item.blockedKey !== undefined ? blockedKey(item) : [
     rich('{group} lags by {time} on {topic}.', behind(item)),
     t('Lag: {n} message{n:s}. The consumers are slow, or a failing message blocks them.', { n: item.messages }),
     link(t('View group'), to(['groups', item.group]), { class: 'button' }),
@@ -88,6 +88,15 @@ const NEEDS = {
   ],
   server: (item) => [item.severity === 'bad' ? t('The server is unhealthy.') : t('Authentication is off.'), serverText(item.detail), null],
 };
+
+function blockedKey(item) {
+  const names = { ...behind(item), key: mono(item.blockedKey) };
+  return [
+    item.blockedKey ? rich('{group} is blocked at the key {key} of {topic}.', names) : rich('{group} is blocked in a partition of {topic}.', names),
+    [t('{n} message{n:s} {n:waits|wait} behind one that fails.', { n: item.messages }), ' ', item.detail && t('Last error: {reason}', failureOf(item.detail))],
+    link(t('View group'), to(['groups', item.group]), { class: 'button' }),
+  ];
+}
 
 function behind(item) {
   return {

@@ -53,12 +53,13 @@ public final class MessageResource {
     static final Parameter<String> SQL =
             Parameter.text("sql", "Only messages whose properties match this SQL92 expression.");
     static final Parameter<String> TEXT = Parameter.text("text", "Only messages whose body contains this text.");
-    static final Parameter<Integer> BODY_MAX =
+    private static final Parameter<String> FIELD = Parameter.text("field", "Only messages whose JSON body has this value at this path, such as customer.id=42.");
+static final Parameter<Integer> BODY_MAX =
             Parameter.number("body-max", 0, BODY_BYTES_MAX, "Truncates each body to this many bytes.");
 
     /** If any of these parameters is present, a search by key scans the topic instead of using the key index. */
     private static final List<Parameter<?>> SCANNING =
-            List.of(ORDER, PARTITION, PARTITION_NUMBER, OFFSET, FROM, TO, TAG, SQL, TEXT, HttpCall.CURSOR);
+            List.of(ORDER, PARTITION, PARTITION_NUMBER, OFFSET, FROM, TO, TAG, SQL, TEXT, FIELD, HttpCall.CURSOR);
 
     private MessageResource() {}
 
@@ -85,13 +86,12 @@ public final class MessageResource {
                                 SQL,
                                 TEXT,
                                 BODY_MAX,
-                                ENCODING,
-                                BINARY_KEY)
+                                ENCODING, BINARY_KEY, FIELD)
                         .requires(RequiredRole.LOGIN)
                         .returnsPage(MessageJson.class, MessageResource::browse),
                 Operation.get(MESSAGES + "/export", "Exports the matching messages of a topic to a file, in order.")
                         .with(ORDER, PARTITION, PARTITION_NUMBER, OFFSET, FROM, TO, KEY, TAG, SQL, TEXT)
-                        .with(MessageExport.FORMAT, MessageExport.COUNT_MAX, BINARY_KEY)
+                        .with(MessageExport.FORMAT, MessageExport.COUNT_MAX, BINARY_KEY, FIELD)
                         .requires(RequiredRole.LOGIN)
                         .responds(MessageExport.SHAPE, MessageResource::export),
                 Operation.post(
@@ -141,12 +141,15 @@ public final class MessageResource {
 
     private static BiFunction<AdminAreas, Page.Request, Page<MessageView>> pages(HttpCall call, int bodyMax) {
         var choice = new PartitionChoice(call.get(PARTITION), call.get(PARTITION_NUMBER));
-        MessageQuery query = query(call, choice.given(), bodyMax);
-        return (admin, page) -> choice.apply(
-                admin, query.topic(), (shard, queueId) -> shard.messages().browse(query.inPartition(queueId), page));
-    }
+        String condition = call.get(FIELD);
+JsonField field = condition == null ? null : JsonField.parse(condition);
+String text = call.has(TEXT) || field == null ? call.get(TEXT) : field.plainText();
+MessageQuery query = query(call, choice.given(), text, field == null ? bodyMax : BODY_BYTES_MAX);
+return (admin, page) -> { Page<MessageView> found = choice.apply(
+admin, query.topic(), (shard, queueId) -> shard.messages().browse(query.inPartition(queueId), page));
+return field == null ? found : new Page<>(found.items().stream().filter(message -> field.matches(message.body())).map(message -> message.truncatedTo(bodyMax)).toList(), found.next()); }; }
 
-    private static MessageQuery query(HttpCall call, @Nullable Integer partition, int bodyMax) {
+    private static MessageQuery query(HttpCall call, @Nullable Integer partition, @Nullable String text, int bodyMax) {
         Long offset = call.get(OFFSET);
         Instant from = call.get(FROM);
         Order order = call.get(ORDER, offset == null && from == null ? Order.NEWEST : Order.OLDEST);
@@ -157,7 +160,7 @@ public final class MessageResource {
                 from,
                 call.get(TO),
                 offset,
-                new MessageQuery.Filter(call.get(TAG), call.get(SQL), call.get(TEXT), key(call)),
+                new MessageQuery.Filter(call.get(TAG), call.get(SQL), text, key(call)),
                 bodyMax);
     }
 

@@ -65,7 +65,7 @@ final class ShardMonitor implements MonitorAdmin {
             ofServer.add(Attention.ofServer(Severity.WARN, openAccessWarning));
         }
         var lags = AlertSampler.byGroup(service, service.backlog().recent().lags());
-        return Issues.list(ofServer, lags, service.deadLetters(), service.transactions());
+        return Issues.list(ofServer, lags, service.offsets(), service.deadLetters(), service.transactions());
     }
 
     @Override

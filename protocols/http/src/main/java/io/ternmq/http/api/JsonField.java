@@ -1,0 +1,67 @@
+package io.ternmq.http.api;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.ternmq.admin.AdminException;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A condition on a JSON body, such as {@code customer.id=42}. The path passes through arrays, so that any element can
+ * match. A number is compared as it is written, and equals the same text in quotes.
+ */
+record JsonField(List<String> path, String value) {
+    private static final JsonFactory JSON = new JsonFactory();
+
+    static JsonField parse(String condition) {
+        int equals = condition.indexOf('=');
+        List<String> path = List.of(
+                condition.substring(0, Math.max(0, equals)).strip().split("\\.", -1));
+        if (path.contains("")) {
+            throw AdminException.invalid("field: " + condition + " (expected: PATH=VALUE, such as customer.id=42)");
+        }
+        String value = condition.substring(equals + 1).strip();
+        boolean isQuoted = value.length() >= 2 && value.startsWith("\"") && value.endsWith("\"");
+        return new JsonField(path, isQuoted ? value.substring(1, value.length() - 1) : value);
+    }
+
+    /** Returns a text that the engine can search for first, or null. JSON writers escape none of its characters. */
+    @Nullable
+    String plainText() {
+        return value.matches("[A-Za-z0-9_.@-]+") ? value : null;
+    }
+
+    /** A body that is not JSON does not match. */
+    boolean matches(byte[] body) {
+        try (JsonParser parser = JSON.createParser(body)) {
+            return parser.nextToken() != null && matches(parser, 0);
+        } catch (IOException notJson) {
+            return false;
+        }
+    }
+
+    /** Unless it finds a match, this reads to the end of the current value. The parser limits the nesting. */
+    private boolean matches(JsonParser parser, int depth) throws IOException {
+        if (parser.currentToken() == JsonToken.START_ARRAY) {
+            while (parser.nextToken() != JsonToken.END_ARRAY) {
+                if (matches(parser, depth)) {
+                    return true;
+                }
+            }
+        } else if (parser.currentToken() == JsonToken.START_OBJECT) {
+            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                parser.nextToken();
+                if (depth == path.size() || !name.equals(path.get(depth))) {
+                    parser.skipChildren();
+                } else if (matches(parser, depth + 1)) {
+                    return true;
+                }
+            }
+        } else {
+            return depth == path.size() && value.equals(parser.getText());
+        }
+        return false;
+    }
+}

@@ -1,0 +1,46 @@
+package io.ternmq.http.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Arrays;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class JsonFieldTest {
+    private static final byte[] ORDER = """
+            {"note": {"id": 7}, "id": 42, "paid": true, "gift": null, "customer": {"name": "Zo\\u00eb = 1", "id": "c1"},
+             "items": [{"sku": "a"}, {"sku": "b", "tags": ["new", "red"]}]}""".getBytes(UTF_8);
+
+    @ParameterizedTest
+    @CsvSource({
+        "id=42, true", "id = \"42\", true", "id=4, false", "id=7, false", "id=c1, false", "customer.id=c1, true",
+        "customer.name=Zoë = 1, true", "customer=c1, false", "paid=true, true", "gift=null, true", "items.sku=b, true",
+        "items.tags=red, true", "sku=a, false", "id.x=42, false"
+    })
+    void matchesOnlyTheValueAtItsPath(String condition, boolean isMatch) {
+        assertThat(JsonField.parse(condition).matches(ORDER)).isEqualTo(isMatch);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"id", "=42", "a..b=1", ""})
+    void rejectsAConditionWithoutAPath(String condition) {
+        assertThatThrownBy(() -> JsonField.parse(condition)).hasMessageContaining("expected: PATH=VALUE");
+    }
+
+    @Test
+    void aBrokenOrDeepBodyDoesNotMatch() {
+        JsonField absent = JsonField.parse("items.tags=green");
+        var random = new Random(1);
+        for (int i = 0; i < 5_000; i++) {
+            byte[] body = Arrays.copyOf(ORDER, 1 + random.nextInt(ORDER.length));
+            body[random.nextInt(body.length)] = (byte) random.nextInt();
+            assertThat(absent.matches(body)).isFalse();
+        }
+        assertThat(absent.matches("[".repeat(1_000_000).getBytes(UTF_8))).isFalse();
+    }
+}
