@@ -1,7 +1,7 @@
 package io.ternmq.admin;
 
-import java.util.Arrays;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -84,8 +84,27 @@ public record MessageView(
         return MessageKeys.split(key);
     }
 
-/** Returns this message with at most that many bytes of its body. */
-public MessageView truncatedTo(int bytesMax) {
-return body.length <= bytesMax ? this : new MessageView(id, offsetId, topic, partition, offset, key, tag, sent, stored, sender, attempts, properties, bodyBytes, Arrays.copyOf(body, bytesMax), packed, broker, partitionNumber);
-}
+    /** Returns this message with at most that many bytes of its body. */
+    public MessageView truncatedTo(int bytesMax) {
+        return body.length <= bytesMax
+                ? this
+                : new MessageView(
+                        id,
+                        offsetId,
+                        topic,
+                        partition,
+                        offset,
+                        key,
+                        tag,
+                        sent,
+                        stored,
+                        sender,
+                        attempts,
+                        properties,
+                        bodyBytes,
+                        Arrays.copyOf(body, bytesMax),
+                        packed,
+                        broker,
+                        partitionNumber);
+    }
 }

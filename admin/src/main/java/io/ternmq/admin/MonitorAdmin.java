@@ -79,29 +79,38 @@ public interface MonitorAdmin {
      * @param seconds the age of the oldest affected message; 0 if not applicable
      * @param blockedKey the ordering key of a failing message for which a group that is behind waits; otherwise null
      */
-record Attention(
+    record Attention(
             Kind kind,
             Severity severity,
             @Name(Name.Of.GROUP) @Nullable String group,
             @Name @Nullable String topic,
             long messages,
-            long seconds, @Nullable String detail, @Nullable String blockedKey) {
+            long seconds,
+            @Nullable String detail,
+            @Nullable String blockedKey) {
         public static final Comparator<Attention> MOST_SEVERE_FIRST = Comparator.comparing(Attention::severity)
                 .thenComparing(Comparator.comparingLong(Attention::seconds).reversed());
 
-        public Attention(Kind kind, Severity severity, @Nullable String group, @Nullable String topic, long messages, long seconds, @Nullable String detail) {
-this(kind, severity, group, topic, messages, seconds, detail, null);
-}
+        public Attention(
+                Kind kind,
+                Severity severity,
+                @Nullable String group,
+                @Nullable String topic,
+                long messages,
+                long seconds,
+                @Nullable String detail) {
+            this(kind, severity, group, topic, messages, seconds, detail, null);
+        }
 
-public static Attention ofServer(Severity severity, String detail) {
+        public static Attention ofServer(Severity severity, String detail) {
             return new Attention(Kind.SERVER, severity, null, null, 0, 0, detail);
         }
 
         /** A blocked key explains more than a lag, and its figures are of that key alone. */
-public Attention merge(Attention other) {
-if (blockedKey != null || other.blockedKey != null) {
-return blockedKey == null ? other : this;
-}
+        public Attention merge(Attention other) {
+            if (blockedKey != null || other.blockedKey != null) {
+                return blockedKey == null ? other : this;
+            }
             return new Attention(
                     kind, severity, group, topic, messages + other.messages, Math.max(seconds, other.seconds), detail);
         }

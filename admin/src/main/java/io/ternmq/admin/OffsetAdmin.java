@@ -230,7 +230,10 @@ public interface OffsetAdmin {
             int partition,
             long offset,
             int attempts,
-            long waiting, @Nullable String broker, @Nullable Integer partitionNumber, @Nullable String failure)
+            long waiting,
+            @Nullable String broker,
+            @Nullable Integer partitionNumber,
+            @Nullable String failure)
             implements InPartition {
 
         /** For a queue with one shard. */

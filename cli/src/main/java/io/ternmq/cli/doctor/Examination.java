@@ -209,8 +209,17 @@ public final class Examination {
                             lag + ", and has no consumer",
                             "start a consumer, or delete the group if it is unused"));
                 case BEHIND ->
-                    issues.add(issue.blockedKey() == null ? Finding.warn( "groups", lag, "add consumers, or find the slow queue with 'tern group describe'")
-: Finding.warn("groups", issue.group() + " has " + issue.messages() + " messages of " + issue.topic() + " waiting behind one that fails", "find it with 'tern group blocked', then fix the consumer or skip it"));
+                    issues.add(
+                            issue.blockedKey() == null
+                                    ? Finding.warn(
+                                            "groups",
+                                            lag,
+                                            "add consumers, or find the slow queue with 'tern group describe'")
+                                    : Finding.warn(
+                                            "groups",
+                                            issue.group() + " has " + issue.messages() + " messages of " + issue.topic()
+                                                    + " waiting behind one that fails",
+                                            "find it with 'tern group blocked', then fix the consumer or skip it"));
                 case DEAD_LETTERS ->
                     issues.add(Finding.warn(
                             "groups",

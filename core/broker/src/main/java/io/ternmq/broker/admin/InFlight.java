@@ -58,7 +58,8 @@ final class InFlight {
                                         lease.attempts(),
                                         blocking.waitingCount(),
                                         shard.label(),
-                                        shard.partitionNumber(lease.topic(), lease.queueId()), blocking.failure())));
+                                        shard.partitionNumber(lease.topic(), lease.queueId()),
+                                        blocking.failure())));
         return view == null ? null : view.orElse(null);
     }
 

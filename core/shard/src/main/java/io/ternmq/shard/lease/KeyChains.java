@@ -1,12 +1,12 @@
 package io.ternmq.shard.lease;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
  * key. Shard thread only.
  */
 final class KeyChains {
-private static final int FAILURES_MAX = 16;
+    private static final int FAILURES_MAX = 16;
 
-/** The latest reported failures by offset, oldest first, to show with the blocked keys. */
-private final Map<Long, String> failures = new LinkedHashMap<>();
+    /** The latest reported failures by offset, oldest first, to show with the blocked keys. */
+    private final Map<Long, String> failures = new LinkedHashMap<>();
+
     private static final Deque<MessageLease> NONE = new ArrayDeque<>(0);
 
     private final Long2ObjectHashMap<Deque<MessageLease>> byKey = new Long2ObjectHashMap<>();
@@ -97,15 +98,16 @@ private final Map<Long, String> failures = new LinkedHashMap<>();
         return wasFirst ? chain.peekFirst() : null;
     }
 
-void noteFailure(MessageLease lease, String failure) {
-failures.remove(lease.offset());
-failures.put(lease.offset(), failure);
-if (failures.size() > FAILURES_MAX) {
-failures.remove(failures.keySet().iterator().next());
-}
-}
+    void noteFailure(MessageLease lease, String failure) {
+        failures.remove(lease.offset());
+        failures.put(lease.offset(), failure);
+        if (failures.size() > FAILURES_MAX) {
+            failures.remove(failures.keySet().iterator().next());
+        }
+    }
 
-@Nullable String failureOf(MessageLease lease) {
-return failures.get(lease.offset());
-}
+    @Nullable
+    String failureOf(MessageLease lease) {
+        return failures.get(lease.offset());
+    }
 }

@@ -287,7 +287,11 @@ public final class Leases {
     }
 
     /** A delivered message for which later ones with its ordering key wait. */
-    public record BlockingLease(LeaseSnapshot lease, int queueNo, long waitingCount, @Nullable String failure) {}
+    public record BlockingLease(
+            LeaseSnapshot lease,
+            int queueNo,
+            long waitingCount,
+            @Nullable String failure) {}
 
     /** Lists up to {@code countMax} blocking messages of a group across all topics, longest backlog first. */
     public Command listBlocking(String group, int countMax, Outcome<List<BlockingLease>> outcome) {
@@ -616,9 +620,10 @@ public final class Leases {
     }
 
     private ChangedLease nack(LeaseHandle handle, Settlement.Retried retried, Decision decision) {
-return renew(handle, retried.delayMs(), decision, (queue, messageLease) -> { messageLease.raiseRetryMax(retried.retryMax());
-queue.noteFailure(messageLease, retried.failure());
-queue.retryLater(messageLease, retried.delayMs());
+        return renew(handle, retried.delayMs(), decision, (queue, messageLease) -> {
+            messageLease.raiseRetryMax(retried.retryMax());
+            queue.noteFailure(messageLease, retried.failure());
+            queue.retryLater(messageLease, retried.delayMs());
         });
     }
 

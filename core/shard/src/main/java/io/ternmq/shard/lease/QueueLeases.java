@@ -1,6 +1,5 @@
 package io.ternmq.shard.lease;
 
-import io.ternmq.shard.retry.SendBackCopier;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.partition.ParkedKey;
 import io.ternmq.protocol.partition.ParkedKeys;
@@ -12,6 +11,7 @@ import io.ternmq.shard.record.InFlightMessage;
 import io.ternmq.shard.record.LeasesChanged;
 import io.ternmq.shard.record.ParkedLeaseState;
 import io.ternmq.shard.record.QueueLeaseState;
+import io.ternmq.shard.retry.SendBackCopier;
 import io.ternmq.shard.state.LeasedQueue;
 import java.util.Collection;
 import java.util.Comparator;
@@ -532,17 +532,20 @@ final class QueueLeases implements LeasedQueue {
                 : known.firsts().stream()
                         .filter(first -> first.attempts() > 0 || first.isHeldSinceRestart())
                         .map(first -> new Leases.BlockingLease(
-                                first.view(), queueNo, known.of(first).size() - 1 + parked.count(first.orderingKey()), known.failureOf(first)))
+                                first.view(),
+                                queueNo,
+                                known.of(first).size() - 1 + parked.count(first.orderingKey()),
+                                known.failureOf(first)))
                         .filter(each -> each.waitingCount() > 0);
     }
 
     void noteFailure(MessageLease lease, String failure) {
-if (chains != null && !failure.isBlank()) {
-chains.noteFailure(lease, SendBackCopier.Options.oneLine(failure));
-}
-}
+        if (chains != null && !failure.isBlank()) {
+            chains.noteFailure(lease, SendBackCopier.Options.oneLine(failure));
+        }
+    }
 
-ParkedKeys parked() {
+    ParkedKeys parked() {
         return parked;
     }
 

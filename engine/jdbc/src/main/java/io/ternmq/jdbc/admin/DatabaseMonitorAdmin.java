@@ -62,7 +62,9 @@ final class DatabaseMonitorAdmin implements MonitorAdmin {
         List<Attention> ofDatabase = health.reasons().stream()
                 .map(reason -> Attention.ofServer(isDown ? Severity.BAD : Severity.WARN, reason))
                 .toList();
-        return isDown ? ofDatabase : Issues.list(ofDatabase, lagsByGroup(), admin.offsets(), admin.deadLetters(), admin.transactions());
+        return isDown
+                ? ofDatabase
+                : Issues.list(ofDatabase, lagsByGroup(), admin.offsets(), admin.deadLetters(), admin.transactions());
     }
 
     private Map<String, Reading.GroupLag> lagsByGroup() {

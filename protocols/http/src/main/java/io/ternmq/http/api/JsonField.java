@@ -17,8 +17,8 @@ record JsonField(List<String> path, String value) {
 
     static JsonField parse(String condition) {
         int equals = condition.indexOf('=');
-        List<String> path = List.of(
-                condition.substring(0, Math.max(0, equals)).strip().split("\\.", -1));
+        List<String> path =
+                List.of(condition.substring(0, Math.max(0, equals)).strip().split("\\.", -1));
         if (path.contains("")) {
             throw AdminException.invalid("field: " + condition + " (expected: PATH=VALUE, such as customer.id=42)");
         }

@@ -53,8 +53,9 @@ public final class MessageResource {
     static final Parameter<String> SQL =
             Parameter.text("sql", "Only messages whose properties match this SQL92 expression.");
     static final Parameter<String> TEXT = Parameter.text("text", "Only messages whose body contains this text.");
-    private static final Parameter<String> FIELD = Parameter.text("field", "Only messages whose JSON body has this value at this path, such as customer.id=42.");
-static final Parameter<Integer> BODY_MAX =
+    private static final Parameter<String> FIELD = Parameter.text(
+            "field", "Only messages whose JSON body has this value at this path, such as customer.id=42.");
+    static final Parameter<Integer> BODY_MAX =
             Parameter.number("body-max", 0, BODY_BYTES_MAX, "Truncates each body to this many bytes.");
 
     /** If any of these parameters is present, a search by key scans the topic instead of using the key index. */
@@ -86,7 +87,9 @@ static final Parameter<Integer> BODY_MAX =
                                 SQL,
                                 TEXT,
                                 BODY_MAX,
-                                ENCODING, BINARY_KEY, FIELD)
+                                ENCODING,
+                                BINARY_KEY,
+                                FIELD)
                         .requires(RequiredRole.LOGIN)
                         .returnsPage(MessageJson.class, MessageResource::browse),
                 Operation.get(MESSAGES + "/export", "Exports the matching messages of a topic to a file, in order.")
@@ -142,12 +145,24 @@ static final Parameter<Integer> BODY_MAX =
     private static BiFunction<AdminAreas, Page.Request, Page<MessageView>> pages(HttpCall call, int bodyMax) {
         var choice = new PartitionChoice(call.get(PARTITION), call.get(PARTITION_NUMBER));
         String condition = call.get(FIELD);
-JsonField field = condition == null ? null : JsonField.parse(condition);
-String text = call.has(TEXT) || field == null ? call.get(TEXT) : field.plainText();
-MessageQuery query = query(call, choice.given(), text, field == null ? bodyMax : BODY_BYTES_MAX);
-return (admin, page) -> { Page<MessageView> found = choice.apply(
-admin, query.topic(), (shard, queueId) -> shard.messages().browse(query.inPartition(queueId), page));
-return field == null ? found : new Page<>(found.items().stream().filter(message -> field.matches(message.body())).map(message -> message.truncatedTo(bodyMax)).toList(), found.next()); }; }
+        JsonField field = condition == null ? null : JsonField.parse(condition);
+        String text = call.has(TEXT) || field == null ? call.get(TEXT) : field.plainText();
+        MessageQuery query = query(call, choice.given(), text, field == null ? bodyMax : BODY_BYTES_MAX);
+        return (admin, page) -> {
+            Page<MessageView> found = choice.apply(
+                    admin,
+                    query.topic(),
+                    (shard, queueId) -> shard.messages().browse(query.inPartition(queueId), page));
+            return field == null
+                    ? found
+                    : new Page<>(
+                            found.items().stream()
+                                    .filter(message -> field.matches(message.body()))
+                                    .map(message -> message.truncatedTo(bodyMax))
+                                    .toList(),
+                            found.next());
+        };
+    }
 
     private static MessageQuery query(HttpCall call, @Nullable Integer partition, @Nullable String text, int bodyMax) {
         Long offset = call.get(OFFSET);

@@ -18,9 +18,20 @@ class JsonFieldTest {
 
     @ParameterizedTest
     @CsvSource({
-        "id=42, true", "id = \"42\", true", "id=4, false", "id=7, false", "id=c1, false", "customer.id=c1, true",
-        "customer.name=Zoë = 1, true", "customer=c1, false", "paid=true, true", "gift=null, true", "items.sku=b, true",
-        "items.tags=red, true", "sku=a, false", "id.x=42, false"
+        "id=42, true",
+        "id = \"42\", true",
+        "id=4, false",
+        "id=7, false",
+        "id=c1, false",
+        "customer.id=c1, true",
+        "customer.name=Zoë = 1, true",
+        "customer=c1, false",
+        "paid=true, true",
+        "gift=null, true",
+        "items.sku=b, true",
+        "items.tags=red, true",
+        "sku=a, false",
+        "id.x=42, false"
     })
     void matchesOnlyTheValueAtItsPath(String condition, boolean isMatch) {
         assertThat(JsonField.parse(condition).matches(ORDER)).isEqualTo(isMatch);

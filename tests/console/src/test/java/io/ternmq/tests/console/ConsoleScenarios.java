@@ -1,9 +1,5 @@
 package io.ternmq.tests.console;
 
-
-import io.ternmq.Retry;
-import io.ternmq.StartAt;
-import java.util.concurrent.atomic.AtomicBoolean;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -11,6 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.sun.net.httpserver.HttpServer;
 import io.ternmq.Message;
 import io.ternmq.Receiver;
+import io.ternmq.Retry;
+import io.ternmq.StartAt;
 import io.ternmq.fixtures.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,6 +24,7 @@ import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -205,58 +204,75 @@ abstract class ConsoleScenarios {
     }
 
     @Test
-void anOrderedListenersFailingKeyIsAnIssueAndItsDeadLetterNamesItsTopicAndKey() {
-shop.mq().send(Message.to("ledger").orderingGroup("account-9").body("poison"));
-shop.mq().send(Message.to("ledger").orderingGroup("account-9").body("next"));
-var isHopeless = new AtomicBoolean();
-try (var unused = shop.mq().consumer("bookkeeper").ordered().startAt(StartAt.EARLIEST)
-.retry(Retry.every(Duration.ofSeconds(1)).attempts(1_000).deadLetterOn(IllegalArgumentException.class))
-.on("ledger", entry -> {
-if (entry.text().equals("poison")) {
-throw isHopeless.get() ? new IllegalArgumentException("no such account") : new IllegalStateException("the ledger is closed");
-}
-}).start()) {
-page.go(console.page(""));
-page.sees("bookkeeper is blocked at the key account-9 of ledger.");
-if (!setup().isDatabase()) {
-page.sees("Last error: the ledger is closed");
-}
-page.go(console.page("groups/bookkeeper"));
-page.sees("Blocked keys");
-page.sees("if the consumer asks for it");
+    void anOrderedListenersFailingKeyIsAnIssueAndItsDeadLetterNamesItsTopicAndKey() {
+        shop.mq().send(Message.to("ledger").orderingGroup("account-9").body("poison"));
+        shop.mq().send(Message.to("ledger").orderingGroup("account-9").body("next"));
+        var isHopeless = new AtomicBoolean();
+        var consumer = shop.mq()
+                .consumer("bookkeeper")
+                .ordered()
+                .startAt(StartAt.EARLIEST)
+                .retry(Retry.every(Duration.ofSeconds(1)).attempts(1_000).deadLetterOn(IllegalArgumentException.class))
+                .on("ledger", entry -> {
+                    if (entry.text().equals("poison")) {
+                        throw isHopeless.get()
+                                ? new IllegalArgumentException("no such account")
+                                : new IllegalStateException("the ledger is closed");
+                    }
+                })
+                .start();
+        try (consumer) {
+            page.go(console.page(""));
+            page.sees("bookkeeper is blocked at the key account-9 of ledger.");
+            if (!setup().isDatabase()) {
+                page.sees("Last error: the ledger is closed");
+            }
+            page.go(console.page("groups/bookkeeper"));
+            page.sees("Blocked keys");
+            page.sees("if the consumer asks for it");
 
-isHopeless.set(true);
-page.go(console.page("dead-letters?group=bookkeeper"));
-page.sees("no such account");
-assertThat(page.eval("document.querySelector('tbody tr').innerText").asText()).contains("ledger", "account-9");
-page.leave();
-}
-shop.mq().admin().deadLetters("bookkeeper").purge();
-shop.mq().admin().deleteGroup("bookkeeper");
-shop.mq().admin().deleteTopic("ledger");
-}
+            isHopeless.set(true);
+            page.go(console.page("dead-letters?group=bookkeeper"));
+            page.sees("no such account");
+            assertThat(page.eval("document.querySelector('tbody tr').innerText").asText())
+                    .contains("ledger", "account-9");
+            page.leave();
+        }
+        shop.mq().admin().deadLetters("bookkeeper").purge();
+        shop.mq().admin().deleteGroup("bookkeeper");
+        shop.mq().admin().deleteTopic("ledger");
+    }
 
-@Test
-void aMessageIsFoundByAJsonFieldAndOpenedByItsBody() {
-for (String customer : List.of("4", "42", "420")) {
-shop.mq().send(Message.to("carts").body("{\"customer\": {\"id\": " + customer + "}, \"total\": 42, \"note\": \"" + "long ".repeat(200) + "end\"}"));
-}
-page.go(console.page("topics/carts"));
-page.sees("420");
-assertThat(page.eval("document.querySelector('td.text').offsetWidth / document.querySelector('main').offsetWidth").asDouble()).isGreaterThan(0.5);
+    @Test
+    void aMessageIsFoundByAJsonFieldAndOpenedByItsBody() {
+        for (String customer : List.of("4", "42", "420")) {
+            shop.mq()
+                    .send(Message.to("carts")
+                            .body("{\"customer\": {\"id\": " + customer + "}, \"total\": 42, \"note\": \""
+                                    + "long ".repeat(200) + "end\"}"));
+        }
+        page.go(console.page("topics/carts"));
+        page.sees("420");
+        assertThat(page.eval(
+                                "document.querySelector('td.text').offsetWidth / document.querySelector('main').offsetWidth")
+                        .asDouble())
+                .isGreaterThan(0.5);
 
-page.choose("Search by", "JSON field");
-page.fill("JSON field", "customer.id=42");
-page.press("Enter");
-page.seesNoMore("420");
-page.click("{\"customer\": {\"id\": 42}");
-page.sees("long end");
-assertThat(page.eval("document.querySelectorAll('.list tbody tr').length").asInt()).isOne();
-page.leave();
-shop.mq().admin().deleteTopic("carts");
-}
+        page.choose("Search by", "JSON field");
+        page.fill("JSON field", "customer.id=42");
+        page.press("Enter");
+        page.seesNoMore("420");
+        page.click("{\"customer\": {\"id\": 42}");
+        page.sees("long end");
+        assertThat(page.eval("document.querySelectorAll('.list tbody tr').length")
+                        .asInt())
+                .isOne();
+        page.leave();
+        shop.mq().admin().deleteTopic("carts");
+    }
 
-@Test void aDeadLetterIsMendedAndSentAgain() throws InterruptedException {
+    @Test
+    void aDeadLetterIsMendedAndSentAgain() throws InterruptedException {
         BlockingQueue<String> mails = new LinkedBlockingQueue<>();
         shop.mq().consumer("watcher").on("mail", mail -> mails.add(mail.text())).start();
         await().atMost(Duration.ofSeconds(WAIT_S_MAX)).until(() -> !mails.isEmpty());
