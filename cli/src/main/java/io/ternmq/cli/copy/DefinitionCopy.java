@@ -1,5 +1,6 @@
 package io.ternmq.cli.copy;
 
+import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.Partition;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.GroupAdmin;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Copies topic settings, groups and schedules. Reports each setting that the target cannot take. */
 final class DefinitionCopy {
-    private static final String TYPE = "message.type";
+    private static final String TYPE = TopicSetting.MESSAGE_TYPE.key();
 
     private final CopyEndpoint to;
     private final Consumer<String> notices;
@@ -51,7 +52,7 @@ final class DefinitionCopy {
 
     static boolean isCompacted(TopicAdmin.Change settings) {
         return attributes(settings.attributes())
-                .getOrDefault("cleanup.policy", "")
+                .getOrDefault(TopicSetting.CLEANUP_POLICY.key(), "")
                 .toLowerCase(Locale.ROOT)
                 .contains("compact");
     }

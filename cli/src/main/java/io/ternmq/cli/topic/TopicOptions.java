@@ -1,5 +1,6 @@
 package io.ternmq.cli.topic;
 
+import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicAdmin;
@@ -32,10 +33,10 @@ final class TopicOptions {
     private static final String READ_WRITE = "read-write";
     private static final String READ_ONLY = "read-only";
     private static final String WRITE_ONLY = "write-only";
-    private static final String DEDUPLICATION = "deduplication.window";
+    private static final String DEDUPLICATION = TopicSetting.DEDUPLICATION_WINDOW.key();
     private static final String OFF = "off";
-    private static final String RETENTION_TIME = "retention.time";
-    private static final String RETENTION_SIZE = "retention.size";
+    private static final String RETENTION_TIME = TopicSetting.RETENTION_TIME.key();
+    private static final String RETENTION_SIZE = TopicSetting.RETENTION_SIZE.key();
     private static final String DEFAULT = "default";
 
     @Option(names = "--partitions", paramLabel = "N", description = "number of partitions in all shards together")

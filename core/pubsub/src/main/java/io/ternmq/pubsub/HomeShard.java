@@ -1,5 +1,6 @@
 package io.ternmq.pubsub;
 
+import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.broker.admin.MetadataReplicator;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
@@ -72,7 +73,7 @@ final class HomeShard {
                 1,
                 Permission.READ | Permission.WRITE,
                 false,
-                Map.of(CleanupPolicy.ATTRIBUTE, CleanupPolicy.COMPACTION.name()));
+                Map.of(TopicSetting.CLEANUP_POLICY.key(), CleanupPolicy.COMPACTION.name()));
     }
 
     /**

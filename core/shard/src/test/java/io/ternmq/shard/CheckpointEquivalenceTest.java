@@ -1,5 +1,6 @@
 package io.ternmq.shard;
 
+import io.ternmq.protocol.attribute.TopicSetting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.fixtures.Seeds;
@@ -129,7 +130,7 @@ class CheckpointEquivalenceTest {
         }
 
         private int configure(String name) {
-            Map<String, String> attributes = random.nextInt(4) == 0 ? Map.of() : Map.of(Deduplication.WINDOW, "60s");
+            Map<String, String> attributes = random.nextInt(4) == 0 ? Map.of() : Map.of(TopicSetting.DEDUPLICATION_WINDOW.key(), "60s");
             return shard.ask(ShardFixture.put(name, 1, attributes)).queueNo(0);
         }
 

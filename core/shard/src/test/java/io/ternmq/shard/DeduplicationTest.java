@@ -1,5 +1,6 @@
 package io.ternmq.shard;
 
+import io.ternmq.protocol.attribute.TopicSetting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.LogSettings;
@@ -39,7 +40,7 @@ class DeduplicationTest {
     }
 
     private Topic declare(String window) {
-        Map<String, String> attributes = window.isEmpty() ? Map.of() : Map.of(Deduplication.WINDOW, window);
+        Map<String, String> attributes = window.isEmpty() ? Map.of() : Map.of(TopicSetting.DEDUPLICATION_WINDOW.key(), window);
         TopicConfig config = new TopicConfig("orders", 2, 2, Permission.READ | Permission.WRITE, false, attributes);
         return shard.ask(outcome -> StateCommands.putTopic(config, outcome));
     }

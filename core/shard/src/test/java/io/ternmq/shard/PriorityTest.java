@@ -1,5 +1,6 @@
 package io.ternmq.shard;
 
+import io.ternmq.protocol.attribute.TopicSetting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.storage.FaultyDisk;
@@ -30,7 +31,7 @@ class PriorityTest {
     private final Consuming billing;
 
     PriorityTest() {
-        Map<String, String> attributes = Map.of(MessageType.ATTRIBUTE, "PRIORITY");
+        Map<String, String> attributes = Map.of(TopicSetting.MESSAGE_TYPE.key(), "PRIORITY");
         TopicConfig urgent =
                 new TopicConfig("urgent", LEVELS, LEVELS, Permission.READ | Permission.WRITE, false, attributes);
         shard.<Topic>ask(outcome -> StateCommands.putTopic(urgent, outcome));

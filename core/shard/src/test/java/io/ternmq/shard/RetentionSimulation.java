@@ -1,5 +1,6 @@
 package io.ternmq.shard;
 
+import io.ternmq.protocol.attribute.TopicSetting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.CommitLog;
@@ -47,12 +48,12 @@ final class RetentionSimulation {
     private static final String TIMED = "timed";
     private static final List<String> GROUPS = List.of("billing", "shipping");
     private static final List<Map<String, String>> POLICIES = List.of(
-            Map.of(TopicRetention.TIME, "forever"),
-            Map.of(TopicRetention.TIME, "2m"),
-            Map.of(TopicRetention.TIME, "5h"),
-            Map.of(TopicRetention.TIME, "consumed"),
-            Map.of(TopicRetention.SIZE, "12k"),
-            Map.of(TopicRetention.TIME, "forever", TopicRetention.SIZE, "20k"),
+            Map.of(TopicSetting.RETENTION_TIME.key(), "forever"),
+            Map.of(TopicSetting.RETENTION_TIME.key(), "2m"),
+            Map.of(TopicSetting.RETENTION_TIME.key(), "5h"),
+            Map.of(TopicSetting.RETENTION_TIME.key(), "consumed"),
+            Map.of(TopicSetting.RETENTION_SIZE.key(), "12k"),
+            Map.of(TopicSetting.RETENTION_TIME.key(), "forever", TopicSetting.RETENTION_SIZE.key(), "20k"),
             Map.of());
 
     static final LogSettings SETTINGS = LogSettings.defaults()

@@ -307,11 +307,11 @@ public final class Topics implements TopicAdmin {
             change.attributes().forEach((key, value) -> put(attributes, key, value));
         }
         if (change.type() != null) {
-            put(attributes, MessageType.ATTRIBUTE, type(change.type()));
+            put(attributes, TopicSetting.MESSAGE_TYPE.key(), type(change.type()));
         }
         if (change.compacted() != null
                 && change.compacted() != CleanupPolicy.of(attributes).compacts()) {
-            put(attributes, CleanupPolicy.ATTRIBUTE, change.compacted() ? CleanupPolicy.COMPACTION.name() : "");
+            put(attributes, TopicSetting.CLEANUP_POLICY.key(), change.compacted() ? CleanupPolicy.COMPACTION.name() : "");
         }
         if (change.partitions() != null && (change.partitions() < 1 || change.partitions() > TopicConfig.QUEUES_MAX)) {
             throw AdminErrors.illegal(
@@ -424,7 +424,7 @@ public final class Topics implements TopicAdmin {
         TopicConfig config = topic.config();
         Meter.Windows sent = sent(topic);
         List<Backlog.Lag> groups = waiting.byTopic().getOrDefault(topic.name(), List.of());
-        String type = config.attributes().getOrDefault(MessageType.ATTRIBUTE, "any");
+        String type = config.attributes().getOrDefault(TopicSetting.MESSAGE_TYPE.key(), "any");
         return new TopicView(
                 topic.name(),
                 purpose(topic.name()),

@@ -1,5 +1,6 @@
 package io.ternmq.node.messaging;
 
+import io.ternmq.protocol.attribute.TopicSetting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.protocol.attribute.MessageType;
@@ -35,7 +36,7 @@ final class PriorityReceiveTest {
 
     private void createTopic(String type) {
         node.topic(new TopicConfig(
-                "jobs", 8, 8, Permission.READ | Permission.WRITE, false, Map.of(MessageType.ATTRIBUTE, type)));
+                "jobs", 8, 8, Permission.READ | Permission.WRITE, false, Map.of(TopicSetting.MESSAGE_TYPE.key(), type)));
     }
 
     private void send(int shard, int priority, String tag) {

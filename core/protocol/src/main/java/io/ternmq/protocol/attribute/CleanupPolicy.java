@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What removes a topic's messages; declared by the topic's attribute {@value #ATTRIBUTE}. */
+/** What removes a topic's messages; declared by {@link TopicSetting#CLEANUP_POLICY}. */
 public enum CleanupPolicy {
     /** Retention deletes the oldest messages. */
     DELETE,
@@ -14,12 +14,10 @@ public enum CleanupPolicy {
     /** Both apply, so retention also deletes a key's latest message. */
     COMPACTION_AND_DELETE;
 
-    /** The attribute name, as in RocketMQ and Kafka. */
-    public static final String ATTRIBUTE = "cleanup.policy";
-
     /** Returns the declared policy, or {@link #DELETE} if it is missing or invalid. */
     public static CleanupPolicy of(Map<String, String> attributes) {
-        return Objects.requireNonNullElse(parse(attributes.getOrDefault(ATTRIBUTE, "")), DELETE);
+        return Objects.requireNonNullElse(
+                parse(attributes.getOrDefault(TopicSetting.CLEANUP_POLICY.key(), "")), DELETE);
     }
 
     /** Parses a comma-separated list of RocketMQ's or Kafka's words. Returns null if it is invalid. */

@@ -4,14 +4,11 @@ import io.ternmq.admin.text.DurationText;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A topic's deduplication window: how long message ids are remembered so that a resent message is stored only once.
  */
 public final class Deduplication {
-    /** The topic attribute: a duration with a unit. */
-    public static final String WINDOW = "deduplication.window";
 
     public static final long WINDOW_MS_MAX = TimeUnit.DAYS.toMillis(7);
 
@@ -19,16 +16,16 @@ public final class Deduplication {
 
     /** Returns the declared window in milliseconds, or 0 if there is none. */
     public static long windowMs(Map<String, String> attributes) {
-        String declared = attributes.get(WINDOW);
+        String declared = attributes.get(TopicSetting.DEDUPLICATION_WINDOW.key());
         return declared == null ? 0 : Math.max(0, parse(declared));
     }
 
-    /** Returns an error message, or null if the value is valid. */
-    public static @Nullable String problem(String window) {
-        return parse(window) < 0
-                ? WINDOW + ": " + window + " (expected: a time such as 30s, 10m or 2h, at most 7d"
-                        + DurationText.cause(window, Duration.ZERO) + ")"
-                : null;
+    static boolean isValid(String window) {
+        return parse(window) >= 0;
+    }
+
+    static String expected(String window) {
+        return "a time such as 30s, 10m or 2h, at most 7d" + DurationText.cause(window, Duration.ZERO);
     }
 
     /** Returns the window in milliseconds, or a negative number if the text is invalid. */

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The message types. A topic may restrict itself to one with the attribute {@value #ATTRIBUTE}. */
+/** The message types. A topic may restrict itself to one with {@link TopicSetting#MESSAGE_TYPE}. */
 public enum MessageType {
     /** Consumable as soon as it is stored, with no ordering guarantee. */
     NORMAL,
@@ -21,9 +21,6 @@ public enum MessageType {
     TRANSACTION,
     /** Consumed before messages of lower priority, if the topic declares this type; see {@link Priority}. */
     PRIORITY;
-
-    /** The attribute name, as in RocketMQ. */
-    public static final String ATTRIBUTE = "message.type";
 
     /**
      * The types accepted by a topic that declares none. PRIORITY is excluded, because older clients cannot parse a
@@ -41,7 +38,7 @@ public enum MessageType {
      * {@code PRIORITY}.
      */
     public static Set<MessageType> acceptedBy(Map<String, String> topicAttributes) {
-        String declared = topicAttributes.get(ATTRIBUTE);
+        String declared = topicAttributes.get(TopicSetting.MESSAGE_TYPE.key());
         if (declared == null) {
             return ALL;
         }
@@ -52,11 +49,8 @@ public enum MessageType {
         return type == null ? ALL : Collections.unmodifiableSet(EnumSet.of(type));
     }
 
-    /** Returns an error message, or null if the attribute's value is valid. */
-    public static @Nullable String problem(String value) {
-        return parse(value) != null || ANY_TYPE.contains(value.toUpperCase(Locale.ROOT))
-                ? null
-                : ATTRIBUTE + ": " + value + " (expected: NORMAL, FIFO, DELAY, TRANSACTION or PRIORITY)";
+    static boolean isValid(String value) {
+        return parse(value) != null || ANY_TYPE.contains(value.toUpperCase(Locale.ROOT));
     }
 
     /** Returns the type with that name, ignoring case, or null. */

@@ -19,8 +19,9 @@ public final class RetentionAliases {
 
     /** Removes from the attributes each limit that is about to be changed under either of its names. */
     public static void clearChanged(Map<String, String> attributes, Predicate<String> isChanged) {
-        for (List<String> names :
-                List.of(List.of(MS.key(), TopicRetention.TIME), List.of(BYTES.key(), TopicRetention.SIZE))) {
+        for (List<String> names : List.of(
+                List.of(MS.key(), TopicSetting.RETENTION_TIME.key()),
+                List.of(BYTES.key(), TopicSetting.RETENTION_SIZE.key()))) {
             if (names.stream().anyMatch(isChanged)) {
                 names.forEach(attributes::remove);
             }
@@ -42,8 +43,8 @@ public final class RetentionAliases {
                 ? TopicRetention.FOREVER
                 : DurationText.portable(DurationText.format(ms));
         String size = bytes < 0 || bytes > TopicRetention.BYTES_MAX ? null : Long.toString(bytes);
-        resolve(resolved, current, MS, TopicRetention.TIME, deletes ? time : null);
-        resolve(resolved, current, BYTES, TopicRetention.SIZE, deletes ? size : null);
+        resolve(resolved, current, MS, TopicSetting.RETENTION_TIME.key(), deletes ? time : null);
+        resolve(resolved, current, BYTES, TopicSetting.RETENTION_SIZE.key(), deletes ? size : null);
         return resolved;
     }
 

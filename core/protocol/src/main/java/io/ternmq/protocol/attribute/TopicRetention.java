@@ -4,7 +4,6 @@ import io.ternmq.admin.text.DurationText;
 import io.ternmq.admin.text.SizeText;
 import java.time.Duration;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A topic's own retention, declared by its attributes. A message is deleted as soon as it exceeds either limit.
@@ -14,11 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param bytes the maximum size of each partition, or {@link #UNLIMITED}
  */
 public record TopicRetention(long timeMs, boolean untilConsumed, long bytes) {
-    /** The attribute for a time such as {@code 7d}, {@value #FOREVER} or {@value #CONSUMED}. */
-    public static final String TIME = "retention.time";
-
-    /** The attribute for a size such as {@code 10g}. */
-    public static final String SIZE = "retention.size";
 
     public static final String FOREVER = "forever";
     public static final String CONSUMED = "consumed";
@@ -40,8 +34,8 @@ public record TopicRetention(long timeMs, boolean untilConsumed, long bytes) {
 
     /** Returns the declared retention. An invalid stored value deletes nothing. */
     public static TopicRetention of(Map<String, String> attributes) {
-        String time = attributes.get(TIME);
-        String size = attributes.get(SIZE);
+        String time = attributes.get(TopicSetting.RETENTION_TIME.key());
+        String size = attributes.get(TopicSetting.RETENTION_SIZE.key());
         if (time == null && size == null) {
             return NONE;
         }
@@ -56,21 +50,24 @@ public record TopicRetention(long timeMs, boolean untilConsumed, long bytes) {
     }
 
     public static boolean isAttribute(String name) {
-        return name.equals(TIME) || name.equals(SIZE);
+        return name.equals(TopicSetting.RETENTION_TIME.key()) || name.equals(TopicSetting.RETENTION_SIZE.key());
     }
 
-    /** Returns an error message for the value of {@link #TIME} or {@link #SIZE}, or null if it is valid. */
-    public static @Nullable String problem(String name, String value) {
-        if (name.equals(SIZE)) {
-            return parseSize(value) == INVALID
-                    ? SIZE + ": " + value + " (expected: a size such as 500m or 10g, from 1k to 1024t"
-                            + SizeText.cause(value) + ")"
-                    : null;
-        }
-        return parseTime(value, TIME_MAX) == INVALID
-                ? TIME + ": " + value + " (expected: a time such as 30m, 12h, 90d or 6mo, from 1s to 36500d; " + FOREVER
-                        + "; or " + CONSUMED + DurationText.cause(value, TIME_MAX) + ")"
-                : null;
+    static boolean isTime(String value) {
+        return parseTime(value, TIME_MAX) != INVALID;
+    }
+
+    static String expectedTime(String value) {
+        return "a time such as 30m, 12h, 90d or 6mo, from 1s to 36500d; " + FOREVER + "; or " + CONSUMED
+                + DurationText.cause(value, TIME_MAX);
+    }
+
+    static boolean isSize(String value) {
+        return parseSize(value) != INVALID;
+    }
+
+    static String expectedSize(String value) {
+        return "a size such as 500m or 10g, from 1k to 1024t" + SizeText.cause(value);
     }
 
     public boolean isDeclared() {

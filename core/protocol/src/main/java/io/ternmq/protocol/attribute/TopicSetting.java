@@ -1,19 +1,45 @@
 package io.ternmq.protocol.attribute;
 
+import io.ternmq.admin.text.DurationText;
+import io.ternmq.admin.text.SizeText;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kafka's topic settings, except {@link CleanupPolicy}. Each is stored as it was given, as the attribute of its name.
+ * Every setting that a topic can have as an attribute, whose name is that of the constant, such as {@code retention.time}.
+ * The engines, Kafka's adapter and the command line take the names, the valid values and the defaults from here.
  */
 public enum TopicSetting {
-    // These are honoured.
+    CLEANUP_POLICY(
+            Scope.SERVER,
+            new Range("DELETE or COMPACTION, or both as compact,delete", value -> CleanupPolicy.parse(value) != null),
+            UnaryOperator.identity()),
+    MESSAGE_TYPE(
+            Scope.ALL_ENGINES,
+            new Range("NORMAL, FIFO, DELAY, TRANSACTION or PRIORITY", MessageType::isValid),
+            UnaryOperator.identity()),
+    DEDUPLICATION_WINDOW(
+            Scope.ALL_ENGINES, new Range(Deduplication::expected, Deduplication::isValid), DurationText::portable),
+    RETENTION_TIME(
+            Scope.ALL_ENGINES, new Range(TopicRetention::expectedTime, TopicRetention::isTime), DurationText::portable),
+    RETENTION_SIZE(
+            Scope.ALL_ENGINES, new Range(TopicRetention::expectedSize, TopicRetention::isSize), SizeText::portable),
+
+    // RocketMQ's tools write these. They have no effect.
+    QUEUE_TYPE(
+            Scope.ROCKETMQ,
+            new Range("SimpleCQ or BatchCQ", List.of("SimpleCQ", "BatchCQ")::contains),
+            UnaryOperator.identity()),
+    RESERVE_TIME(Scope.ROCKETMQ, new Range("-1; set retention.time instead", "-1"::equals), UnaryOperator.identity()),
+
+    // Kafka's settings that are honoured. They are stored as they were given.
     RETENTION_MS(limit(1_000), "-1"),
     RETENTION_BYTES(limit(1_024), "-1"),
     MIN_CLEANABLE_DIRTY_RATIO(new Range("0 to 1", TopicSetting::isRatio), "0.5"),
@@ -62,14 +88,77 @@ public enum TopicSetting {
     @SuppressWarnings("ImmutableEnumChecker") // the predicates have no state
     private final Range range;
 
+    @SuppressWarnings("ImmutableEnumChecker") // has no state
+    private final UnaryOperator<String> storedForm;
+
+    private final Scope scope;
     private final String defaultValue;
 
-    /** @param contains may throw {@link NumberFormatException} */
-    private record Range(String text, Predicate<String> contains) {}
+    /** Where a setting comes from, and so who accepts it. Servers and embedded queues accept all. */
+    public enum Scope {
+        /** Also accepted by a queue in a database. */
+        ALL_ENGINES,
+        SERVER,
+        ROCKETMQ,
+        /** Needs {@link io.ternmq.protocol.upgrade.Feature#KAFKA_TOPIC_SETTINGS}. */
+        KAFKA
+    }
 
-    TopicSetting(Range range, String defaultValue) {
+    /**
+     * @param expected describes the valid values, for the error about a given one
+     * @param contains may throw {@link NumberFormatException}
+     */
+    private record Range(UnaryOperator<String> expected, Predicate<String> contains) {
+        Range(String text, Predicate<String> contains) {
+            this(value -> text, contains);
+        }
+    }
+
+    TopicSetting(Scope scope, Range range, UnaryOperator<String> storedForm) {
+        this(scope, range, storedForm, "");
+    }
+
+    TopicSetting(Range range, String kafkasDefault) {
+        this(Scope.KAFKA, range, UnaryOperator.identity(), kafkasDefault);
+    }
+
+    TopicSetting(Scope scope, Range range, UnaryOperator<String> storedForm, String defaultValue) {
+        this.scope = scope;
         this.range = range;
+        this.storedForm = storedForm;
         this.defaultValue = defaultValue;
+    }
+
+    public static List<TopicSetting> in(Scope... scopes) {
+        return Stream.of(values())
+                .filter(setting -> List.of(scopes).contains(setting.scope))
+                .toList();
+    }
+
+    /** Returns an error message, or null if the attribute is a valid setting of one of the scopes. */
+    public static @Nullable String problem(String name, String value, Scope... scopes) {
+        List<TopicSetting> accepted = in(scopes);
+        TopicSetting setting = find(name);
+        if (setting != null && accepted.contains(setting)) {
+            return setting.problem(value);
+        }
+        String own = in(Scope.SERVER, Scope.ALL_ENGINES).stream()
+                .filter(accepted::contains)
+                .map(TopicSetting::key)
+                .collect(Collectors.joining(", "));
+        return "attribute: " + name + " (expected: " + own
+                + (List.of(scopes).contains(Scope.KAFKA) ? ", or one of Kafka's topic settings)" : ")");
+    }
+
+    /** Rewrites an attribute for storing, so that nodes and clients of older versions read the same value. */
+    public static String stored(String name, String value) {
+        TopicSetting setting = find(name);
+        return setting == null ? value : setting.storedForm.apply(value);
+    }
+
+    public static boolean isKafkas(String name) {
+        TopicSetting setting = find(name);
+        return setting != null && setting.scope == Scope.KAFKA;
     }
 
     public static @Nullable TopicSetting find(String key) {
@@ -90,7 +179,7 @@ public enum TopicSetting {
 
     /** Returns an error message, or null if the value is valid. */
     public @Nullable String problem(String value) {
-        return isValid(value) ? null : key + ": " + value + " (expected: " + range.text + ")";
+        return isValid(value) ? null : key + ": " + value + " (expected: " + range.expected.apply(value) + ")";
     }
 
     /** Returns whether the attributes have a valid value. */

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class MessageTypeTest {
     private static Map<String, String> declaring(String type) {
-        return Map.of(MessageType.ATTRIBUTE, type);
+        return Map.of(TopicSetting.MESSAGE_TYPE.key(), type);
     }
 
     @Test

@@ -4,7 +4,6 @@ import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.attribute.CompactionSettings;
 import io.ternmq.protocol.attribute.Deduplication;
 import io.ternmq.protocol.attribute.MessageType;
-import io.ternmq.protocol.attribute.PortableAttributes;
 import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.attribute.RetentionAliases;
 import io.ternmq.protocol.attribute.ShareGroupAttributes;
@@ -22,19 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates topic and group attributes. An unknown attribute is rejected, and the error names it. */
 public final class Attributes {
-    private static final String QUEUE_TYPE = "queue.type";
-    private static final Set<String> QUEUE_TYPES = Set.of("SimpleCQ", "BatchCQ");
-    private static final String RESERVE_TIME = "reserve.time";
-    /** The value RocketMQ's tools write when no per-topic retention time is set. */
-    private static final String RESERVE_TIME_DEFAULT = "-1";
 
-    private static final List<String> TOPIC_ATTRIBUTES = List.of(
-            CleanupPolicy.ATTRIBUTE,
-            MessageType.ATTRIBUTE,
-            Deduplication.WINDOW,
-            TopicRetention.TIME,
-            TopicRetention.SIZE,
-            "or one of Kafka's topic settings");
     private static final List<String> GROUP_ATTRIBUTES = List.of(
             GroupRates.MESSAGES,
             GroupRates.BYTES,
@@ -56,7 +43,7 @@ public final class Attributes {
     public static @Nullable String problem(TopicConfig topic, Map<String, String> current) {
         String cleanup = cleanupProblem(topic);
         String problem =
-                cleanup != null ? cleanup : firstProblem(topic.attributes(), current, Attributes::topicProblem);
+                cleanup != null ? cleanup : firstProblem(topic.attributes(), current, (name, value) -> TopicSetting.problem(name, value, TopicSetting.Scope.values()));
         problem = problem != null ? problem : CompactionSettings.problem(topic.attributes());
         return problem != null
                 ? problem
@@ -64,7 +51,7 @@ public final class Attributes {
     }
 
     /**
-     * Returns a valid topic as it is stored; see {@link PortableAttributes} and {@link RetentionAliases}.
+     * Returns a valid topic as it is stored; see {@link TopicSetting#stored} and {@link RetentionAliases}.
      *
      * @throws io.ternmq.protocol.request.RejectedException if a changed attribute needs a higher feature level
      */
@@ -72,30 +59,29 @@ public final class Attributes {
         Map<String, String> attributes = new TreeMap<>(topic.attributes());
         attributes.forEach((name, value) -> {
             // Version 0.1 reads a policy that is not a single word as DELETE.
-            boolean isNew = name.equals(CleanupPolicy.ATTRIBUTE)
+            boolean isNew = name.equals(TopicSetting.CLEANUP_POLICY.key())
                     ? !value.chars().allMatch(Character::isLetter)
-                    : TopicSetting.find(name) != null;
+                    : TopicSetting.isKafkas(name);
             if (isNew && !value.equals(current.get(name))) {
                 level.require(Feature.KAFKA_TOPIC_SETTINGS, name + ": " + value);
             }
         });
-        attributes.replaceAll(PortableAttributes::value);
+        attributes.replaceAll(TopicSetting::stored);
         return topic.withAttributes(RetentionAliases.resolve(attributes, current));
     }
 
     private static @Nullable String cleanupProblem(TopicConfig topic) {
-        String value = topic.attributes().getOrDefault(CleanupPolicy.ATTRIBUTE, "");
+        String value = topic.attributes().getOrDefault(TopicSetting.CLEANUP_POLICY.key(), "");
         String name = topic.name();
         if (CleanupPolicy.parse(value) == null) {
-            return CleanupPolicy.ATTRIBUTE + ": " + value
-                    + " (expected: DELETE or COMPACTION, or both as compact,delete)";
+            return TopicSetting.CLEANUP_POLICY.problem(value);
         }
         if (Names.isInternalTopic(name) && CleanupPolicy.parse(value) == CleanupPolicy.COMPACTION_AND_DELETE) {
-            return CleanupPolicy.ATTRIBUTE + ": " + value + " (expected: one policy, since " + name + " is internal)";
+            return TopicSetting.CLEANUP_POLICY.key() + ": " + value + " (expected: one policy, since " + name + " is internal)";
         }
         return topic.isCompacted()
                         && (Names.isRetryTopic(name) || Names.isDeadLetterTopic(name) || Names.isSystemTopic(name))
-                ? CleanupPolicy.ATTRIBUTE + ": " + value + " (expected: DELETE, since " + name
+                ? TopicSetting.CLEANUP_POLICY.key() + ": " + value + " (expected: DELETE, since " + name
                         + " is written by the broker)"
                 : null;
     }
@@ -134,25 +120,6 @@ public final class Attributes {
         return null;
     }
 
-    private static @Nullable String topicProblem(String name, String value) {
-        return switch (name) {
-            case CleanupPolicy.ATTRIBUTE -> null; // validated separately, together with the topic name
-            case QUEUE_TYPE -> // every queue supports batches
-                QUEUE_TYPES.contains(value) ? null : name + ": " + value + " (expected: SimpleCQ or BatchCQ)";
-            case MessageType.ATTRIBUTE -> MessageType.problem(value);
-            case Deduplication.WINDOW -> Deduplication.problem(value);
-            case TopicRetention.TIME, TopicRetention.SIZE -> TopicRetention.problem(name, value);
-            case RESERVE_TIME ->
-                value.equals(RESERVE_TIME_DEFAULT)
-                        ? null
-                        : name + ": " + value + " (expected: " + RESERVE_TIME_DEFAULT + "; set " + TopicRetention.TIME
-                                + " instead)";
-            default -> {
-                TopicSetting setting = TopicSetting.find(name);
-                yield setting == null ? unknown(name, TOPIC_ATTRIBUTES) : setting.problem(value);
-            }
-        };
-    }
 
     /**
      * Validates one group attribute. Rate limits are skipped, because they were validated when the change was
@@ -165,10 +132,7 @@ public final class Attributes {
         if (name.equals(ShareGroupAttributes.START) || name.equals(ShareGroupAttributes.LEASE_MS)) {
             return ShareGroupAttributes.problem(name, value);
         }
-        return GROUP_ATTRIBUTES.contains(name) ? null : unknown(name, GROUP_ATTRIBUTES);
+        return GROUP_ATTRIBUTES.contains(name) ? null : "attribute: " + name + " (expected: " + String.join(", ", GROUP_ATTRIBUTES) + ")";
     }
 
-    private static String unknown(String name, List<String> expected) {
-        return "attribute: " + name + " (expected: " + String.join(", ", expected) + ")";
-    }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.shard.catalog;
 
+import io.ternmq.protocol.attribute.TopicSetting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.protocol.attribute.CleanupPolicy;
@@ -18,7 +19,7 @@ class CleanupPolicyTest {
     }
 
     private static TopicConfig topic(String policy) {
-        return topic("prices", Map.of(CleanupPolicy.ATTRIBUTE, policy));
+        return topic("prices", Map.of(TopicSetting.CLEANUP_POLICY.key(), policy));
     }
 
     @Test
@@ -43,7 +44,7 @@ class CleanupPolicyTest {
 
     @Test
     void internalTopicsAreNotCompacted() {
-        Map<String, String> compacted = Map.of(CleanupPolicy.ATTRIBUTE, "COMPACTION");
+        Map<String, String> compacted = Map.of(TopicSetting.CLEANUP_POLICY.key(), "COMPACTION");
         for (String name : new String[] {"%RETRY%group", "%DLQ%group", Names.TIMER_TOPIC}) {
             assertThat(problem(topic(name, compacted))).contains("expected: DELETE", name);
         }

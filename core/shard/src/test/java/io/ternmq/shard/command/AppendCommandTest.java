@@ -1,5 +1,6 @@
 package io.ternmq.shard.command;
 
+import io.ternmq.protocol.attribute.TopicSetting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.LogSettings;
@@ -43,7 +44,7 @@ class AppendCommandTest {
     private final List<Long> wantedBytes = new ArrayList<>();
 
     AppendCommandTest() {
-        Map<String, String> compaction = Map.of(CleanupPolicy.ATTRIBUTE, "COMPACTION");
+        Map<String, String> compaction = Map.of(TopicSetting.CLEANUP_POLICY.key(), "COMPACTION");
         state.apply(new TopicPut(new TopicConfig("prices", 1, 1, 6, false, compaction), new int[] {COMPACTED}), 0);
         state.apply(new TopicPut(TopicConfig.of("orders", 1), new int[] {PLAIN}), 1);
     }

@@ -1,5 +1,6 @@
 package io.ternmq.shard.compaction;
 
+import io.ternmq.protocol.attribute.TopicSetting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.CommitLog;
@@ -83,7 +84,7 @@ class CompactionPassTest {
         };
         log = CommitLog.open(disk.root(), settings, new NoState(), clock, listener);
         compaction = new Compaction(log, state, LIST_BYTES);
-        Map<String, String> attributes = Map.of(CleanupPolicy.ATTRIBUTE, "COMPACTION");
+        Map<String, String> attributes = Map.of(TopicSetting.CLEANUP_POLICY.key(), "COMPACTION");
         state.apply(new TopicPut(new TopicConfig("prices", 1, 1, 6, false, attributes), new int[] {COMPACTED}), 0);
     }
 
@@ -153,7 +154,7 @@ class CompactionPassTest {
         for (int i = 0; i < 2 * keys; i++) {
             append(COMPACTED, "k".repeat(1_000) + i % keys, 1);
         }
-        var settings = Objects.requireNonNull(CompactionSettings.of(Map.of(CleanupPolicy.ATTRIBUTE, "compact")));
+        var settings = Objects.requireNonNull(CompactionSettings.of(Map.of(TopicSetting.CLEANUP_POLICY.key(), "compact")));
         CleanerCheckpoint checkpoint = CleanerCheckpoint.NONE;
         int passCount = 0;
         try (var scratch = new ReadScratch()) {
@@ -215,7 +216,7 @@ class CompactionPassTest {
         long before = log.endPosition();
         assertThat(compaction.scannedPosition(0, before)).isZero();
         survey();
-        Map<String, String> attributes = Map.of(CleanupPolicy.ATTRIBUTE, "COMPACTION");
+        Map<String, String> attributes = Map.of(TopicSetting.CLEANUP_POLICY.key(), "COMPACTION");
         state.apply(new TopicPut(new TopicConfig("other", 1, 1, 6, false, attributes), new int[] {OTHER}), 1);
         assertThat(compaction.scannedPosition(0, before)).isZero();
     }

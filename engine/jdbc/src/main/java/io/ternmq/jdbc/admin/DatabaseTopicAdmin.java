@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.admin;
 
+import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
@@ -90,7 +91,7 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
                     hour.getOrDefault(topic.name(), 0L),
                     groups.size(),
                     groups.stream().mapToLong(TopicLag::messages).sum(),
-                    topic.attributes().getOrDefault(MessageType.ATTRIBUTE, ANY).toLowerCase(Locale.ROOT),
+                    topic.attributes().getOrDefault(TopicSetting.MESSAGE_TYPE.key(), ANY).toLowerCase(Locale.ROOT),
                     false,
                     true,
                     true,
@@ -167,7 +168,7 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
         Map<String, String> attributes = new HashMap<>(Objects.requireNonNullElse(change.attributes(), Map.of()));
         String type = change.type();
         if (type != null) {
-            attributes.put(MessageType.ATTRIBUTE, type.equalsIgnoreCase(ANY) ? "" : type.toUpperCase(Locale.ROOT));
+            attributes.put(TopicSetting.MESSAGE_TYPE.key(), type.equalsIgnoreCase(ANY) ? "" : type.toUpperCase(Locale.ROOT));
         }
         int partitions = Objects.requireNonNullElseGet(
                 change.partitions(),

@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.topic;
 
+import io.ternmq.protocol.attribute.TopicSetting;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ternmq.InvalidRequestException;
@@ -8,7 +9,6 @@ import io.ternmq.jdbc.state.EntryRows;
 import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.protocol.attribute.Deduplication;
 import io.ternmq.protocol.attribute.MessageType;
-import io.ternmq.protocol.attribute.PortableAttributes;
 import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.attribute.TopicRetention;
 import java.sql.Connection;
@@ -82,7 +82,7 @@ public final class StoredAttributes {
         check(changes);
         Map<String, String> differing = new TreeMap<>();
         changes.forEach((name, value) -> {
-            String plain = PortableAttributes.value(name, value.replaceAll("[\\x00- ]", ""));
+            String plain = TopicSetting.stored(name, value.replaceAll("[\\x00- ]", ""));
             if (!plain.equals(current.getOrDefault(name, ""))) {
                 differing.put(name, plain);
             }
@@ -95,14 +95,7 @@ public final class StoredAttributes {
 
     private @Nullable String problem(String name, String value) {
         if (space.equals(TOPICS)) {
-            return switch (name) {
-                case MessageType.ATTRIBUTE -> MessageType.problem(value);
-                case Deduplication.WINDOW -> Deduplication.problem(value);
-                case TopicRetention.TIME, TopicRetention.SIZE -> TopicRetention.problem(name, value);
-                default ->
-                    "attribute: " + name + " (expected: " + MessageType.ATTRIBUTE + ", " + Deduplication.WINDOW + ", "
-                            + TopicRetention.TIME + ", " + TopicRetention.SIZE + ")";
-            };
+            return TopicSetting.problem(name, value, TopicSetting.Scope.ALL_ENGINES);
         }
         return switch (name) {
             case Priority.FACTOR -> Priority.problem(value);

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Shows and changes a topic's attributes as Kafka's topic settings. */
 final class TopicConfigs implements ConfigResource {
-    static final String CLEANUP_POLICY = CleanupPolicy.ATTRIBUTE;
+    static final String CLEANUP_POLICY = TopicSetting.CLEANUP_POLICY.key();
     static final String DELETE = "delete";
 
     private static final String COMPACT = "compact";
@@ -85,7 +85,7 @@ final class TopicConfigs implements ConfigResource {
     private Map<String, String> defaults() {
         Map<String, String> defaults = new HashMap<>();
         List<TopicSetting> listed = level.get().has(Feature.KAFKA_TOPIC_SETTINGS)
-                ? List.of(TopicSetting.values())
+                ? TopicSetting.in(TopicSetting.Scope.KAFKA)
                 : LegacyTopicSettings.LISTED;
         listed.stream()
                 .filter(setting -> !setting.isObsolete())
@@ -118,7 +118,7 @@ final class TopicConfigs implements ConfigResource {
     }
 
     private static boolean isSetting(String name) {
-        return name.equals(CLEANUP_POLICY) || name.equals(Deduplication.WINDOW) || TopicSetting.find(name) != null;
+        return name.equals(CLEANUP_POLICY) || name.equals(TopicSetting.DEDUPLICATION_WINDOW.key()) || TopicSetting.isKafkas(name);
     }
 
     /** Returns the attributes of a new topic. */
@@ -172,11 +172,8 @@ final class TopicConfigs implements ConfigResource {
             }
             attributes.put(name, policy == CleanupPolicy.COMPACTION_AND_DELETE ? value : policy.name());
         } else if (name.equals(RETENTION_MS) && value.equals(TopicRetention.CONSUMED)) {
-            attributes.put(TopicRetention.TIME, value);
-        } else if (name.equals(Deduplication.WINDOW)) {
-            require(Deduplication.problem(value));
-            attributes.put(name, value);
-        } else if (setting != null) {
+            attributes.put(TopicSetting.RETENTION_TIME.key(), value);
+        } else if (setting != null && isSetting(name)) {
             require(setting.problem(value));
             checkAgainstServer(setting, value, ignored);
             attributes.put(name, value);

@@ -36,14 +36,14 @@ public record LegacyTopicSettings(Map<String, String> attributes, List<String> i
         List<String> ignored = new ArrayList<>();
         CleanupPolicy policy = CleanupPolicy.of(wanted);
         if (policy == CleanupPolicy.COMPACTION_AND_DELETE) {
-            attributes.put(CleanupPolicy.ATTRIBUTE, CleanupPolicy.DELETE.name());
-            ignored.add("compact in " + CleanupPolicy.ATTRIBUTE + UNTIL);
+            attributes.put(TopicSetting.CLEANUP_POLICY.key(), CleanupPolicy.DELETE.name());
+            ignored.add("compact in " + TopicSetting.CLEANUP_POLICY.key() + UNTIL);
         }
-        if (CleanupPolicy.of(current).compacts() && policy.deletes() && !wanted.containsKey(TopicRetention.TIME)) {
+        if (CleanupPolicy.of(current).compacts() && policy.deletes() && !wanted.containsKey(TopicSetting.RETENTION_TIME.key())) {
             level.require(
                     Feature.KAFKA_TOPIC_SETTINGS, "adding the policy delete without retention.ms in the same request");
         }
-        for (TopicSetting setting : TopicSetting.values()) {
+        for (TopicSetting setting : TopicSetting.in(TopicSetting.Scope.KAFKA)) {
             String value = attributes.remove(setting.key());
             if (value != null && isEssential(setting, wanted, uncompactedMs)) {
                 level.require(Feature.KAFKA_TOPIC_SETTINGS, setting.key() + ": " + value);

@@ -65,7 +65,7 @@ class KafkaTopicSettingsTest {
     void everySettingReadsBackAndOutlastsAChangeOfThePolicy(String policy) throws Exception {
         String topic = policy.replace(',', '-');
         Map<String, String> settings = new HashMap<>();
-        Stream.of(TopicSetting.values()).forEach(setting -> settings.put(setting.key(), setting.value(Map.of())));
+        TopicSetting.in(TopicSetting.Scope.KAFKA).forEach(setting -> settings.put(setting.key(), setting.value(Map.of())));
         settings.replaceAll((name, value) -> value.isEmpty() ? "0:1,1:2" : value);
         settings.putAll(Map.of("cleanup.policy", policy, "retention.ms", Long.toString(Long.MAX_VALUE)));
         create(admin, topic, settings);
