@@ -1,13 +1,12 @@
 package io.ternmq.shard;
 
-import io.ternmq.protocol.attribute.TopicSetting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.KeySearch;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.storage.FaultyDisk;
-import io.ternmq.protocol.attribute.Deduplication;
+import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
@@ -69,7 +68,8 @@ class IdLookupTest {
     void randomBatchesAreFoundBeforeAndAfterARestart(int seed) {
         var random = new Random(seed);
         // Deduplication skips messages inside a range, and writes control records between the others.
-        Map<String, String> attributes = seed % 2 == 0 ? Map.of() : Map.of(TopicSetting.DEDUPLICATION_WINDOW.key(), "10m");
+        Map<String, String> attributes =
+                seed % 2 == 0 ? Map.of() : Map.of(TopicSetting.DEDUPLICATION_WINDOW.key(), "10m");
         Topic unused = shard.ask(ShardFixture.put(TOPIC, 1, attributes));
         for (int batch = 0; batch < 12; batch++) {
             List<Map<String, String>> messages = new ArrayList<>();

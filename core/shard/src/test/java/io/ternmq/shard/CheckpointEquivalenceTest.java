@@ -1,11 +1,10 @@
 package io.ternmq.shard;
 
-import io.ternmq.protocol.attribute.TopicSetting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.fixtures.Seeds;
 import io.ternmq.log.storage.FaultyDisk;
-import io.ternmq.protocol.attribute.Deduplication;
+import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.send.ProducerSequence;
@@ -130,7 +129,8 @@ class CheckpointEquivalenceTest {
         }
 
         private int configure(String name) {
-            Map<String, String> attributes = random.nextInt(4) == 0 ? Map.of() : Map.of(TopicSetting.DEDUPLICATION_WINDOW.key(), "60s");
+            Map<String, String> attributes =
+                    random.nextInt(4) == 0 ? Map.of() : Map.of(TopicSetting.DEDUPLICATION_WINDOW.key(), "60s");
             return shard.ask(ShardFixture.put(name, 1, attributes)).queueNo(0);
         }
 

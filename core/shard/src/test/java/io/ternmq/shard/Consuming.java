@@ -7,10 +7,12 @@ import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.receive.LeaseStatus;
 import io.ternmq.protocol.receive.LeasedMessages;
 import io.ternmq.protocol.receive.QueueRef;
+import io.ternmq.protocol.receive.ReceiveOutcome;
 import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.PollOutcome;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.lease.AcquireLeases;
 import io.ternmq.shard.lease.AwaitLeasable;
@@ -62,7 +64,7 @@ final class Consuming {
         Take take = new Take(
                 request(waitMs),
                 new AcquireLeases.Options(countMax, 1 << 20, invisibleMs, null, null, null, perKeyMax));
-        assertThat(fixture.shard().submit(take)).isTrue();
+        assertThat(fixture.shard().submit(take.command)).isTrue();
         fixture.work();
         return take;
     }
@@ -70,15 +72,16 @@ final class Consuming {
     /** Receives with these options. */
     List<Held> take(AcquireLeases.Options options) {
         Take take = new Take(request(0), options);
-        assertThat(fixture.shard().submit(take)).isTrue();
+        assertThat(fixture.shard().submit(take.command)).isTrue();
         fixture.work();
         return take.held();
     }
 
     /** Waits until a message is available, without leasing it. */
     Notice notice(long waitMs) {
-        Notice notice = new Notice(request(waitMs));
-        assertThat(fixture.shard().submit(notice)).isTrue();
+        Notice notice = new Notice();
+        assertThat(fixture.shard().submit(new AwaitLeasable(fixture.shard().leases(), request(waitMs), notice)))
+                .isTrue();
         fixture.work();
         return notice;
     }
@@ -169,39 +172,41 @@ final class Consuming {
     }
 
     /** A request for a notification. */
-    final class Notice extends AwaitLeasable {
+    static final class Notice implements PollOutcome<ReceiveOutcome.Kind> {
         boolean answered;
+        private ReceiveOutcome.Kind result = ReceiveOutcome.Kind.NOTHING;
 
-        Notice(Request request) {
-            super(fixture.shard().leases(), request);
+        ReceiveOutcome.Kind result() {
+            return result;
         }
 
         @Override
-        public boolean isAbandoned() {
-            return false;
-        }
-
-        @Override
-        protected void onCommitted() {
+        public void onCommitted(ReceiveOutcome.Kind kind) {
             answered = true;
+            result = kind;
         }
 
         @Override
-        protected void onRejected(ErrorCode reason, String detail) {
+        public void onRejected(ErrorCode reason, String detail) {
             throw new AssertionError(detail);
         }
     }
 
     /** A request for leases. */
-    final class Take extends AcquireLeases {
+    final class Take implements PollOutcome<AcquireLeases> {
+        final AcquireLeases command;
         boolean answered;
         boolean abandoned;
 
         @Nullable
         ErrorCode errorCode;
 
-        Take(Request request, Options options) {
-            super(fixture.shard().leases(), request, options);
+        Take(LeasePoll.Request request, AcquireLeases.Options options) {
+            command = new AcquireLeases(fixture.shard().leases(), request, options, this);
+        }
+
+        ReceiveOutcome.Kind result() {
+            return command.result();
         }
 
         /** Returns the bodies of the messages whose last lease expired. */
@@ -209,7 +214,7 @@ final class Consuming {
             List<Held> held = held();
             List<String> expired = new ArrayList<>();
             int index = 0;
-            for (LeasedMessages messages : leased()) {
+            for (LeasedMessages messages : command.leased()) {
                 for (boolean hasExpired : messages.expired()) {
                     if (hasExpired) {
                         expired.add(held.get(index).body());
@@ -222,12 +227,17 @@ final class Consuming {
 
         List<Held> held() {
             List<Held> held = new ArrayList<>();
-            for (LeasedMessages messages : leased()) {
+            for (LeasedMessages messages : command.leased()) {
                 for (int i = 0; i < messages.offsets().length; i++) {
                     long offset = messages.offsets()[i];
                     String body = fixture.readOne(messages.topic(), messages.queueId(), offset);
                     held.add(new Held(
-                            messages.topic(), messages.queueId(), offset, messages.attempts()[i], popTimeMs(), body));
+                            messages.topic(),
+                            messages.queueId(),
+                            offset,
+                            messages.attempts()[i],
+                            command.popTimeMs(),
+                            body));
                 }
             }
             return held;
@@ -239,12 +249,12 @@ final class Consuming {
         }
 
         @Override
-        protected void onCommitted() {
+        public void onCommitted(AcquireLeases leases) {
             answered = true;
         }
 
         @Override
-        protected void onRejected(ErrorCode reason, String detail) {
+        public void onRejected(ErrorCode reason, String detail) {
             errorCode = reason;
         }
     }

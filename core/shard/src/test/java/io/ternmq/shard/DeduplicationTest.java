@@ -1,11 +1,10 @@
 package io.ternmq.shard;
 
-import io.ternmq.protocol.attribute.TopicSetting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
-import io.ternmq.protocol.attribute.Deduplication;
+import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
@@ -40,7 +39,8 @@ class DeduplicationTest {
     }
 
     private Topic declare(String window) {
-        Map<String, String> attributes = window.isEmpty() ? Map.of() : Map.of(TopicSetting.DEDUPLICATION_WINDOW.key(), window);
+        Map<String, String> attributes =
+                window.isEmpty() ? Map.of() : Map.of(TopicSetting.DEDUPLICATION_WINDOW.key(), window);
         TopicConfig config = new TopicConfig("orders", 2, 2, Permission.READ | Permission.WRITE, false, attributes);
         return shard.ask(outcome -> StateCommands.putTopic(config, outcome));
     }

@@ -52,11 +52,11 @@ class LeaseRangeTest {
             Consuming.Take first = script.group.ask(QUEUE_IN_FLIGHT_MAX / 2, Consuming.INVISIBLE_MS, 0);
             Consuming.Take rest = script.group.ask(QUEUE_IN_FLIGHT_MAX, Consuming.INVISIBLE_MS, 0);
             Consuming.Take waiting = script.group.ask(8, Consuming.INVISIBLE_MS, 10_000);
-            assertThat(rest.leased().get(0).offsets().length).isEqualTo(QUEUE_IN_FLIGHT_MAX / 2);
+            assertThat(rest.command.leased().get(0).offsets().length).isEqualTo(QUEUE_IN_FLIGHT_MAX / 2);
             assertThat(waiting.answered).isFalse();
 
             long[] offsets = LongStream.range(200, 600).toArray();
-            assertThat(script.acknowledge(LeaseHandle.of("billing", "orders", 0, first.popTimeMs(), offsets)))
+            assertThat(script.acknowledge(LeaseHandle.of("billing", "orders", 0, first.command.popTimeMs(), offsets)))
                     .isEqualTo(LeaseStatus.DONE);
             script.shard.work();
 

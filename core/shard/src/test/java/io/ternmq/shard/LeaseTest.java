@@ -228,7 +228,7 @@ class LeaseTest {
         Consuming.Take there = billing.ask(1, Consuming.INVISIBLE_MS, 10_000);
         gone.abandoned = true;
         send(1);
-        assertThat(gone.leased()).isEmpty();
+        assertThat(gone.command.leased()).isEmpty();
         assertThat(Consuming.bodies(there.held())).containsExactly("m0");
     }
 
@@ -547,7 +547,8 @@ class LeaseTest {
         billing.ordered = true;
         billing.perKeyMax = 8;
         sendOrdered("a1", "b1", "c1");
-        int messageBytes = (int) billing.ask(1, Consuming.INVISIBLE_MS, 0).leasedBytes();
+        int messageBytes =
+                (int) billing.ask(1, Consuming.INVISIBLE_MS, 0).command.leasedBytes();
 
         var oneAndAHalf = new AcquireLeases.Options(8, messageBytes * 3 / 2, 1_000, null, null, null, 8);
         assertThat(Consuming.bodies(billing.take(oneAndAHalf))).containsExactly("b1");

@@ -1,11 +1,10 @@
 package io.ternmq.shard;
 
-import io.ternmq.protocol.attribute.TopicSetting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.storage.FaultyDisk;
-import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.attribute.Priority;
+import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.Consuming.Held;
 import io.ternmq.shard.catalog.GroupConfig;

@@ -33,6 +33,7 @@ import io.ternmq.shard.command.AwaitMessages;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.PollOutcome;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.command.TopicDeletion;
@@ -501,8 +502,9 @@ final class ShardFixture implements AutoCloseable {
     Waiting await(String topic, long offset, long forMs) {
         int queueNo =
                 Objects.requireNonNull(shard.catalog().topic(topic), topic).queueNo(0);
-        Waiting waiting = new Waiting(queueNo, offset, clock.time() + forMs);
-        assertThat(shard.submit(waiting)).isTrue();
+        Waiting waiting = new Waiting();
+        assertThat(shard.submit(new AwaitMessages(queueNo, offset, null, clock.time() + forMs, waiting)))
+                .isTrue();
         work();
         return waiting;
     }
@@ -615,25 +617,16 @@ final class ShardFixture implements AutoCloseable {
         }
     }
 
-    static final class Waiting extends AwaitMessages {
+    static final class Waiting implements PollOutcome<Boolean> {
         int wakeUps;
 
-        Waiting(int queueNo, long offset, long deadlineMs) {
-            super(queueNo, offset, null, deadlineMs);
-        }
-
         @Override
-        public boolean isAbandoned() {
-            return false;
-        }
-
-        @Override
-        protected void onCommitted() {
+        public void onCommitted(Boolean isDone) {
             wakeUps++;
         }
 
         @Override
-        protected void onRejected(ErrorCode reason, String detail) {}
+        public void onRejected(ErrorCode reason, String detail) {}
     }
 
     /** What a leader knows about the versions of its followers. */

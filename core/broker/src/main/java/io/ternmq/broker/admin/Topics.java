@@ -311,7 +311,10 @@ public final class Topics implements TopicAdmin {
         }
         if (change.compacted() != null
                 && change.compacted() != CleanupPolicy.of(attributes).compacts()) {
-            put(attributes, TopicSetting.CLEANUP_POLICY.key(), change.compacted() ? CleanupPolicy.COMPACTION.name() : "");
+            put(
+                    attributes,
+                    TopicSetting.CLEANUP_POLICY.key(),
+                    change.compacted() ? CleanupPolicy.COMPACTION.name() : "");
         }
         if (change.partitions() != null && (change.partitions() < 1 || change.partitions() > TopicConfig.QUEUES_MAX)) {
             throw AdminErrors.illegal(

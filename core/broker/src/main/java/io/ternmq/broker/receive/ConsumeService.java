@@ -25,6 +25,8 @@ import io.ternmq.shard.claim.QueueClaim;
 import io.ternmq.shard.command.AwaitMessages;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.lease.AwaitLeasable;
+import io.ternmq.shard.lease.FindLeasableQueues;
 import io.ternmq.shard.lease.LaneMember;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.tail.FoundRecord;
@@ -162,11 +164,8 @@ public final class ConsumeService {
                 request,
                 ReceiveOutcome.Kind.TOO_MANY_WAIT,
                 callback,
-                authorized -> new AvailabilityLongPoll(
-                        broker.shard().leases(),
-                        request.toWaitRequest(deadlineMs, filter(client, request)),
-                        client,
-                        authorized));
+                poll -> new AwaitLeasable(
+                        broker.shard().leases(), request.toWaitRequest(deadlineMs, filter(client, request)), poll));
     }
 
     /** Finds the queues that have messages for the request now, without receiving them. */
@@ -176,11 +175,8 @@ public final class ConsumeService {
                 request,
                 List.of(),
                 callback,
-                authorized -> new DeliverableQueuesPoll(
-                        broker.shard().leases(),
-                        request.toWaitRequest(0, filter(client, request)),
-                        client,
-                        authorized));
+                poll -> new FindLeasableQueues(
+                        broker.shard().leases(), request.toWaitRequest(0, filter(client, request)), poll));
     }
 
     /** @param ifTooMany the result if the client has too many long polls */
@@ -189,7 +185,7 @@ public final class ConsumeService {
             LeaseRequest request,
             T ifTooMany,
             Callback<T> callback,
-            Function<Callback<T>, Command> poll) {
+            Function<LongPoll<T>, Command> command) {
         try {
             Topic unused = check(client, request.group(), request.topic(), request.queueId());
         } catch (RejectedException rejection) {
@@ -205,10 +201,8 @@ public final class ConsumeService {
             broker.authorizer().requireDeliver(principal, request.topic(), request.group());
             callback.onSuccess(result);
         });
-        if (!client.submit(poll.apply(authorized))) {
-            client.endWaiting();
-            callback.onRejected(RejectedException.busy());
-        }
+        LongPoll<T> poll = LongPoll.of(client, authorized);
+        poll.submit(command.apply(poll));
     }
 
     /**
@@ -225,10 +219,9 @@ public final class ConsumeService {
             Callback<Boolean> callback) {
         if (!client.beginWaiting()) {
             callback.onRejected(RejectedException.busy());
-        } else if (!client.submit(
-                new QueuesLongPoll(queues, readsUncommitted, broker.timeMs() + waitMs, client, callback))) {
-            client.endWaiting();
-            callback.onRejected(RejectedException.busy());
+        } else {
+            LongPoll<Boolean> poll = LongPoll.of(client, callback);
+            poll.submit(new AwaitMessages(queues, readsUncommitted, broker.timeMs() + waitMs, poll));
         }
     }
 

@@ -30,6 +30,7 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.claim.AcknowledgedOffsets;
 import io.ternmq.shard.claim.QueueClaim;
+import io.ternmq.shard.command.AwaitMessages;
 import io.ternmq.shard.command.DeletedTopics;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.state.Progress;
@@ -51,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Runs on the event loop, except for the read itself.
  */
-final class ReadJob {
+final class ReadJob implements LongPoll.Requester<Boolean> {
     /** The maximum number of messages scanned before the client gets a response with the next offset. */
     private static final int SCAN_COUNT_MAX = 4_096;
 
@@ -124,16 +125,18 @@ final class ReadJob {
         }
     }
 
-    int subscriptionBytes() {
+    @Override
+    public int subscriptionBytes() {
         return request.subscription().heldBytes();
     }
 
-    Client client() {
-        return client;
+    @Override
+    public boolean isAbandoned() {
+        return !isAwaited();
     }
 
     /** Returns whether the client still awaits the response. Callable from any thread. */
-    boolean isAwaited() {
+    private boolean isAwaited() {
         return client.isOpen() && !response.isAbandoned();
     }
 
@@ -141,7 +144,8 @@ final class ReadJob {
      * Ends the long poll after a message or the timeout. Checks access again, since the topic may have been deleted or
      * made unreadable.
      */
-    void onWakeUp() {
+    @Override
+    public void onPolled(Boolean isDone) {
         client.endWaiting();
         waited = true;
         try {
@@ -161,12 +165,18 @@ final class ReadJob {
         return request.subscription().tagHashes().length == 0 ? TagFilter.ALL : request.subscription()::mayMatch;
     }
 
-    void onWaitRejected(RejectedException rejection) {
+    @Override
+    public void onPollRejected(RejectedException rejection) {
         client.endWaiting();
         response.onRejected(rejection);
     }
 
-    void failed() {
+    @Override
+    public void onPollFailed(@Nullable Boolean isDone) {
+        failed();
+    }
+
+    private void failed() {
         response.onUnknown("the log could not be read");
     }
 
@@ -279,7 +289,7 @@ final class ReadJob {
             end(kind, offset);
         } else if (client.beginWaiting()) {
             if (!consumeService.delay(client, Math.min(delayMs, leftMs), subscriptionBytes(), this::onDelayElapsed)) {
-                onWaitRejected(RejectedException.overBudget(broker().memory(), MemoryUse.WAITING));
+                onPollRejected(RejectedException.overBudget(broker().memory(), MemoryUse.WAITING));
             }
         } else {
             response.onRejected(RejectedException.busy());
@@ -470,9 +480,9 @@ final class ReadJob {
         if (claim != null && member != null) {
             claim.onLongPoll(member, untilMs);
         }
-        if (!client.submit(new ReadLongPoll(this, queueNo, offset, request.subscription(), untilMs))) {
-            onWaitRejected(RejectedException.busy());
-        }
+        int[] tagHashes = request.subscription().tagHashes();
+        var poll = new LongPoll<>(client, this);
+        poll.submit(new AwaitMessages(queueNo, offset, tagHashes.length == 0 ? null : tagHashes, untilMs, poll));
     }
 
     private boolean isTimedOut() {

@@ -15,6 +15,7 @@ import io.ternmq.protocol.receive.ReceiveOutcome;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.command.DeletedTopics;
+import io.ternmq.shard.lease.AcquireLeases;
 import io.ternmq.shard.lease.Declined;
 import io.ternmq.shard.lease.DeliveryPlan;
 import io.ternmq.shard.lease.LeasedMessageReader;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  * Runs on the event loop, except for the read itself.
  */
-final class ReceiveJob {
+final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
     /** The number of times that a request without a long poll tries to find matching messages. */
     private static final int TRIES_MAX = 64;
 
@@ -81,21 +82,23 @@ final class ReceiveJob {
         client.whenReady(this::receive);
     }
 
-    int subscriptionBytes() {
+    @Override
+    public int subscriptionBytes() {
         return request.subscription().heldBytes();
     }
 
-    Client client() {
-        return client;
+    @Override
+    public boolean isAbandoned() {
+        return !isAwaited() || hasLeft();
     }
 
     /** Returns whether the client still awaits the response. Callable from any thread. */
-    boolean isAwaited() {
+    private boolean isAwaited() {
         return client.isOpen() && !response.isAbandoned();
     }
 
     /** Returns whether the client has left the group since its request. Callable from any thread. */
-    boolean hasLeft() {
+    private boolean hasLeft() {
         return groupFilter.hasLeft();
     }
 
@@ -109,13 +112,12 @@ final class ReceiveJob {
             hold(nowMs, ConsumeService.MEMORY_RETRY_MS);
         } else if (client.beginWaiting()) {
             tries++;
-            if (!client.submit(new ReceiveLongPoll(
-                    this,
+            var poll = new LongPoll<>(client, this);
+            poll.submit(new AcquireLeases(
                     shard().leases(),
                     request.toWaitRequest(deadlineMs, groupFilter),
-                    request.toOptions(consumeLimiter, availableBytes, nowMs, client.address())))) {
-                onRejected(RejectedException.busy());
-            }
+                    request.toOptions(consumeLimiter, availableBytes, nowMs, client.address()),
+                    poll));
         } else {
             end(ReceiveOutcome.Kind.TOO_MANY_WAIT);
         }
@@ -131,7 +133,7 @@ final class ReceiveJob {
         } else if (client.beginWaiting()) {
             if (!consumeService.delay(
                     client, Math.min(holdMs, heldUntilMs - nowMs), subscriptionBytes(), this::onDelayElapsed)) {
-                onRejected(RejectedException.overBudget(broker().memory(), MemoryUse.WAITING));
+                onPollRejected(RejectedException.overBudget(broker().memory(), MemoryUse.WAITING));
             }
         } else {
             end(ReceiveOutcome.Kind.TOO_MANY_WAIT);
@@ -145,12 +147,14 @@ final class ReceiveJob {
         }
     }
 
-    void onRejected(RejectedException rejection) {
+    @Override
+    public void onPollRejected(RejectedException rejection) {
         client.endWaiting();
         response.onRejected(rejection);
     }
 
-    void onLeased(ReceiveLongPoll poll) {
+    @Override
+    public void onPolled(AcquireLeases poll) {
         client.endWaiting();
         if (poll.leased().isEmpty()) {
             end(poll.result());
@@ -164,7 +168,7 @@ final class ReceiveJob {
     }
 
     /** This client cannot take the messages now, so other clients may lease them. */
-    private void releaseAndRetry(ReceiveLongPoll poll) {
+    private void releaseAndRetry(AcquireLeases poll) {
         returned(poll).releaseAll(0);
         start();
     }
@@ -173,7 +177,7 @@ final class ReceiveJob {
      * Checks the topic again, because it may have been made unreadable during the long poll. If it was, releases the
      * leases and rejects the request.
      */
-    private boolean isReadable(ReceiveLongPoll poll) {
+    private boolean isReadable(AcquireLeases poll) {
         try {
             return consumeService.rules().topic(request.topic()) != null;
         } catch (RejectedException rejection) {
@@ -183,13 +187,13 @@ final class ReceiveJob {
         }
     }
 
-    private void read(ReceiveLongPoll poll) {
+    private void read(AcquireLeases poll) {
         RecentReads.Loop loop = consumeService.recent().current();
         if (!client.mayReadInline() || !areInMemory(poll.leased(), loop)) {
             readOnReaderThread(poll);
             return;
         }
-        Completion next = () -> failed(poll);
+        Completion next = () -> onPollFailed(poll);
         try {
             next = read(poll, loop.scratch(), true);
         } finally {
@@ -206,25 +210,28 @@ final class ReceiveJob {
         return true;
     }
 
-    private void readOnReaderThread(ReceiveLongPoll poll) {
+    private void readOnReaderThread(AcquireLeases poll) {
         if (!consumeService.readOnReaderThread(
                 client,
                 scratch -> read(poll, scratch, false),
                 response::bytes,
                 () -> releaseAndRetry(poll),
-                () -> failed(poll),
+                () -> onPollFailed(poll),
                 response)) {
             returned(poll).releaseAll(RELEASE_DELAY_MS);
         }
     }
 
     /** Releases the leases and makes sure that the client gets a response. */
-    void failed(ReceiveLongPoll poll) {
-        returned(poll).releaseAll(RELEASE_DELAY_MS);
+    @Override
+    public void onPollFailed(@Nullable AcquireLeases poll) {
+        if (poll != null) {
+            returned(poll).releaseAll(RELEASE_DELAY_MS);
+        }
         response.onUnknown("the log could not be read");
     }
 
-    private Completion read(ReceiveLongPoll poll, ReadScratch scratch, boolean onEventLoop) {
+    private Completion read(AcquireLeases poll, ReadScratch scratch, boolean onEventLoop) {
         boolean completed = false;
         try {
             response.setPopTime(poll.popTimeMs());
@@ -238,7 +245,7 @@ final class ReceiveJob {
         }
     }
 
-    private List<DeliveryPlan> read(ReceiveLongPoll poll, LeasedMessageSink sink, ReadScratch scratch) {
+    private List<DeliveryPlan> read(AcquireLeases poll, LeasedMessageSink sink, ReadScratch scratch) {
         oldestMs = Long.MAX_VALUE;
         RequestFilter.Others others = groupFilter.others();
         RecordFilter forOthers = groupFilter.onlyFor(others);
@@ -258,7 +265,7 @@ final class ReceiveJob {
         return deliveries;
     }
 
-    private void deliver(ReceiveLongPoll poll, List<DeliveryPlan> deliveries) {
+    private void deliver(AcquireLeases poll, List<DeliveryPlan> deliveries) {
         try {
             broker().authorizer().requireDeliver(principal, request.topic(), request.group());
         } catch (RejectedException rejection) {
@@ -314,7 +321,7 @@ final class ReceiveJob {
         response.onSuccess(new ReceiveOutcome(kind, nowMs(), 0));
     }
 
-    private UnsentLeases returned(ReceiveLongPoll poll) {
+    private UnsentLeases returned(AcquireLeases poll) {
         return new UnsentLeases(shard().leases(), client::submit, request.group(), poll);
     }
 

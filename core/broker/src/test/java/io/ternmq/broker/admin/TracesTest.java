@@ -21,6 +21,7 @@ import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.PollOutcome;
 import io.ternmq.shard.lease.AcquireLeases;
 import io.ternmq.shard.lease.LaneMember;
 import io.ternmq.shard.lease.LeasePoll;
@@ -109,23 +110,22 @@ class TracesTest {
         var handle = new CompletableFuture<LeaseHandle>();
         var request = new LeasePoll.Request(GROUP, TOPIC, 0, false, tag -> true, false, false, 0, LaneMember.BASE);
         var options = new AcquireLeases.Options(1, 1 << 20, 30_000, null, null, null, 0);
-        assertThat(shard.submit(new AcquireLeases(shard.leases(), request, options) {
+        assertThat(shard.submit(new AcquireLeases(shard.leases(), request, options, new PollOutcome<>() {
                     @Override
-                    public boolean isAbandoned() {
-                        return false;
-                    }
-
-                    @Override
-                    protected void onCommitted() {
+                    public void onCommitted(AcquireLeases leases) {
                         handle.complete(LeaseHandle.of(
-                                GROUP, TOPIC, 0, popTimeMs(), leased().get(0).offsets()));
+                                GROUP,
+                                TOPIC,
+                                0,
+                                leases.popTimeMs(),
+                                leases.leased().get(0).offsets()));
                     }
 
                     @Override
-                    protected void onRejected(ErrorCode reason, String detail) {
+                    public void onRejected(ErrorCode reason, String detail) {
                         handle.completeExceptionally(new AssertionError(detail));
                     }
-                }))
+                })))
                 .isTrue();
         return ShardAccess.await(handle);
     }

@@ -2,8 +2,6 @@ package io.ternmq.shard.catalog;
 
 import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.attribute.CompactionSettings;
-import io.ternmq.protocol.attribute.Deduplication;
-import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.attribute.RetentionAliases;
 import io.ternmq.protocol.attribute.ShareGroupAttributes;
@@ -14,7 +12,6 @@ import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +39,12 @@ public final class Attributes {
      */
     public static @Nullable String problem(TopicConfig topic, Map<String, String> current) {
         String cleanup = cleanupProblem(topic);
-        String problem =
-                cleanup != null ? cleanup : firstProblem(topic.attributes(), current, (name, value) -> TopicSetting.problem(name, value, TopicSetting.Scope.values()));
+        String problem = cleanup != null
+                ? cleanup
+                : firstProblem(
+                        topic.attributes(),
+                        current,
+                        (name, value) -> TopicSetting.problem(name, value, TopicSetting.Scope.values()));
         problem = problem != null ? problem : CompactionSettings.problem(topic.attributes());
         return problem != null
                 ? problem
@@ -77,7 +78,8 @@ public final class Attributes {
             return TopicSetting.CLEANUP_POLICY.problem(value);
         }
         if (Names.isInternalTopic(name) && CleanupPolicy.parse(value) == CleanupPolicy.COMPACTION_AND_DELETE) {
-            return TopicSetting.CLEANUP_POLICY.key() + ": " + value + " (expected: one policy, since " + name + " is internal)";
+            return TopicSetting.CLEANUP_POLICY.key() + ": " + value + " (expected: one policy, since " + name
+                    + " is internal)";
         }
         return topic.isCompacted()
                         && (Names.isRetryTopic(name) || Names.isDeadLetterTopic(name) || Names.isSystemTopic(name))
@@ -120,7 +122,6 @@ public final class Attributes {
         return null;
     }
 
-
     /**
      * Validates one group attribute. Rate limits are skipped, because they were validated when the change was
      * requested.
@@ -132,7 +133,8 @@ public final class Attributes {
         if (name.equals(ShareGroupAttributes.START) || name.equals(ShareGroupAttributes.LEASE_MS)) {
             return ShareGroupAttributes.problem(name, value);
         }
-        return GROUP_ATTRIBUTES.contains(name) ? null : "attribute: " + name + " (expected: " + String.join(", ", GROUP_ATTRIBUTES) + ")";
+        return GROUP_ATTRIBUTES.contains(name)
+                ? null
+                : "attribute: " + name + " (expected: " + String.join(", ", GROUP_ATTRIBUTES) + ")";
     }
-
 }

@@ -1,7 +1,6 @@
 package io.ternmq.shard.command;
 
 import io.ternmq.protocol.attribute.TopicSetting;
-import io.ternmq.protocol.attribute.Deduplication;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
@@ -115,7 +114,8 @@ public final class DeduplicationRule implements DuplicateDetectingRule {
         if (known.count() + ids.length > IDS_MAX) {
             command.reject(
                     ErrorCode.BUSY,
-                    TopicSetting.DEDUPLICATION_WINDOW.key() + ": " + known.count() + " ids are tracked (expected: at most " + IDS_MAX
+                    TopicSetting.DEDUPLICATION_WINDOW.key() + ": " + known.count()
+                            + " ids are tracked (expected: at most " + IDS_MAX
                             + "; shorten the window or increase the heap)");
             return false;
         }

@@ -3,6 +3,7 @@ package io.ternmq.shard.lease;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.receive.LeasedMessages;
 import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.PollOutcome;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Leases messages to a group member, long-polling if there are none. The messages are invisible to other consumers
  * until their deadline.
  */
-public abstract class AcquireLeases extends LeasePoll {
+public final class AcquireLeases extends LeasePoll {
     /**
      * The size and duration of a lease request.
      *
@@ -48,45 +49,52 @@ public abstract class AcquireLeases extends LeasePoll {
     }
 
     private final Options options;
+    private final PollOutcome<AcquireLeases> outcome;
     private long popTimeMs;
     private long remainingCount;
     private long leasedBytes;
     private List<LeasedMessages> leased = List.of();
 
-    protected AcquireLeases(Leases leases, Request request, Options options) {
-        super(leases, request);
+    public AcquireLeases(Leases leases, Request request, Options options, PollOutcome<AcquireLeases> outcome) {
+        super(leases, request, outcome);
         this.options = options;
+        this.outcome = outcome;
     }
 
-    public final Options options() {
+    @Override
+    protected void onCommitted() {
+        outcome.onCommitted(this);
+    }
+
+    public Options options() {
         return options;
     }
 
     /** Returns the leased messages by queue; empty unless the result is {@code FOUND}. */
-    public final List<LeasedMessages> leased() {
+    public List<LeasedMessages> leased() {
         return leased;
     }
 
-    public final long leasedBytes() {
+    public long leasedBytes() {
         return leasedBytes;
     }
 
     /** Returns the pop time, in epoch milliseconds. A lease is identified by its pop time, queue and offset. */
-    public final long popTimeMs() {
+    public long popTimeMs() {
         return popTimeMs;
     }
 
     /** Returns a lower bound of the undelivered messages left in the queues. */
-    public final long remainingCount() {
+    public long remainingCount() {
         return remainingCount;
     }
 
     @Override
-    final boolean tryReceive(TopicLeases topic, MessageSelector selector, Decision decision) {
+    boolean tryReceive(TopicLeases topic, MessageSelector selector, Decision decision) {
         return selector.receive(this, topic, decision);
     }
 
-    final void onDelivered(List<LeasedMessages> messages, long bytes, long timeMs, long remaining) {
+    void onDelivered(List<LeasedMessages> messages, long bytes, long timeMs, long remaining) {
         leasedBytes = bytes;
         leased = messages;
         popTimeMs = timeMs;

@@ -4,6 +4,7 @@ import io.ternmq.protocol.receive.ReceiveOutcome;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.PollOutcome;
 import io.ternmq.shard.delivery.Deadlines;
 import io.ternmq.shard.state.ShardState;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ public abstract class LeasePoll extends Command implements Deadlines.Timed {
 
     private final Leases leases;
     private final Request request;
+    private final PollOutcome<?> outcome;
     private @Nullable LaneMembership membership;
     private boolean searchIncomplete;
     private long timerId = Deadlines.NONE;
@@ -47,7 +49,8 @@ public abstract class LeasePoll extends Command implements Deadlines.Timed {
     private boolean hasWaited;
     private ReceiveOutcome.Kind result = ReceiveOutcome.Kind.NOTHING;
 
-    LeasePoll(Leases leases, Request request) {
+    LeasePoll(Leases leases, Request request, PollOutcome<?> outcome) {
+        this.outcome = outcome;
         this.leases = leases;
         this.request = request;
     }
@@ -68,8 +71,19 @@ public abstract class LeasePoll extends Command implements Deadlines.Timed {
         return result;
     }
 
-    /** Returns whether the client has disconnected. Abandoned requests are removed lazily. */
-    public abstract boolean isAbandoned();
+    final boolean isAbandoned() {
+        return outcome.isAbandoned();
+    }
+
+    @Override
+    public final int heapBytes() {
+        return super.heapBytes() + outcome.heapBytes();
+    }
+
+    @Override
+    protected final void onRejected(ErrorCode reason, String detail) {
+        outcome.onRejected(reason, detail);
+    }
 
     /** Tries to satisfy the request, and returns whether messages were found. */
     abstract boolean tryReceive(TopicLeases topic, MessageSelector selector, Decision decision);

@@ -1,9 +1,8 @@
 package io.ternmq.shard.catalog;
 
-import io.ternmq.protocol.attribute.TopicSetting;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.protocol.attribute.CleanupPolicy;
+import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.naming.Names;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,10 @@
 package io.ternmq.shard.command;
 
-import io.ternmq.protocol.attribute.TopicSetting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.append.CommandLimits;
-import io.ternmq.protocol.attribute.CleanupPolicy;
+import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;

@@ -1,6 +1,5 @@
 package io.ternmq.shard.compaction;
 
-import io.ternmq.protocol.attribute.TopicSetting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.CommitLog;
@@ -14,8 +13,8 @@ import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.log.storage.SliceInput;
 import io.ternmq.log.storage.SliceOutput;
-import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.attribute.CompactionSettings;
+import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
@@ -154,7 +153,8 @@ class CompactionPassTest {
         for (int i = 0; i < 2 * keys; i++) {
             append(COMPACTED, "k".repeat(1_000) + i % keys, 1);
         }
-        var settings = Objects.requireNonNull(CompactionSettings.of(Map.of(TopicSetting.CLEANUP_POLICY.key(), "compact")));
+        var settings =
+                Objects.requireNonNull(CompactionSettings.of(Map.of(TopicSetting.CLEANUP_POLICY.key(), "compact")));
         CleanerCheckpoint checkpoint = CleanerCheckpoint.NONE;
         int passCount = 0;
         try (var scratch = new ReadScratch()) {

@@ -6,6 +6,7 @@ import com.sun.management.ThreadMXBean;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.AwaitMessages;
 import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.PollOutcome;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +21,8 @@ class WaitersTest {
 
     @Test
     void messageWakesTheWaitersOfItsQueueOnce() {
-        Waiter one = wait(7, null, 15_000);
-        Waiter other = wait(8, null, 15_000);
+        AwaitMessages one = wait(7, null, 15_000);
+        AwaitMessages other = wait(8, null, 15_000);
 
         waiters.messageAppended(7, 0, true);
         waiters.messageAppended(7, 0, true);
@@ -33,7 +34,7 @@ class WaitersTest {
 
     @Test
     void messageWithAnotherTagWakesNoWaiter() {
-        Waiter one = wait(7, new int[] {11, 12}, 15_000);
+        AwaitMessages one = wait(7, new int[] {11, 12}, 15_000);
 
         waiters.messageAppended(7, 13, true);
         assertThat(ready()).isEmpty();
@@ -44,7 +45,7 @@ class WaitersTest {
 
     @Test
     void theDeadlineEndsTheWaitAndNotEarlier() {
-        Waiter one = wait(7, null, 15_000);
+        AwaitMessages one = wait(7, null, 15_000);
 
         waiters.expire(START_MS + 14_000);
         assertThat(ready()).isEmpty();
@@ -62,7 +63,7 @@ class WaitersTest {
     void aLongIdleTimeDoesNotDelayTheNextDeadline() {
         long laterMs = START_MS + 86_400_000;
         waiters.expire(laterMs);
-        Waiter one = new Waiter(7, null, laterMs + 100);
+        AwaitMessages one = waiter(7, null, laterMs + 100);
         waiters.add(one);
 
         waiters.expire(laterMs + 64);
@@ -90,15 +91,15 @@ class WaitersTest {
 
     @Test
     void waitersOfARemovedQueueAreNotified() {
-        Waiter one = wait(7, null, 15_000);
+        AwaitMessages one = wait(7, null, 15_000);
         waiters.wakeAll(7);
         assertThat(ready()).containsExactly(one);
     }
 
     @Test
     void closingNotifiesAllWaiters() {
-        Waiter one = wait(7, null, 15_000);
-        Waiter two = wait(7, new int[] {1}, 20_000);
+        AwaitMessages one = wait(7, null, 15_000);
+        AwaitMessages two = wait(7, new int[] {1}, 20_000);
         waiters.wakeAll();
         assertThat(ready()).containsExactlyInAnyOrder(one, two);
     }
@@ -106,7 +107,7 @@ class WaitersTest {
     @ParameterizedTest
     @ValueSource(strings = {"message", "deadline", "dropped queue", "close"})
     void aWaiterOnSeveralQueuesWakesOnceAndLeavesAllOfThem(String cause) {
-        var several = new Waiter(List.of(7, 8, 9), START_MS + 100);
+        var several = waiter(List.of(7, 8, 9), START_MS + 100);
         waiters.add(several);
 
         switch (cause) {
@@ -117,7 +118,7 @@ class WaitersTest {
         }
         assertThat(ready()).containsExactly(several);
 
-        Waiter later = wait(9, null, 15_000);
+        AwaitMessages later = wait(9, null, 15_000);
         List.of(7, 8, 9).forEach(queueNo -> waiters.messageAppended(queueNo, 0, true));
         waiters.expire(START_MS + 1_000);
         assertThat(ready()).containsExactly(later);
@@ -125,8 +126,8 @@ class WaitersTest {
         assertThat(waiters.heapBytes()).isZero();
     }
 
-    private Waiter wait(int queueNo, int[] tagHashes, long forMs) {
-        Waiter waiter = new Waiter(queueNo, tagHashes, START_MS + forMs);
+    private AwaitMessages wait(int queueNo, int[] tagHashes, long forMs) {
+        AwaitMessages waiter = waiter(queueNo, tagHashes, START_MS + forMs);
         waiters.add(waiter);
         return waiter;
     }
@@ -137,24 +138,25 @@ class WaitersTest {
         return ready;
     }
 
-    private static final class Waiter extends AwaitMessages {
-        Waiter(int queueNo, int[] tagHashes, long deadlineMs) {
-            super(queueNo, 0, tagHashes, deadlineMs);
-        }
+    private static AwaitMessages waiter(int queueNo, int[] tagHashes, long deadlineMs) {
+        return new AwaitMessages(queueNo, 0, tagHashes, deadlineMs, new Ignored());
+    }
 
-        Waiter(List<Integer> queueNos, long deadlineMs) {
-            super(queueNos.stream().map(queueNo -> new Unread(queueNo, 0)).toList(), deadlineMs);
-        }
+    private static AwaitMessages waiter(List<Integer> queueNos, long deadlineMs) {
+        return new AwaitMessages(
+                queueNos.stream()
+                        .map(queueNo -> new AwaitMessages.Unread(queueNo, 0))
+                        .toList(),
+                false,
+                deadlineMs,
+                new Ignored());
+    }
+
+    private static final class Ignored implements PollOutcome<Boolean> {
+        @Override
+        public void onCommitted(Boolean isDone) {}
 
         @Override
-        public boolean isAbandoned() {
-            return false;
-        }
-
-        @Override
-        protected void onCommitted() {}
-
-        @Override
-        protected void onRejected(ErrorCode reason, String detail) {}
+        public void onRejected(ErrorCode reason, String detail) {}
     }
 }
