@@ -37,15 +37,4 @@ public record AccountView(
             boolean hasScram) {
         this(name, role, enabled, hasPassword, hasSecret, grants, createdAt, previousSecretUntil, hasScram, List.of());
     }
-
-    public AccountView(
-            String name,
-            Role role,
-            boolean enabled,
-            boolean hasPassword,
-            boolean hasSecret,
-            List<Grant> grants,
-            Instant createdAt) {
-        this(name, role, enabled, hasPassword, hasSecret, grants, createdAt, null, false);
-    }
 }

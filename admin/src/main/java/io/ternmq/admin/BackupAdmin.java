@@ -191,19 +191,7 @@ public interface BackupAdmin {
             List<Base> bases,
             String keyFingerprint,
             @Nullable String clock,
-            boolean coordinatesTransactions) {
-        public PinnedLog(
-                long pin,
-                int dataFormat,
-                long logId,
-                long timeMs,
-                List<Extent> segments,
-                List<Base> bases,
-                String keyFingerprint,
-                @Nullable String clock) {
-            this(pin, dataFormat, logId, timeMs, segments, bases, keyFingerprint, clock, false);
-        }
-    }
+            boolean coordinatesTransactions) {}
 
     record Extent(long begin, long end) {}
 

@@ -41,17 +41,6 @@ public record ConsumerReport(
             @Nullable String broker,
             @Nullable Integer partitionNumber)
             implements InPartition {
-        public Held(
-                String topic,
-                int partition,
-                @Nullable Long committedOffset,
-                long heldMessages,
-                boolean locked,
-                boolean dropped,
-                @Nullable Instant lastAsked,
-                @Nullable Instant lastConsumed) {
-            this(topic, partition, committedOffset, heldMessages, locked, dropped, lastAsked, lastConsumed, null, null);
-        }
 
         public Held withNumber(@Nullable Integer number) {
             return new Held(

@@ -145,13 +145,7 @@ public interface OffsetAdmin {
             @Nullable Long from,
             long to,
             @Nullable String broker,
-            @Nullable Integer partitionNumber) implements InPartition {
-
-        /** For a queue with one shard. */
-        public PartitionReset(int partition, @Nullable Long from, long to, @Nullable String broker) {
-            this(partition, from, to, broker, partition);
-        }
-    }
+            @Nullable Integer partitionNumber) implements InPartition {}
 
     /**
      * Every message before {@code next} is acknowledged, except the pending ones. Without pending messages only the

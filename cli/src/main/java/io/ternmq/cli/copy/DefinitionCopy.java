@@ -1,6 +1,5 @@
 package io.ternmq.cli.copy;
 
-import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.Partition;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.GroupAdmin;
@@ -9,6 +8,7 @@ import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.protocol.attribute.TopicSetting;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,6 +1,5 @@
 package io.ternmq.cli.topic;
 
-import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicAdmin;
@@ -10,6 +9,7 @@ import io.ternmq.cli.command.ServerOptions;
 import io.ternmq.cli.terminal.Fields;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.protocol.attribute.TopicSetting;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,5 @@
 package io.ternmq.pubsub;
 
-import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.broker.admin.MetadataReplicator;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
@@ -8,6 +7,7 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.MqttRecords;
 import io.ternmq.protocol.attribute.CleanupPolicy;
+import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.mqtt.TopicName;

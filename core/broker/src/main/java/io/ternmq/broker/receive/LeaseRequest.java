@@ -46,42 +46,6 @@ public record LeaseRequest(
         int perKeyMax) {
     public static final int ANY_QUEUE = LeasePoll.ANY_QUEUE;
 
-    /** Kept for programs compiled against earlier releases. An ordered request gets one key. */
-    public LeaseRequest(
-            String group,
-            String topic,
-            int queueId,
-            TopicSubscription subscription,
-            boolean isExact,
-            boolean isOrdered,
-            boolean withRetries,
-            boolean fromLatest,
-            int countMax,
-            int bytesMax,
-            long invisibleMs,
-            long waitMs,
-            LaneMember lane,
-            @Nullable Renewal renewal,
-            @Nullable String attemptId) {
-        this(
-                group,
-                topic,
-                queueId,
-                subscription,
-                isExact,
-                isOrdered,
-                withRetries,
-                fromLatest,
-                countMax,
-                bytesMax,
-                invisibleMs,
-                waitMs,
-                lane,
-                renewal,
-                attemptId,
-                0);
-    }
-
     /** @param deadlineMs the long-poll deadline on the shard's monotonic clock; 0 to return immediately */
     LeasePoll.Request toWaitRequest(long deadlineMs, RequestFilter filter) {
         return new LeasePoll.Request(

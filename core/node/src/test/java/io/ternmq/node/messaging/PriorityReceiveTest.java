@@ -1,10 +1,9 @@
 package io.ternmq.node.messaging;
 
-import io.ternmq.protocol.attribute.TopicSetting;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.attribute.Priority;
+import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.GroupConfig;
@@ -36,7 +35,12 @@ final class PriorityReceiveTest {
 
     private void createTopic(String type) {
         node.topic(new TopicConfig(
-                "jobs", 8, 8, Permission.READ | Permission.WRITE, false, Map.of(TopicSetting.MESSAGE_TYPE.key(), type)));
+                "jobs",
+                8,
+                8,
+                Permission.READ | Permission.WRITE,
+                false,
+                Map.of(TopicSetting.MESSAGE_TYPE.key(), type)));
     }
 
     private void send(int shard, int priority, String tag) {

@@ -36,10 +36,6 @@ abstract class PendingSend extends Request {
         return context;
     }
 
-    final WireMessage encoded() {
-        return encoded;
-    }
-
     @Override
     protected final String description() {
         return "send to " + encoded.partition();

@@ -1,6 +1,5 @@
 package io.ternmq.jdbc.admin;
 
-import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
@@ -12,8 +11,8 @@ import io.ternmq.jdbc.consume.LiveMember;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
-import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.attribute.TopicRetention;
+import io.ternmq.protocol.attribute.TopicSetting;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -91,7 +90,9 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
                     hour.getOrDefault(topic.name(), 0L),
                     groups.size(),
                     groups.stream().mapToLong(TopicLag::messages).sum(),
-                    topic.attributes().getOrDefault(TopicSetting.MESSAGE_TYPE.key(), ANY).toLowerCase(Locale.ROOT),
+                    topic.attributes()
+                            .getOrDefault(TopicSetting.MESSAGE_TYPE.key(), ANY)
+                            .toLowerCase(Locale.ROOT),
                     false,
                     true,
                     true,
@@ -168,7 +169,8 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
         Map<String, String> attributes = new HashMap<>(Objects.requireNonNullElse(change.attributes(), Map.of()));
         String type = change.type();
         if (type != null) {
-            attributes.put(TopicSetting.MESSAGE_TYPE.key(), type.equalsIgnoreCase(ANY) ? "" : type.toUpperCase(Locale.ROOT));
+            attributes.put(
+                    TopicSetting.MESSAGE_TYPE.key(), type.equalsIgnoreCase(ANY) ? "" : type.toUpperCase(Locale.ROOT));
         }
         int partitions = Objects.requireNonNullElseGet(
                 change.partitions(),

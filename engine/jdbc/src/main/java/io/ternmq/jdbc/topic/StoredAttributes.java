@@ -1,16 +1,13 @@
 package io.ternmq.jdbc.topic;
 
-import io.ternmq.protocol.attribute.TopicSetting;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.state.EntryRows;
 import io.ternmq.jdbc.state.ProcessIds;
-import io.ternmq.protocol.attribute.Deduplication;
-import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.attribute.Priority;
-import io.ternmq.protocol.attribute.TopicRetention;
+import io.ternmq.protocol.attribute.TopicSetting;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -9,7 +9,6 @@ import io.ternmq.kafka.legacy.LegacyTopicSettings;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.attribute.CompactionSettings;
-import io.ternmq.protocol.attribute.Deduplication;
 import io.ternmq.protocol.attribute.RetentionAliases;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.attribute.TopicSetting;
@@ -118,7 +117,9 @@ final class TopicConfigs implements ConfigResource {
     }
 
     private static boolean isSetting(String name) {
-        return name.equals(CLEANUP_POLICY) || name.equals(TopicSetting.DEDUPLICATION_WINDOW.key()) || TopicSetting.isKafkas(name);
+        return name.equals(CLEANUP_POLICY)
+                || name.equals(TopicSetting.DEDUPLICATION_WINDOW.key())
+                || TopicSetting.isKafkas(name);
     }
 
     /** Returns the attributes of a new topic. */

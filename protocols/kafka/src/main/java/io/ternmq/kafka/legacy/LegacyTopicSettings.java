@@ -2,7 +2,6 @@ package io.ternmq.kafka.legacy;
 
 import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.attribute.SendRules;
-import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
@@ -39,7 +38,9 @@ public record LegacyTopicSettings(Map<String, String> attributes, List<String> i
             attributes.put(TopicSetting.CLEANUP_POLICY.key(), CleanupPolicy.DELETE.name());
             ignored.add("compact in " + TopicSetting.CLEANUP_POLICY.key() + UNTIL);
         }
-        if (CleanupPolicy.of(current).compacts() && policy.deletes() && !wanted.containsKey(TopicSetting.RETENTION_TIME.key())) {
+        if (CleanupPolicy.of(current).compacts()
+                && policy.deletes()
+                && !wanted.containsKey(TopicSetting.RETENTION_TIME.key())) {
             level.require(
                     Feature.KAFKA_TOPIC_SETTINGS, "adding the policy delete without retention.ms in the same request");
         }

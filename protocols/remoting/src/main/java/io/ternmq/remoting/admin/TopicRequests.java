@@ -12,7 +12,7 @@ import io.ternmq.remoting.body.JsonBody;
 import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.body.QueueName;
 import io.ternmq.remoting.body.SubscriptionJson;
-import io.ternmq.remoting.body.TopicRow;
+import io.ternmq.remoting.body.TopicJson;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.context.RemotingContext;
 import java.util.LinkedHashMap;
@@ -37,7 +37,7 @@ public final class TopicRequests {
     public void put(Exchange exchange, RemotingFrame request) {
         put(
                 exchange,
-                List.of(new TopicRow(
+                List.of(new TopicAdmin.Settings(
                         request.getRequired("topic"),
                         request.getInt("readQueueNums"),
                         request.getInt("writeQueueNums"),
@@ -47,11 +47,11 @@ public final class TopicRequests {
     }
 
     public void putAll(Exchange exchange, RemotingFrame request) {
-        put(exchange, TopicRow.parseList(request.body()));
+        put(exchange, TopicJson.parseList(request.body()));
     }
 
     /** Applies the settings of each topic in order. The first rejection becomes the response. */
-    private void put(Exchange exchange, List<TopicRow> rows) {
+    private void put(Exchange exchange, List<TopicAdmin.Settings> rows) {
         admin.updateServer(
                 exchange,
                 server -> rows.forEach(row -> {
@@ -80,13 +80,13 @@ public final class TopicRequests {
 
     public void get(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
-        admin.query(exchange, shard -> TopicRow.of(shard.topics().settings(topic)));
+        admin.query(exchange, shard -> TopicJson.of(shard.topics().settings(topic)));
     }
 
     public void list(Exchange exchange, RemotingFrame request) {
         admin.query(exchange, shard -> {
             Map<String, JsonBody> topics = new LinkedHashMap<>();
-            shard.topics().allSettings().forEach(topic -> topics.put(topic.name(), TopicRow.of(topic)));
+            shard.topics().allSettings().forEach(topic -> topics.put(topic.name(), TopicJson.of(topic)));
             return JsonObjectBody.of("dataVersion", GroupRequests.NO_VERSION)
                     .with("mappingDataVersion", GroupRequests.NO_VERSION)
                     .with("topicConfigTable", topics)

@@ -31,7 +31,7 @@ class BodiesFuzzTest {
             HeartbeatRequestBody::subscriptionOf,
             GroupRow::parse,
             GroupRow::parseList,
-            TopicRow::parseList,
+            TopicJson::parseList,
             LockBody::parse,
             BatchAcknowledgeBody::parse,
             AssignmentBodies::query,

@@ -101,10 +101,10 @@ class BodiesTest {
 
     @Test
     void aTopicIsReadAsItWasWritten() {
-        String written = text(TopicRow.of(new TopicAdmin.Settings("t", 2, 3, 4, true, Map.of("a", "1"))));
+        String written = text(TopicJson.of(new TopicAdmin.Settings("t", 2, 3, 4, true, Map.of("a", "1"))));
 
-        assertThat(TopicRow.parseList(HeartbeatBodyTest.bytes("{\"topicConfigList\":[" + written + "]}")))
-                .containsExactly(new TopicRow("t", 2, 3, 4, true, Map.of("a", "1")));
+        assertThat(TopicJson.parseList(HeartbeatBodyTest.bytes("{\"topicConfigList\":[" + written + "]}")))
+                .containsExactly(new TopicAdmin.Settings("t", 2, 3, 4, true, Map.of("a", "1")));
     }
 
     @Test

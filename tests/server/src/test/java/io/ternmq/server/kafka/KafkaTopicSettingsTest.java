@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -65,7 +64,8 @@ class KafkaTopicSettingsTest {
     void everySettingReadsBackAndOutlastsAChangeOfThePolicy(String policy) throws Exception {
         String topic = policy.replace(',', '-');
         Map<String, String> settings = new HashMap<>();
-        TopicSetting.in(TopicSetting.Scope.KAFKA).forEach(setting -> settings.put(setting.key(), setting.value(Map.of())));
+        TopicSetting.in(TopicSetting.Scope.KAFKA)
+                .forEach(setting -> settings.put(setting.key(), setting.value(Map.of())));
         settings.replaceAll((name, value) -> value.isEmpty() ? "0:1,1:2" : value);
         settings.putAll(Map.of("cleanup.policy", policy, "retention.ms", Long.toString(Long.MAX_VALUE)));
         create(admin, topic, settings);

@@ -7,16 +7,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/**
- * A topic's settings in RocketMQ's format.
- *
- * @param ordered whether the topic is declared as ordered
- * @param attributes the attributes; in a request, a '+' prefix sets one and '-' removes it
- */
-public record TopicRow(
-        String name, int readQueues, int writeQueues, int permission, boolean ordered, Map<String, String> attributes) {
+/** A topic's settings in RocketMQ's JSON. In a request, a '+' prefix sets an attribute and '-' removes it. */
+public final class TopicJson {
+
     private static final int QUEUES_DEFAULT = 16;
     private static final int PERMISSION_DEFAULT = 6;
+
+    private TopicJson() {}
 
     public static JsonBody of(TopicAdmin.Settings topic) {
         return JsonObjectBody.of("attributes", topic.attributes())
@@ -29,14 +26,14 @@ public record TopicRow(
                 .with("writeQueueNums", topic.writeQueues());
     }
 
-    public static List<TopicRow> parseList(ByteBuf body) {
-        return JsonStreams.readList(body, "topicConfigList", TopicRow::parse);
+    public static List<TopicAdmin.Settings> parseList(ByteBuf body) {
+        return JsonStreams.readList(body, "topicConfigList", TopicJson::parse);
     }
 
-    private static TopicRow parse(JsonParser json) throws IOException {
+    private static TopicAdmin.Settings parse(JsonParser json) throws IOException {
         Builder builder = new Builder();
         JsonStreams.readFields(json, builder::field);
-        return builder.toRow();
+        return builder.toSettings();
     }
 
     private static final class Builder {
@@ -59,8 +56,8 @@ public record TopicRow(
             }
         }
 
-        TopicRow toRow() {
-            return new TopicRow(name, readQueues, writeQueues, permission, ordered, attributes);
+        TopicAdmin.Settings toSettings() {
+            return new TopicAdmin.Settings(name, readQueues, writeQueues, permission, ordered, attributes);
         }
     }
 }
