@@ -48,35 +48,41 @@ public final class Lz4Frames {
         return frame.putInt(END_MARK).flip();
     }
 
-    /** A separate class, because a client may lack Aircompressor. */
-    static final class Reader {
+    /** Decompresses one block and returns the size of its content. Throws if it is corrupt, or does not fit. */
+    public interface BlockDecompressor {
+        int decompress(byte[] block, int index, int size, byte[] out, int outIndex, int room);
+    }
+
+    /**
+     * Returns null unless the data is exactly one valid frame of independent blocks.
+     *
+     * @param buffer receives the content if it fits
+     */
+    public static @Nullable ByteBuffer tryDecompress(BlockDecompressor blocks, ByteBuffer data, byte[] buffer) {
+        var reader = new Reader(blocks, data, buffer);
+        try {
+            return reader.readFrame() ? ByteBuffer.wrap(reader.out, 0, reader.length) : null;
+        } catch (BufferUnderflowException truncated) {
+            return null;
+        }
+    }
+
+    private static final class Reader {
         private static final int FLAGS = Integer.BYTES;
         private static final int BLOCK_CHECKSUMS = 0x10;
         private static final int CONTENT_SIZE = 0x08;
         private static final int CONTENT_CHECKSUM = 0x04;
         private static final XXHash32 HASH = XXHashFactory.safeInstance().hash32();
 
+        private final BlockDecompressor blocks;
         private final ByteBuffer frame;
         private byte[] out;
         private int length;
 
-        private Reader(ByteBuffer data, byte[] buffer) {
+        Reader(BlockDecompressor blocks, ByteBuffer data, byte[] buffer) {
+            this.blocks = blocks;
             this.frame = data.duplicate().order(ByteOrder.LITTLE_ENDIAN);
             this.out = buffer;
-        }
-
-        /**
-         * Returns null unless the data is exactly one valid frame of independent blocks.
-         *
-         * @param buffer receives the content if it fits
-         */
-        static @Nullable ByteBuffer tryDecompress(ByteBuffer data, byte[] buffer) {
-            var reader = new Reader(data, buffer);
-            try {
-                return reader.readFrame() ? ByteBuffer.wrap(reader.out, 0, reader.length) : null;
-            } catch (BufferUnderflowException truncated) {
-                return null;
-            }
         }
 
         private boolean readFrame() {
@@ -135,9 +141,9 @@ public final class Lz4Frames {
                 try {
                     if (room > 0) {
                         return Math.max(
-                                0, new Lz4Decompressor().decompress(frame.array(), index, size, out, length, room));
+                                0, blocks.decompress(frame.array(), index, size, out, length, room));
                     }
-                } catch (MalformedInputException corruptOrLarger) {
+                } catch (RuntimeException corruptOrLarger) {
                     // try with more room
                 }
                 if (room == blockBytes || out.length >= ProducedBatch.RECORDS_BYTES_MAX) {

@@ -2,6 +2,7 @@ package io.ternmq.protocol.batch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.airlift.compress.lz4.Lz4Decompressor;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,6 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class Lz4FramesTest {
+    private static final Lz4Frames.BlockDecompressor BLOCKS = new Lz4Decompressor()::decompress;
+
     private final Random random = new Random(1);
 
     @ParameterizedTest
@@ -27,9 +30,9 @@ class Lz4FramesTest {
         byte[] frame = compress(content);
 
         assertThat(readAsStream(frame)).isEqualTo(ByteBuffer.wrap(content));
-        assertThat(Lz4Frames.Reader.tryDecompress(ByteBuffer.wrap(frame), new byte[length]))
+        assertThat(Lz4Frames.tryDecompress(BLOCKS, ByteBuffer.wrap(frame), new byte[length]))
                 .isEqualTo(ByteBuffer.wrap(content));
-        assertThat(Lz4Frames.Reader.tryDecompress(ByteBuffer.wrap(frame), new byte[length - 1]))
+        assertThat(Lz4Frames.tryDecompress(BLOCKS, ByteBuffer.wrap(frame), new byte[length - 1]))
                 .isEqualTo(ByteBuffer.wrap(content));
     }
 
@@ -38,7 +41,7 @@ class Lz4FramesTest {
     void theLargeBlocksOfGoTakeMemoryOnlyForTheirContent(int length, int symbols) throws IOException {
         byte[] content = content(length, symbols);
 
-        ByteBuffer read = Lz4Frames.Reader.tryDecompress(ByteBuffer.wrap(withAllOptions(content)), new byte[0]);
+        ByteBuffer read = Lz4Frames.tryDecompress(BLOCKS, ByteBuffer.wrap(withAllOptions(content)), new byte[0]);
 
         assertThat(read).isEqualTo(ByteBuffer.wrap(content));
         assertThat(read.capacity()).isLessThan(3 * Math.max(length, 1 << 16));
@@ -65,9 +68,9 @@ class Lz4FramesTest {
         for (int i = 0; i < valid.length; i++) {
             byte[] frame = valid.clone();
             frame[i] ^= 1;
-            assertThat(Lz4Frames.Reader.tryDecompress(ByteBuffer.wrap(frame), new byte[0]))
+            assertThat(Lz4Frames.tryDecompress(BLOCKS, ByteBuffer.wrap(frame), new byte[0]))
                     .isNull();
-            assertThat(Lz4Frames.Reader.tryDecompress(ByteBuffer.wrap(valid, 0, i), new byte[0]))
+            assertThat(Lz4Frames.tryDecompress(BLOCKS, ByteBuffer.wrap(valid, 0, i), new byte[0]))
                     .isNull();
         }
     }
@@ -81,7 +84,7 @@ class Lz4FramesTest {
             byte[] frame = Arrays.copyOf(valid, i % 8 == 0 ? 1 + random.nextInt(2 * valid.length) : valid.length);
             frame[random.nextInt(frame.length)] = (byte) random.nextInt(i % 2 == 0 ? 2 : 256);
             Arrays.fill(buffer, (byte) 'x');
-            ByteBuffer read = Lz4Frames.Reader.tryDecompress(ByteBuffer.wrap(frame), buffer);
+            ByteBuffer read = Lz4Frames.tryDecompress(BLOCKS, ByteBuffer.wrap(frame), buffer);
             if (read != null) {
                 accepted++;
                 assertThat(read).isEqualTo(readAsStream(frame));

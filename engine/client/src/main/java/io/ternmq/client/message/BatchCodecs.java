@@ -121,16 +121,9 @@ public final class BatchCodecs {
                 NativeAccess.isQuiet() ? LZ4Factory.fastestInstance() : LZ4Factory.safeInstance();
 
         static ByteBuffer decompress(ByteBuffer batch, byte[] out) {
-            var data = new ByteArrayInputStream(
-                    batch.array(), batch.arrayOffset() + BatchLayout.RECORDS, batch.limit() - BatchLayout.RECORDS);
-            try (var in = new LZ4FrameInputStream(
-                    data,
-                    FACTORY.safeDecompressor(),
-                    XXHashFactory.safeInstance().hash32())) {
-                return ByteBuffer.wrap(out, 0, in.readNBytes(out, 0, out.length));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            ByteBuffer data = batch.slice(BatchLayout.RECORDS, batch.limit() - BatchLayout.RECORDS);
+            ByteBuffer records = Lz4Frames.tryDecompress(FACTORY.safeDecompressor()::decompress, data, out);
+            return records != null ? records : BatchCompression.records(batch, out);
         }
 
         @SuppressWarnings("ByteBufferBackingArray") // the array is kept as scratch space, not for its content
