@@ -156,7 +156,8 @@ public final class BatchCompression {
 
         /** The slower stream reads several frames, and says what is wrong with invalid data. */
         static ByteBuffer decompress(ByteBuffer data, byte[] buffer) throws IOException {
-            ByteBuffer records = HAS_AIRCOMPRESSOR ? Lz4Frames.tryDecompress(new Lz4Decompressor()::decompress, data, buffer) : null;
+            ByteBuffer records =
+                    HAS_AIRCOMPRESSOR ? Lz4Frames.tryDecompress(new Lz4Decompressor()::decompress, data, buffer) : null;
             return records != null ? records : read(open(stream(data)), buffer);
         }
 

@@ -1,7 +1,5 @@
 package io.ternmq.protocol.batch;
 
-import io.airlift.compress.MalformedInputException;
-import io.airlift.compress.lz4.Lz4Decompressor;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -140,8 +138,7 @@ public final class Lz4Frames {
                 int room = Math.min(blockBytes, out.length - length);
                 try {
                     if (room > 0) {
-                        return Math.max(
-                                0, blocks.decompress(frame.array(), index, size, out, length, room));
+                        return Math.max(0, blocks.decompress(frame.array(), index, size, out, length, room));
                     }
                 } catch (RuntimeException corruptOrLarger) {
                     // try with more room

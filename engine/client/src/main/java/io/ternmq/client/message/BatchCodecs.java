@@ -5,7 +5,6 @@ import io.ternmq.client.wire.NativeAccess;
 import io.ternmq.protocol.batch.BatchCompression;
 import io.ternmq.protocol.batch.BatchLayout;
 import io.ternmq.protocol.batch.Lz4Frames;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -13,8 +12,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.zip.GZIPOutputStream;
 import net.jpountz.lz4.LZ4Factory;
-import net.jpountz.lz4.LZ4FrameInputStream;
-import net.jpountz.xxhash.XXHashFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

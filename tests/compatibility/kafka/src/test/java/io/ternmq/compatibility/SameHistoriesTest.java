@@ -36,6 +36,7 @@ class SameHistoriesTest {
 
     private static final String UNCOMMITTED = "read_uncommitted";
     private static final Pattern RECORD = Pattern.compile("read (\\S+ \\d+) .*\n");
+    private static final Pattern MARKER = Pattern.compile("( 0000000[01]) \\w+$");
     private static final List<String> BOTH = List.of("read_committed", UNCOMMITTED);
 
     /** kafka-python and kafka-go do not filter aborted records. */
@@ -205,7 +206,7 @@ class SameHistoriesTest {
         output.substring(0, output.lastIndexOf('\n') + 1).lines().forEach(line -> {
             if (line.startsWith("read " + history.topic() + " ")) {
                 // A marker's value is the epoch of its server's coordinator.
-                view.add(line.replaceFirst("( 0000000[01]) \\w+$", "$1 marker"));
+                view.add(MARKER.matcher(line).replaceFirst("$1 marker"));
             } else if (line.startsWith("view " + history.topic() + " ")) {
                 String[] words = line.split(" ", -1);
                 offsets.put(words[2], words[3]);
