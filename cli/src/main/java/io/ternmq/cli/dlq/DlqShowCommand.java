@@ -82,8 +82,8 @@ final class DlqShowCommand extends QueueCommand {
         long failedMs = Long.parseLong(message.properties().getOrDefault(PropertyNames.FAILURE_MS, "0"));
         if (common.json()) {
             Map<String, Object> fields = MessageFormat.fields(message);
-            if (server.isDatabase()
-                    && !origin.isEmpty()) { // as released: the original topic, whose partition is unknown
+            // For a database, scripts expect the original topic, in which the partition is unknown.
+            if (server.isDatabase() && !origin.isEmpty()) {
                 fields.putAll(Fields.of("topic", origin, "partition", NumberedPartition.UNKNOWN));
             }
             fields.putAll(

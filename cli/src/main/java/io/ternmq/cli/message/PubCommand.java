@@ -142,8 +142,8 @@ final class PubCommand extends QueueCommand {
             return publishWithMqtt();
         }
         NameArguments.checkTopic(topic);
-        topic = NameEscaping.unescape(
-                NameEscaping.escape(topic)); // the stored spelling is accepted too, but never shown
+        // The stored spelling of a name is accepted too, but never shown.
+        topic = NameEscaping.unescape(NameEscaping.escape(topic));
         Ranges.check("--delay-level", delayLevel, 0, DELAY_LEVEL_MAX);
         Map<String, String> allProperties = messageProperties();
         BinaryFields fields = binaryFields();

@@ -38,8 +38,10 @@ import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -163,8 +165,18 @@ final class SubCommand extends QueueCommand {
                 browser.skipExisting();
             }
             printer.notice("following '" + topic + "' without a group");
+            Set<String> reported = new HashSet<>();
             printer.printAll(
-                    patiently(timeout -> browser.follow(isWanted, timeout), printer),
+                    patiently(
+                            timeout -> {
+                                MessageView next = browser.follow(isWanted, timeout);
+                                admin.missingShards().stream()
+                                        .filter(reported::add)
+                                        .forEach(shard -> printer.notice(shard
+                                                + " has no reachable leader; its messages follow once it has one"));
+                                return next;
+                            },
+                            printer),
                     this::format,
                     (message, isConsumed) -> {});
             return 0;

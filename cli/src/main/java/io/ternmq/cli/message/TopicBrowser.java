@@ -1,5 +1,6 @@
 package io.ternmq.cli.message;
 
+import io.ternmq.UnavailableException;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageQuery;
@@ -75,8 +76,13 @@ final class TopicBrowser {
                 .takeWhile(message -> message.offset() < partition.endOffset());
     }
 
+    /** @throws UnavailableException if a shard does not respond, because its old messages would be taken for new ones */
     void skipExisting() {
         partitions().forEach(partition -> offsets.put(key(partition), partition.endOffset()));
+        if (!admin.missingShards().isEmpty()) {
+            throw new UnavailableException("cannot find the end of " + topic + ": "
+                    + String.join(", ", admin.missingShards()) + " has no reachable leader; see 'tern cluster status'");
+        }
     }
 
     private static String key(PartitionView partition) {
