@@ -39,7 +39,8 @@ final class TransactionStore {
     private final RollForward rollForward;
     private final IdRetention retention;
     private final Set<String> openIds = ConcurrentHashMap.newKeySet();
-    private boolean isLoaded; // shard thread only
+    private volatile Runnable openListener = () -> {};
+private boolean isLoaded; // shard thread only
 
     /** Returns the next state, or throws a {@link TransactionRejection}. */
     interface Step {
@@ -165,9 +166,17 @@ final class TransactionStore {
         if (state.open() == null) {
             openIds.remove(id);
         } else {
-            openIds.add(id);
-        }
-    }
+            openIds.add(id); openListener.run(); } }
+
+/** The listener runs on any thread, whenever a stored state has an open transaction. */
+void setOpenListener(Runnable listener) {
+openListener = listener;
+}
+
+/** Valid once a {@link #read} of the open transactions has completed. */
+boolean hasOpen() {
+return !openIds.isEmpty();
+}
 
     private Set<String> openIds(Decision decision) {
         if (!isLoaded) {

@@ -1,5 +1,6 @@
 package io.ternmq.coordinator.transaction;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.ternmq.coordinator.LeaderBarrier;
 import io.ternmq.node.Caller;
 import io.ternmq.node.LocalShard;
@@ -36,7 +37,8 @@ final class TransactionSweeper {
     private final Node node;
     private final TransactionStore store;
     private final IdRetention retention;
-    private volatile boolean isStopped;
+    private final AtomicBoolean isWatching = new AtomicBoolean();
+private volatile boolean isStopped;
 
     TransactionSweeper(LocalShard shard, TransactionStore store, IdRetention retention) {
         this.shard = shard;
@@ -46,8 +48,8 @@ final class TransactionSweeper {
     }
 
     void start() {
-        repeat(0, TIMEOUT_PERIOD_MS, () -> store.read(true).thenCompose(this::advance));
-        repeat(0, ORPHAN_PERIOD_MS, () -> all(node.router().shards().stream().map(this::abortOrphans)));
+        store.setOpenListener(() -> watchTimeouts(TIMEOUT_PERIOD_MS)); watchTimeouts(0);
+repeat(0, ORPHAN_PERIOD_MS, () -> all(node.router().shards().stream().map(this::abortOrphans)));
         long expiryPeriodMs = Math.min(EXPIRY_PERIOD_MS_MAX, retention.retentionMs());
         repeat(expiryPeriodMs, expiryPeriodMs, () -> store.read(false).thenCompose(this::expireIds));
     }
@@ -56,7 +58,23 @@ final class TransactionSweeper {
         isStopped = true;
     }
 
-    private void repeat(long delayMs, long periodMs, Supplier<CompletableFuture<Boolean>> work) {
+    /** Checks the open transactions until there are none, so that an idle server has no such timer. */
+private void watchTimeouts(long delayMs) {
+if (isStopped || isWatching.getAndSet(true)) {
+return;
+}
+node.internalCaller().later(delayMs, () -> { if (isStopped) { return; } var unused = store.read(true).thenCompose(this::advance).whenComplete((done, failure) -> {
+if (failure != null) {
+LOG.debug("A check of transactions failed, retrying in {} ms", TIMEOUT_PERIOD_MS, failure);
+}
+isWatching.set(false); // first, so that a transaction that opens now is seen here or by the listener
+if (failure != null || store.hasOpen()) {
+watchTimeouts(TIMEOUT_PERIOD_MS); }
+});
+});
+}
+
+private void repeat(long delayMs, long periodMs, Supplier<CompletableFuture<Boolean>> work) {
         node.internalCaller().later(delayMs, () -> {
             if (!isStopped) {
                 var unused = work.get().whenComplete((done, failure) -> {

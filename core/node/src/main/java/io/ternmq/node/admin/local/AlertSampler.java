@@ -15,9 +15,7 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardStats;
 import io.ternmq.shard.catalog.Topic;
-import java.io.IOException;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -112,15 +110,14 @@ record AlertSampler(String shard, Broker broker, Path dataDirectory) {
     }
 
     private State disk() {
-        try {
-            FileStore disk = Files.getFileStore(dataDirectory);
-            long total = Math.max(1, disk.getTotalSpace());
-            long free = disk.getUsableSpace();
-            long used = PERCENT - (long) ((double) free * PERCENT / total);
-            return new State(used, "the data disk is " + used + " % full: " + free / (1024 * 1024) + " MiB free");
-        } catch (IOException unreadable) {
-            return new State(Long.MAX_VALUE, "the data disk cannot be checked: " + unreadable.getMessage());
-        }
+        File disk = dataDirectory.toFile(); // a FileStore would parse the table of mounts each time
+long total = disk.getTotalSpace();
+if (total == 0) {
+return new State(Long.MAX_VALUE, "the data disk cannot be checked: " + dataDirectory);
+}
+long free = disk.getUsableSpace();
+long used = PERCENT - (long) ((double) free * PERCENT / total);
+return new State(used, "the data disk is " + used + " % full: " + free / (1024 * 1024) + " MiB free");
     }
 
     private State corruption() {
