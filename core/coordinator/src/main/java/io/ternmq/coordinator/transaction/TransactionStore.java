@@ -40,7 +40,7 @@ final class TransactionStore {
     private final IdRetention retention;
     private final Set<String> openIds = ConcurrentHashMap.newKeySet();
     private volatile Runnable openListener = () -> {};
-private boolean isLoaded; // shard thread only
+    private boolean isLoaded; // shard thread only
 
     /** Returns the next state, or throws a {@link TransactionRejection}. */
     interface Step {
@@ -166,17 +166,20 @@ private boolean isLoaded; // shard thread only
         if (state.open() == null) {
             openIds.remove(id);
         } else {
-            openIds.add(id); openListener.run(); } }
+            openIds.add(id);
+            openListener.run();
+        }
+    }
 
-/** The listener runs on any thread, whenever a stored state has an open transaction. */
-void setOpenListener(Runnable listener) {
-openListener = listener;
-}
+    /** The listener runs on any thread, whenever a stored state has an open transaction. */
+    void setOpenListener(Runnable listener) {
+        openListener = listener;
+    }
 
-/** Valid once a {@link #read} of the open transactions has completed. */
-boolean hasOpen() {
-return !openIds.isEmpty();
-}
+    /** Valid once a {@link #read} of the open transactions has completed. */
+    boolean hasOpen() {
+        return !openIds.isEmpty();
+    }
 
     private Set<String> openIds(Decision decision) {
         if (!isLoaded) {

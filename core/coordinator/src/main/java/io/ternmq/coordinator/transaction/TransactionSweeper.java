@@ -1,6 +1,5 @@
 package io.ternmq.coordinator.transaction;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.ternmq.coordinator.LeaderBarrier;
 import io.ternmq.node.Caller;
 import io.ternmq.node.LocalShard;
@@ -16,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -38,7 +38,7 @@ final class TransactionSweeper {
     private final TransactionStore store;
     private final IdRetention retention;
     private final AtomicBoolean isWatching = new AtomicBoolean();
-private volatile boolean isStopped;
+    private volatile boolean isStopped;
 
     TransactionSweeper(LocalShard shard, TransactionStore store, IdRetention retention) {
         this.shard = shard;
@@ -48,8 +48,9 @@ private volatile boolean isStopped;
     }
 
     void start() {
-        store.setOpenListener(() -> watchTimeouts(TIMEOUT_PERIOD_MS)); watchTimeouts(0);
-repeat(0, ORPHAN_PERIOD_MS, () -> all(node.router().shards().stream().map(this::abortOrphans)));
+        store.setOpenListener(() -> watchTimeouts(TIMEOUT_PERIOD_MS));
+        watchTimeouts(0);
+        repeat(0, ORPHAN_PERIOD_MS, () -> all(node.router().shards().stream().map(this::abortOrphans)));
         long expiryPeriodMs = Math.min(EXPIRY_PERIOD_MS_MAX, retention.retentionMs());
         repeat(expiryPeriodMs, expiryPeriodMs, () -> store.read(false).thenCompose(this::expireIds));
     }
@@ -59,22 +60,27 @@ repeat(0, ORPHAN_PERIOD_MS, () -> all(node.router().shards().stream().map(this::
     }
 
     /** Checks the open transactions until there are none, so that an idle server has no such timer. */
-private void watchTimeouts(long delayMs) {
-if (isStopped || isWatching.getAndSet(true)) {
-return;
-}
-node.internalCaller().later(delayMs, () -> { if (isStopped) { return; } var unused = store.read(true).thenCompose(this::advance).whenComplete((done, failure) -> {
-if (failure != null) {
-LOG.debug("A check of transactions failed, retrying in {} ms", TIMEOUT_PERIOD_MS, failure);
-}
-isWatching.set(false); // first, so that a transaction that opens now is seen here or by the listener
-if (failure != null || store.hasOpen()) {
-watchTimeouts(TIMEOUT_PERIOD_MS); }
-});
-});
-}
+    private void watchTimeouts(long delayMs) {
+        if (isStopped || isWatching.getAndSet(true)) {
+            return;
+        }
+        node.internalCaller().later(delayMs, () -> {
+            if (isStopped) {
+                return;
+            }
+            var unused = store.read(true).thenCompose(this::advance).whenComplete((done, failure) -> {
+                if (failure != null) {
+                    LOG.debug("A check of transactions failed, retrying in {} ms", TIMEOUT_PERIOD_MS, failure);
+                }
+                isWatching.set(false); // first, so that a transaction that opens now is seen here or by the listener
+                if (failure != null || store.hasOpen()) {
+                    watchTimeouts(TIMEOUT_PERIOD_MS);
+                }
+            });
+        });
+    }
 
-private void repeat(long delayMs, long periodMs, Supplier<CompletableFuture<Boolean>> work) {
+    private void repeat(long delayMs, long periodMs, Supplier<CompletableFuture<Boolean>> work) {
         node.internalCaller().later(delayMs, () -> {
             if (!isStopped) {
                 var unused = work.get().whenComplete((done, failure) -> {

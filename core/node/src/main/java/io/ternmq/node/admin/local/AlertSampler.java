@@ -111,13 +111,13 @@ record AlertSampler(String shard, Broker broker, Path dataDirectory) {
 
     private State disk() {
         File disk = dataDirectory.toFile(); // a FileStore would parse the table of mounts each time
-long total = disk.getTotalSpace();
-if (total == 0) {
-return new State(Long.MAX_VALUE, "the data disk cannot be checked: " + dataDirectory);
-}
-long free = disk.getUsableSpace();
-long used = PERCENT - (long) ((double) free * PERCENT / total);
-return new State(used, "the data disk is " + used + " % full: " + free / (1024 * 1024) + " MiB free");
+        long total = disk.getTotalSpace();
+        if (total == 0) {
+            return new State(Long.MAX_VALUE, "the data disk cannot be checked: " + dataDirectory);
+        }
+        long free = disk.getUsableSpace();
+        long used = PERCENT - (long) ((double) free * PERCENT / total);
+        return new State(used, "the data disk is " + used + " % full: " + free / (1024 * 1024) + " MiB free");
     }
 
     private State corruption() {
