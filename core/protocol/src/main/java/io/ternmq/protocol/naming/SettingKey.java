@@ -8,4 +8,7 @@ public record SettingKey(String namespace, String key) {
 
     /** What a shard stores about its cluster, such as the replication factor. */
     public static final String CLUSTER = "TERN_CLUSTER";
+
+    /** The former due times of rescheduled messages. */
+    public static final String MOVED_TIMERS = "TERN_SCHEDULE_MOVED";
 }

@@ -9,9 +9,12 @@ import io.ternmq.shard.record.RecordOutput;
 import io.ternmq.shard.record.SettingDeleted;
 import io.ternmq.shard.record.SettingPut;
 import io.ternmq.shard.record.StateChanged;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +40,9 @@ public final class Settings {
 
     private final Map<SettingKey, String> values = new HashMap<>();
 
+    /** The keys of the namespace {@link SettingKey#MOVED_TIMERS}, which each reschedule counts and sweeps. */
+    private final NavigableSet<String> movedTimerKeys = new TreeSet<>();
+
     private final StateTable table = new StateTable();
     private int rowCount;
     private long heapBytes;
@@ -44,6 +50,10 @@ public final class Settings {
 
     public @Nullable String get(SettingKey key) {
         return values.get(key);
+    }
+
+    public NavigableSet<String> movedTimerKeys() {
+        return Collections.unmodifiableNavigableSet(movedTimerKeys);
     }
 
     StateTable table() {
@@ -103,6 +113,9 @@ public final class Settings {
     }
 
     private void changed(SettingKey key, @Nullable String before, @Nullable String now) {
+        if (key.namespace().equals(SettingKey.MOVED_TIMERS)) {
+            boolean unused = now == null ? movedTimerKeys.remove(key.key()) : movedTimerKeys.add(key.key());
+        }
         heapBytes += HeapBytes.ofSetting(key, now) - HeapBytes.ofSetting(key, before);
         storedBytes += HeapBytes.storedBytes(key, now) - HeapBytes.storedBytes(key, before);
     }

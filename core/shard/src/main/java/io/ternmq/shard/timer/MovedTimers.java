@@ -8,9 +8,11 @@ import io.ternmq.shard.record.SettingDeleted;
 import io.ternmq.shard.record.SettingPut;
 import io.ternmq.shard.state.Settings;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -25,7 +27,6 @@ public final class MovedTimers {
     /** The due time of a timer that was delivered at once. */
     public static final long DELIVERED = 0;
 
-    private static final String NAMESPACE = "TERN_SCHEDULE_MOVED";
     private static final int ENTRIES_MAX = 50_000;
 
     /** The first move and the latest ones of a message id are kept. */
@@ -34,7 +35,8 @@ public final class MovedTimers {
     /** How long an entry outlives its last due time. */
     private static final long KEPT_MS = TimeUnit.DAYS.toMillis(1);
 
-    private static final int REMOVED_PER_MOVE = 16;
+    /** A move tests so many entries for expiry. Keys are hashes, so all entries get their turn. */
+    private static final int SWEPT_PER_MOVE = 32;
 
     private MovedTimers() {}
 
@@ -49,7 +51,8 @@ public final class MovedTimers {
         if (settings.get(entryKey(from)) != null) {
             return null;
         }
-        if (find(decision, false).size() >= ENTRIES_MAX) {
+        if (settings.movedTimerKeys().size() >= ENTRIES_MAX
+                && expiredNear(decision, from).isEmpty()) {
             return "rescheduled messages: " + ENTRIES_MAX
                     + ", which is the limit; cancel the message and send it again";
         }
@@ -59,7 +62,7 @@ public final class MovedTimers {
     }
 
     static void record(Decision decision, TimerKey from, long toMs) {
-        find(decision, true).stream().limit(REMOVED_PER_MOVE).forEach(key -> decision.append(new SettingDeleted(key)));
+        expiredNear(decision, from).forEach(key -> decision.append(new SettingDeleted(key)));
         Map<Long, Long> moves = parse(decision.state().settings().get(entryKey(from)));
         moves.replaceAll((formerMs, dueMs) -> dueMs == from.dueMs() ? Long.valueOf(toMs) : dueMs);
         moves.put(from.dueMs(), toMs);
@@ -74,25 +77,28 @@ public final class MovedTimers {
                         .collect(Collectors.joining(" "))));
     }
 
-    private static List<SettingKey> find(Decision decision, boolean isExpired) {
-        List<SettingKey> found = new ArrayList<>();
+    /** Returns the expired ones among the entries that follow the timer's own. */
+    private static List<SettingKey> expiredNear(Decision decision, TimerKey timer) {
+        Settings settings = decision.state().settings();
+        String own = entryKey(timer).key();
         long beforeMs = decision.nowMs() - KEPT_MS;
-        decision.state().settings().forEach((key, value) -> {
-            if (key.namespace().equals(NAMESPACE) && isExpired == isBefore(value, beforeMs)) {
-                found.add(key);
+        List<SettingKey> expired = new ArrayList<>();
+        int left = SWEPT_PER_MOVE;
+        NavigableSet<String> keys = settings.movedTimerKeys();
+        for (NavigableSet<String> range : List.of(keys.tailSet(own, true), keys.headSet(own, false))) {
+            for (Iterator<String> next = range.iterator(); left > 0 && next.hasNext(); left--) {
+                var key = new SettingKey(SettingKey.MOVED_TIMERS, next.next());
+                if (parse(settings.get(key)).entrySet().stream()
+                        .allMatch(move -> Math.max(move.getKey(), move.getValue()) < beforeMs)) {
+                    expired.add(key);
+                }
             }
-        });
-        return found;
-    }
-
-    /** Each move tests all entries, so the last time decides without parsing the others where it can. */
-    private static boolean isBefore(String entry, long timeMs) {
-        return Long.parseLong(entry, entry.lastIndexOf('>') + 1, entry.length(), 10) < timeMs
-                && parse(entry).entrySet().stream().allMatch(move -> Math.max(move.getKey(), move.getValue()) < timeMs);
+        }
+        return expired;
     }
 
     private static SettingKey entryKey(TimerKey key) {
-        return new SettingKey(NAMESPACE, Long.toHexString(KeyHash.of(key.topic(), key.uniqueKey())));
+        return new SettingKey(SettingKey.MOVED_TIMERS, Long.toHexString(KeyHash.of(key.topic(), key.uniqueKey())));
     }
 
     private static Map<Long, Long> parse(@Nullable String text) {
