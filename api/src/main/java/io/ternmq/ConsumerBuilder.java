@@ -8,8 +8,8 @@ import java.util.concurrent.Executor;
  * Configures and starts a member of a consumer group. Not thread-safe.
  *
  * <p>The group's messages are distributed among its members. Those of one {@link TernMQ} instance must use the same
- * filter for a topic. Those of different instances may differ, as in a rolling deployment: a leased message is skipped
- * only if no running member wants it. With {@link #allocate}, all members need the same topics and filters.
+ * filter for a topic. Those of different instances may differ, as in a rolling deployment: a message is skipped only if
+ * no running member wants it.
  */
 public interface ConsumerBuilder {
 

@@ -1,5 +1,6 @@
 package io.ternmq.client;
 
+import io.ternmq.Filter;
 import io.ternmq.Partition;
 import io.ternmq.UnsupportedException;
 import io.ternmq.client.lease.PopClient;
@@ -43,6 +44,16 @@ final class ServerGroupMember implements GroupMember {
     @Override
     public String name() {
         return name;
+    }
+
+    @Override
+    public Map<String, Map<String, Filter>> subscriptions() {
+        return membership.subscriptions();
+    }
+
+    @Override
+    public CompletableFuture<Void> refreshMembers() {
+        return membership.refresh();
     }
 
     @Override

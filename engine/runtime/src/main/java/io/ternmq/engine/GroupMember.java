@@ -1,5 +1,6 @@
 package io.ternmq.engine;
 
+import io.ternmq.Filter;
 import io.ternmq.Partition;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +19,19 @@ public interface GroupMember extends AutoCloseable {
 
     /** Returns the last known members of the group, sorted. */
     List<String> members();
+
+    /**
+     * Returns the last known filters of the {@link #members}, by member and escaped topic name. It lacks the members
+     * about which the engine knows nothing. A change is a change of the membership.
+     */
+    default Map<String, Map<String, Filter>> subscriptions() {
+        return Map.of();
+    }
+
+    /** Completes once {@link #subscriptions} has every member that joined before this call. */
+    default CompletableFuture<Void> refreshMembers() {
+        return CompletableFuture.allOf();
+    }
 
     /**
      * Receives messages; the list is empty if none arrives in time. If the caller completes the future, the receive is

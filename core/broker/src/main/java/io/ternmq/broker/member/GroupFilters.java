@@ -63,7 +63,8 @@ public final class GroupFilters {
         }
     }
 
-    synchronized void subscribe(Connection connection, ConsumerJoin join) {
+    /** Returns whether a known member has changed its subscriptions. */
+    synchronized boolean subscribe(Connection connection, ConsumerJoin join) {
         var wanted = new Subscriptions();
         for (TopicSubscription each : join.subscriptions()) {
             if (each.problem() == null) {
@@ -71,6 +72,7 @@ public final class GroupFilters {
                 wanted.expressions.put(each.topic(), each.expression());
             }
         }
+        boolean isKnown = subscribers.containsKey(connection);
         Subscriber subscriber = subscribers.computeIfAbsent(connection, absent -> new Subscriber());
         if (!wanted.expressions.equals(subscriber.subscriptions.expressions)) {
             release(subscriber);
@@ -79,7 +81,9 @@ public final class GroupFilters {
             subscriber.subscriptions = shared;
             subscriber.leases = join.kind().fetch() == ConsumerKind.Fetch.LEASE;
             subscriber.laneByTopic.clear();
+            return isKnown;
         }
+        return false;
     }
 
     synchronized void remove(Connection connection) {
@@ -105,6 +109,12 @@ public final class GroupFilters {
             snapshot.isCurrent = false;
             snapshot = null;
         }
+    }
+
+    /** Returns the subscriptions of a member; the same object for all that subscribe alike. */
+    synchronized @Nullable Map<String, TopicSubscription> of(Connection connection) {
+        Subscriber subscriber = subscribers.get(connection);
+        return subscriber == null ? null : subscriber.subscriptions.byTopic;
     }
 
     synchronized long heldBytes() {

@@ -185,7 +185,7 @@ public final class Membership {
             if (!join.abridged()) {
                 long before = group.heldBytes();
                 changed |= group.subscribe(join.subscriptions());
-                group.filters().subscribe(member.connection(), join);
+                changed |= group.filters().subscribe(member.connection(), join);
                 addBytes(group.heldBytes() - before);
             }
             if (!join.abridged() || !own.consumers().containsKey(join.group())) {
@@ -307,6 +307,28 @@ public final class Membership {
             ConsumerGroup found = consumers.get(group);
             return found == null ? null : found.members().byClientId(clientId);
         }
+    }
+
+    /** The members of a group that have the same topics and filters. */
+    public record Alike(List<TopicSubscription> subscriptions, List<String> clientIds) {}
+
+    public List<Alike> membersBySubscription(String group) {
+        IdentityHashMap<Map<String, TopicSubscription>, Alike> found = new IdentityHashMap<>();
+        synchronized (lock) {
+            ConsumerGroup known = consumers.get(group);
+            if (known != null) {
+                for (Member member : known.members().members()) {
+                    Map<String, TopicSubscription> byTopic = known.filters().of(member.connection());
+                    if (byTopic != null) {
+                        found.computeIfAbsent(
+                                        byTopic, any -> new Alike(List.copyOf(byTopic.values()), new ArrayList<>()))
+                                .clientIds()
+                                .add(member.clientId());
+                    }
+                }
+            }
+        }
+        return List.copyOf(found.values());
     }
 
     /** Returns the filters of the group's members, without taking the lock; null if it has no members. */

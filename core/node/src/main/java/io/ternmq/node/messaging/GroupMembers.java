@@ -28,6 +28,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The connected producers and consumers of one shard, with their locks and assignments. Thread-safe. */
@@ -165,6 +166,13 @@ public final class GroupMembers {
     public List<TopicSubscription> subscriptions(String group) {
         ConsumerGroupView view = membership.consumers(group);
         return view == null ? List.of() : view.subscriptions();
+    }
+
+    /** Calls the action for each different set of subscriptions in the group, with the ids of its clients. */
+    public void forEachSubscriptionSet(String group, BiConsumer<List<TopicSubscription>, List<String>> action) {
+        membership
+                .membersBySubscription(group)
+                .forEach(alike -> action.accept(alike.subscriptions(), alike.clientIds()));
     }
 
     public @Nullable Member consumer(String group, String clientId) {

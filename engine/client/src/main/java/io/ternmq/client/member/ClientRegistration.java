@@ -186,6 +186,15 @@ public final class ClientRegistration implements ConnectionListener {
             return group.clients();
         }
 
+        /** See {@link io.ternmq.engine.GroupMember#subscriptions}. */
+        public Map<String, Map<String, Filter>> subscriptions() {
+            return group.subscriptions();
+        }
+
+        public CompletableFuture<Void> refresh() {
+            return refreshMembers(group);
+        }
+
         /**
          * Leaves the group. Idempotent. The future fails if a broker could not be notified; that broker expires the
          * member later.
@@ -400,19 +409,24 @@ public final class ClientRegistration implements ConnectionListener {
 
     /** Fetches the member list from any broker, since all members register with every broker. */
     private CompletableFuture<Void> refreshMembers(JoinedGroup group) {
+        boolean dividesPartitions = group.mergedOptions()
+                .filter(options -> options.mode() == MemberOptions.Mode.PARTITIONED)
+                .isPresent();
         return anyBroker
-                .request(broker -> new Call(
-                                RequestCode.GET_CONSUMER_LIST_BY_GROUP,
-                                "list the members of " + group.name(),
-                                timeoutMs)
-                        .field("consumerGroup", group.name())
-                        .to(
-                                broker,
-                                response -> response.code() == ResponseCode.SUCCESS
-                                        ? JsonObject.read(response.body()).texts("consumerIdList")
-                                        : List.of(clientId)))
-                .thenAccept(found ->
-                        group.clients(found.stream().distinct().sorted().toList()));
+                .request(broker -> {
+                    Call call = new Call(
+                                    RequestCode.GET_CONSUMER_LIST_BY_GROUP,
+                                    "list the members of " + group.name(),
+                                    timeoutMs)
+                            .field("consumerGroup", group.name());
+                    return (dividesPartitions ? call.field("withSubscriptions", true) : call)
+                            .to(
+                                    broker,
+                                    response -> response.code() == ResponseCode.SUCCESS
+                                            ? MemberList.read(JsonObject.read(response.body()))
+                                            : new MemberList(List.of(clientId), Map.of()));
+                })
+                .thenAccept(found -> group.clients(found.clients(), found.subscriptions()));
     }
 
     @Override

@@ -21,6 +21,7 @@ final class JoinedGroup {
     private final long sinceMs;
     private final List<Joined> joined = new CopyOnWriteArrayList<>();
     private volatile List<String> clients;
+    private volatile Map<String, Map<String, Filter>> subscriptions = Map.of();
 
     record Joined(MemberOptions options, Runnable events) {}
 
@@ -73,8 +74,18 @@ final class JoinedGroup {
         return clients;
     }
 
+    /** Returns the filters of each client by topic, as far as the broker reports them. */
+    Map<String, Map<String, Filter>> subscriptions() {
+        return subscriptions;
+    }
+
     void clients(List<String> found) {
-        if (!found.equals(clients)) {
+        clients(found, Map.of());
+    }
+
+    void clients(List<String> found, Map<String, Map<String, Filter>> filters) {
+        if (!found.equals(clients) || !filters.equals(subscriptions)) {
+            subscriptions = filters;
             clients = found;
             joined.forEach(member -> member.events().run());
         }

@@ -1,11 +1,12 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.Filter;
-import io.ternmq.InvalidRequestException;
+import io.ternmq.engine.FilterRules;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.message.RowFilters;
+import io.ternmq.protocol.filter.BadFilterException;
+import io.ternmq.protocol.filter.SqlFilter;
 import java.util.Arrays;
-import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -27,28 +28,27 @@ final class FilterText {
                         .collect(Collectors.joining(" || "));
     }
 
-    static Predicate<MessageRow> compile(String text) {
-        try {
-            return RowFilters.by(text.startsWith(SQL) ? Filter.sql(text.substring(SQL.length())) : Filter.tags(text));
-        } catch (InvalidRequestException notSql) { // a tag can begin like an SQL filter
-            return RowFilters.by(Filter.tags(text));
+    static Filter parse(String text) {
+        if (text.startsWith(SQL)) {
+            try {
+                SqlFilter unused = SqlFilter.compile(text.substring(SQL.length()));
+                return Filter.sql(text.substring(SQL.length()));
+            } catch (BadFilterException notSql) { // a tag can begin like an SQL filter
+                return Filter.tags(text);
+            }
         }
+        return Filter.tags(text);
+    }
+
+    static Predicate<MessageRow> compile(String text) {
+        return RowFilters.by(parse(text));
     }
 
     static boolean matchesAll(String text) {
-        return covers(text, "*");
+        return !text.startsWith(SQL) && FilterRules.matchesAll(Filter.tags(text));
     }
 
-    /** Returns whether the first filter is known to match all that the second does. */
     static boolean covers(String wider, String other) {
-        if (wider.startsWith(SQL)) {
-            return wider.equals(other);
-        }
-        List<String> tags = tags(wider);
-        return wider.isEmpty() || tags.contains("*") || (!other.startsWith(SQL) && tags.containsAll(tags(other)));
-    }
-
-    private static List<String> tags(String text) {
-        return List.of(text.split(" \\|\\| ", -1));
+        return FilterRules.covers(parse(wider), parse(other));
     }
 }

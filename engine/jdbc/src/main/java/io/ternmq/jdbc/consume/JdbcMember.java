@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.ClosedException;
+import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.engine.Futures;
 import io.ternmq.engine.GroupMember;
@@ -60,6 +61,16 @@ final class JdbcMember implements GroupMember {
     @Override
     public String name() {
         return name;
+    }
+
+    @Override
+    public Map<String, Map<String, Filter>> subscriptions() {
+        return assignor.subscriptionsOf(options.group());
+    }
+
+    @Override
+    public CompletableFuture<Void> refreshMembers() {
+        return assignor.refreshMembers();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.consume;
 
+import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.OffsetRange;
@@ -28,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +74,9 @@ final class PartitionAssignor {
 
     private final CheckpointPace pace = new CheckpointPace();
     private final AtomicBoolean isCheckpointPending = new AtomicBoolean();
+    /** The other processes' members of which the local ones were last told, by group. Session thread only. */
+    private Map<String, Set<String>> notified = Map.of();
+
     private volatile boolean closed;
 
     /** A claim of a live process that does not consume the partition. */
@@ -237,6 +242,30 @@ final class PartitionAssignor {
         return List.copyOf(names);
     }
 
+    /** Returns the filters of a group's members, by member and topic. */
+    Map<String, Map<String, Filter>> subscriptionsOf(String group) {
+        Map<String, Map<String, Filter>> byMember = new HashMap<>();
+        Stream.concat(processes.others(), joined().stream())
+                .filter(each -> each.group().equals(group))
+                .forEach(each -> each.topics()
+                        .forEach((topic, text) -> byMember.computeIfAbsent(each.name(), any -> new HashMap<>())
+                                .put(topic, FilterText.parse(text))));
+        return byMember;
+    }
+
+    CompletableFuture<Void> refreshMembers() {
+        return session.submit("listing the members of all groups", connection -> {
+                    if (!context.time().holdsLease()) {
+                        return heartbeat(
+                                connection); // a refresh alone would resume groups that may have lost partitions
+                    }
+                    processes.refresh(connection);
+                    notifyIfChanged();
+                    return true;
+                })
+                .thenAccept(refreshed -> {});
+    }
+
     private void notifyOthers(Processes.Registration changed) {
         members.forEach((other, member) -> {
             if (!other.equals(changed.name()) && member.joined().group().equals(changed.group())) {
@@ -292,7 +321,7 @@ final class PartitionAssignor {
     private boolean heartbeat(
             Connection connection, Predicate<String> isWantedGroup, Session.Work<Boolean> refreshTopics)
             throws SQLException {
-        Map<String, Set<String>> before = others();
+
         processes.heartbeat(connection, joined());
         boolean unused = refreshTopics.run(connection);
         for (Processes.Registration each : joined()) {
@@ -313,10 +342,16 @@ final class PartitionAssignor {
                 each.serve(); // resume delivery, which is paused while heartbeats fail
             }
         }
-        if (!before.equals(others())) {
+        notifyIfChanged();
+        return true;
+    }
+
+    private void notifyIfChanged() {
+        Map<String, Set<String>> now = others();
+        if (!now.equals(notified)) {
+            notified = now;
             members.values().forEach(member -> member.events().run());
         }
-        return true;
     }
 
     /** Follows a topic or group that was created again, for example because a failover lost its first creation. */
@@ -336,6 +371,7 @@ final class PartitionAssignor {
     private Map<String, Set<String>> others() {
         Map<String, Set<String>> others = new HashMap<>();
         joined().forEach(each -> others.put(each.group(), processes.othersIn(each.group())));
+        others.values().removeIf(Set::isEmpty);
         return others;
     }
 

@@ -357,7 +357,7 @@ final class Processes {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private Stream<Registration> others() {
+    Stream<Registration> others() {
         return alive.stream().filter(row -> !row.id().equals(id)).flatMap(row -> row.members().stream());
     }
 

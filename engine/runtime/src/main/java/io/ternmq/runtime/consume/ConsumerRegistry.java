@@ -139,14 +139,16 @@ public final class ConsumerRegistry {
         }
         List<TopicReading> readings = new ArrayList<>();
         Positions positions = positions(plan);
+        var check = new MemberCheck(engine, member);
         for (TopicPlan topic : plan.topics()) {
-            readings.add(
-                    new TopicReading(engine, plan, topic, invoker, executor, readingOptions(plan, member, positions)));
+            readings.add(new TopicReading(
+                    engine, plan, topic, invoker, executor, readingOptions(plan, topic, member, check, positions)));
         }
         if (plan.mode() == MemberOptions.Mode.PARTITIONED) {
             Positions all = Positions.ofMember(engine, plan.group(), Start.at(StartAt.EARLIEST));
+            TopicPlan retries = RetryTopic.of(plan);
             readings.add(new TopicReading(
-                    engine, plan, RetryTopic.of(plan), invoker, executor, readingOptions(plan, member, all)));
+                    engine, plan, retries, invoker, executor, readingOptions(plan, retries, member, check, all)));
         }
         topics.addAll(readings);
         Awaiting.get(Futures.all(readings.stream().map(TopicReading::begin)));
@@ -171,21 +173,26 @@ public final class ConsumerRegistry {
                 .orElseGet(() -> Positions.inMemory(engine, start));
     }
 
-    private static TopicReading.Options readingOptions(ConsumerPlan plan, GroupMember member, Positions positions) {
+    private static TopicReading.Options readingOptions(
+            ConsumerPlan plan, TopicPlan topic, GroupMember member, MemberCheck check, Positions positions) {
         if (plan.mode() == MemberOptions.Mode.BROADCAST) {
-            return new TopicReading.Options(positions, partitions -> partitions, (message, failure) -> {
-                LOG.warn(
-                        "Handler of group '{}' failed for message {}; broadcast messages are not retried",
-                        plan.group(),
-                        message,
-                        failure);
-                return CompletableFuture::allOf;
-            });
+            return new TopicReading.Options(
+                    positions, TopicShare::whole, (members, partitions) -> partitions, null, (message, failure) -> {
+                        LOG.warn(
+                                "Handler of group '{}' failed for message {}; broadcast messages are not retried",
+                                plan.group(),
+                                message,
+                                failure);
+                        return CompletableFuture::allOf;
+                    });
         }
         AllocationStrategy strategy = plan.options().allocation().orElseThrow();
         return new TopicReading.Options(
                 positions,
-                partitions -> strategy.allocate(member.name(), member.members(), partitions),
+                () -> TopicShare.of(member, topic),
+                (members, partitions) ->
+                        members.isEmpty() ? List.of() : strategy.allocate(member.name(), members, partitions),
+                check,
                 (message, failure) -> sendBackAction(plan, member, message, failure));
     }
 

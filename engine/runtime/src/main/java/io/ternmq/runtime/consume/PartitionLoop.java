@@ -1,12 +1,16 @@
 package io.ternmq.runtime.consume;
 
+import io.ternmq.Filter;
 import io.ternmq.Partition;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReaderState;
+import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.read.Positions;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -21,19 +25,34 @@ final class PartitionLoop {
     private static final Duration WAIT = Duration.ofSeconds(20);
     private static final Duration BACKOFF = Duration.ofSeconds(1);
 
+    /** How often a loop looks whether another member has handled the message that it waits for. */
+    private static final Duration TURN_POLL = Duration.ofMillis(50);
+
+    private static final long NONE = -1;
+
     private final Engine engine;
     private final ConsumerPlan plan;
     private final TopicPlan topic;
     private final Workers<ReadBatch.Piece> workers;
     private final Partition partition;
     private final Positions positions;
-    private final ReadFailurePolicy failures;
+    private final TopicReading.Options options;
+    private final TopicShare share;
     private final OutageLog outageLog;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private @Nullable CompletableFuture<ReadResponse> reading;
     private @Nullable ReadBatch handled;
     private @Nullable Object history;
     private long offset;
+
+    /** The group's committed offset, as last seen in a contested topic. */
+    private long committed;
+
+    /** The offset of another member's message, behind which this loop must not read yet; or {@link #NONE}. */
+    private long awaited = NONE;
+
+    private boolean isAwaitingTurn;
+    private boolean isCheckingMembers;
     private boolean started;
     private boolean paused;
     private boolean stopping;
@@ -45,20 +64,22 @@ final class PartitionLoop {
             TopicPlan topic,
             Workers<ReadBatch.Piece> workers,
             Partition partition,
-            Positions positions,
-            ReadFailurePolicy failures) {
+            TopicReading.Options options,
+            TopicShare share) {
         this.engine = engine;
         this.plan = plan;
         this.topic = topic;
         this.workers = workers;
         this.partition = partition;
-        this.positions = positions;
-        this.failures = failures;
+        this.options = options;
+        this.positions = options.positions();
+        this.share = share;
         this.outageLog = new OutageLog(LOG, "Reading " + partition);
     }
 
     synchronized void start(long fromOffset, int epoch, boolean startsPaused) {
         offset = fromOffset;
+        committed = fromOffset;
         history = ReaderState.initial(epoch);
         started = true;
         paused = startsPaused;
@@ -93,12 +114,20 @@ final class PartitionLoop {
             batch = handled;
         }
         cancel(open);
-        if (batch == null) {
-            stopped.complete(null);
-        } else {
+        if (batch != null) {
             batch.stop();
         }
+        completeIfStopped();
         return stopped;
+    }
+
+    private void completeIfStopped() {
+        synchronized (this) {
+            if (!stopping || handled != null || isCheckingMembers) {
+                return;
+            }
+        }
+        stopped.complete(null);
     }
 
     private void cancel(@Nullable CompletableFuture<ReadResponse> open) {
@@ -108,13 +137,60 @@ final class PartitionLoop {
     }
 
     private synchronized void readNext() {
-        boolean isBusy = handled != null || reading != null;
+        boolean isBusy = handled != null || reading != null || isAwaitingTurn;
         if (!started || paused || stopping || isBusy || workers.isShutdown()) {
             return;
         }
+        if (offset == awaited && committed <= awaited) {
+            isAwaitingTurn = true;
+            engine.schedule(Duration.ZERO, this::pollTurn);
+            return;
+        }
+        Filter filter = share.isContested() ? Filter.all() : topic.filter();
         int count = plan.concurrency() * topic.countMax();
-        reading = engine.read(new ReadRequest(plan.group(), partition, offset, topic.filter(), count, WAIT, history));
+        reading = engine.read(new ReadRequest(plan.group(), partition, offset, filter, count, WAIT, history));
         CompletableFuture<ReadResponse> unused = reading.whenComplete(this::onResponse);
+    }
+
+    /** Commits the way up to the awaited message, which is the other member's signal, and looks for its commit. */
+    private void pollTurn() {
+        var unused = engine.committed(plan.group(), partition)
+                .thenCompose(found -> {
+                    onCommitted(found.orElse(0));
+                    return positions.commit();
+                })
+                .whenComplete((nothing, failure) -> {
+                    synchronized (this) {
+                        if (committed <= awaited && !paused && !stopping) {
+                            engine.schedule(failure == null ? TURN_POLL : BACKOFF, this::pollTurn);
+                            return;
+                        }
+                        isAwaitingTurn = false;
+                    }
+                    readNext();
+                });
+    }
+
+    private synchronized void onCommitted(long found) {
+        committed = Math.max(committed, found);
+        if (found < offset && !stopping) { // also if a late commit of the other member has overwritten it
+            report();
+        }
+    }
+
+    /** Keeps this member's messages, up to the first one that another member has yet to handle. */
+    private ReadResponse ownPart(ReadResponse response) {
+        List<StoredMessage> own = new ArrayList<>();
+        for (StoredMessage message : response.messages()) {
+            TopicShare.Owner owner = share.owner(message);
+            if (owner == TopicShare.Owner.THIS_MEMBER) {
+                own.add(message);
+            } else if (owner == TopicShare.Owner.ANOTHER_MEMBER && message.offset() >= committed) {
+                awaited = message.offset();
+                return new ReadResponse(own, awaited, response.history());
+            }
+        }
+        return new ReadResponse(own, response.nextOffset(), response.history());
     }
 
     private void onResponse(@Nullable ReadResponse response, @Nullable Throwable failure) {
@@ -123,10 +199,11 @@ final class PartitionLoop {
             reading = null;
             if (response != null && !stopping) {
                 history = response.history();
-                if (response.messages().isEmpty()) {
-                    advance(response.nextOffset());
+                ReadResponse own = share.isContested() ? ownPart(response) : response;
+                if (own.messages().isEmpty()) {
+                    advance(own.nextOffset());
                 } else if (!paused) {
-                    batch = new ReadBatch(engine, response, failures, this::onBatchFinished);
+                    batch = new ReadBatch(engine, own, options.failures(), this::onBatchFinished);
                     handled = batch;
                 }
             }
@@ -150,8 +227,38 @@ final class PartitionLoop {
     private void advance(long nextOffset) {
         if (nextOffset != offset) {
             offset = nextOffset;
-            positions.moved(partition, nextOffset, ReaderState.of(history).epoch());
+            if (!share.isContested() || offset > committed) {
+                report();
+            }
         }
+    }
+
+    /** An offset behind skipped messages is reported only if no member that wants them had joined by then. */
+    private void report() {
+        long reached = offset;
+        int epoch = ReaderState.of(history).epoch();
+        MemberCheck check = options.check();
+        if (check == null || !share.skips()) {
+            positions.moved(partition, reached, epoch);
+        } else if (!isCheckingMembers) {
+            CompletableFuture<Boolean> refreshed = check.refreshed();
+            isCheckingMembers = true;
+            var unused = refreshed.thenAccept(isFresh -> onMembersChecked(isFresh, reached, epoch));
+        }
+    }
+
+    private void onMembersChecked(boolean isFresh, long reached, int epoch) {
+        boolean isOutdated = !share.covers(options.share().get()); // this loop is then replaced
+        synchronized (this) {
+            isCheckingMembers = false;
+            if (isFresh && !isOutdated) {
+                positions.moved(partition, reached, epoch);
+            }
+            if (!isOutdated && (isFresh ? offset != reached : !stopping)) {
+                report();
+            }
+        }
+        completeIfStopped();
     }
 
     private void backOff(Throwable failure) {
@@ -176,7 +283,7 @@ final class PartitionLoop {
             ends = stopping;
         }
         if (ends) {
-            stopped.complete(null);
+            completeIfStopped();
         } else if (whole) {
             readNext();
         } else {

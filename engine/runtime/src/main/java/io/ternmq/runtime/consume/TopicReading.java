@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +50,7 @@ final class TopicReading implements TopicConsumption {
     private final Map<Partition, CompletableFuture<Void>> ending = new HashMap<>();
     private Engine.@Nullable Scheduled refreshTask;
     private Engine.@Nullable Scheduled committer;
+    private TopicShare share = TopicShare.whole();
     private boolean paused;
     private boolean stopping;
 
@@ -57,10 +58,17 @@ final class TopicReading implements TopicConsumption {
      * The behaviour that differs between partitioned and broadcast consumers.
      *
      * @param positions resolves start offsets and commits progress
-     * @param assignment selects the partitions assigned to this member
+     * @param share returns how the group's present members divide the topic
+     * @param assignment selects this member's partitions, given the members that divide them
+     * @param check null for a broadcast consumer
      * @param failures handles messages whose handlers threw
      */
-    record Options(Positions positions, UnaryOperator<List<Partition>> assignment, ReadFailurePolicy failures) {}
+    record Options(
+            Positions positions,
+            Supplier<TopicShare> share,
+            BiFunction<List<String>, List<Partition>, List<Partition>> assignment,
+            @Nullable MemberCheck check,
+            ReadFailurePolicy failures) {}
 
     TopicReading(
             Engine engine,
@@ -99,7 +107,7 @@ final class TopicReading implements TopicConsumption {
                         .initOffsets(topic.topic(), partitions)
                         .thenCompose(nothing -> {
                             scheduleRefresh(partitions.isEmpty() ? MISSING_TOPIC_INTERVAL : REFRESH_INTERVAL);
-                            return assign(options.assignment().apply(partitions));
+                            return assign(partitions);
                         }))
                 .whenComplete((nothing, failure) -> {
                     if (failure == null) {
@@ -124,14 +132,18 @@ final class TopicReading implements TopicConsumption {
         return new ReadingLag(engine, topic.filter()).of(positions);
     }
 
-    private CompletableFuture<Void> assign(List<Partition> assigned) {
+    private CompletableFuture<Void> assign(List<Partition> partitions) {
         List<CompletableFuture<?>> starting = new ArrayList<>();
         synchronized (this) {
             if (stopping) {
                 return CompletableFuture.completedFuture(null);
             }
+            TopicShare now = options.share().get();
+            List<Partition> assigned = options.assignment().apply(now.members(), partitions);
+            boolean restartsAll = !now.dividesLike(share);
+            share = now;
             loops.entrySet().removeIf(loop -> {
-                boolean isRevoked = !assigned.contains(loop.getKey());
+                boolean isRevoked = restartsAll || !assigned.contains(loop.getKey());
                 if (isRevoked) {
                     options.positions().revoke(loop.getKey());
                     stopLoop(loop.getKey(), loop.getValue(), options.positions()::commit);
@@ -217,7 +229,7 @@ final class TopicReading implements TopicConsumption {
 
     private PartitionLoop loop(Partition partition) {
 
-        return new PartitionLoop(engine, plan, topic, workers, partition, options.positions(), options.failures());
+        return new PartitionLoop(engine, plan, topic, workers, partition, options, share);
     }
 
     private synchronized void start(PartitionLoop loop, long offset, int epoch) {

@@ -2,6 +2,7 @@ package io.ternmq.runtime.name;
 
 import static io.ternmq.runtime.name.Spelling.stored;
 
+import io.ternmq.Filter;
 import io.ternmq.Partition;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.engine.GroupMember;
@@ -19,6 +20,16 @@ record EscapingMember(GroupMember member, Spelling spelling) implements GroupMem
     @Override
     public String name() {
         return member.name();
+    }
+
+    @Override
+    public Map<String, Map<String, Filter>> subscriptions() {
+        return member.subscriptions();
+    }
+
+    @Override
+    public CompletableFuture<Void> refreshMembers() {
+        return member.refreshMembers();
     }
 
     @Override

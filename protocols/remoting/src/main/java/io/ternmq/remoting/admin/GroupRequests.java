@@ -17,6 +17,7 @@ import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.body.SubscriptionJson;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.context.RemotingContext;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -148,7 +149,24 @@ public final class GroupRequests {
                                     + "' gets no queues: it is too old to tell the shards behind external.address "
                                     + "apart, and the group has other members; upgrade to RocketMQ's Java client 4.9.5 or 5.1, or newer");
         }
-        exchange.succeed(JsonObjectBody.of("consumerIdList", ids));
+        exchange.succeed(JsonObjectBody.of("consumerIdList", ids)
+                .with("subscriptions", request.getBoolean("withSubscriptions", false) ? subscriptionSets(name) : null));
+    }
+
+    private List<JsonBody> subscriptionSets(String group) {
+        List<JsonBody> sets = new ArrayList<>();
+        context.members()
+                .forEachSubscriptionSet(
+                        group,
+                        (subscriptions, clientIds) -> sets.add(JsonObjectBody.of("clientIds", clientIds)
+                                .with(
+                                        "topics",
+                                        subscriptions.stream()
+                                                .map(each -> JsonObjectBody.of("topic", each.topic())
+                                                        .with("expressionType", each.expressionType())
+                                                        .with("subString", each.expression()))
+                                                .toList())));
+        return sets;
     }
 
     public void consumers(Exchange exchange, RemotingFrame request) {
