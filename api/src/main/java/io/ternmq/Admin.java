@@ -108,7 +108,7 @@ public interface Admin {
     }
 
     /**
-     * Deletes a topic and its messages.
+     * Deletes a topic with its messages and its schedules.
      *
      * @param name the topic name
      * @return false if it did not exist

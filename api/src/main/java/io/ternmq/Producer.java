@@ -46,8 +46,9 @@ public interface Producer {
      * as if it were sent alone. Messages with neither go with the first message that has one.
      *
      * <p>A batch is stored atomically if it has at most one such key. With several, it is if their partitions share a
-     * shard or a database, and it has at most 10,000 messages and 1 MiB. Otherwise each key's messages are, and a batch
-     * of which only some keys are stored fails with an {@link OutcomeUnknownException}.
+     * shard or a database, and it fits into one request: 4 MiB and 30,000 messages, unless the queue's settings allow
+     * less. Otherwise each key's messages are, and a batch of which only some keys are stored fails with an
+     * {@link OutcomeUnknownException}.
      *
      * @param messages at least one message, all for the same topic and none delayed
      * @return the receipts, in the same order
@@ -55,7 +56,7 @@ public interface Producer {
     List<SendReceipt> send(List<Message> messages);
 
     /**
-     * Like {@link #send(List)}, but asynchronous, and atomic only for each key.
+     * Like {@link #send(List)}, but asynchronous. It keeps its place among the asynchronous sends of each key.
      *
      * @param messages at least one message, all for the same topic and none delayed
      * @return a future that completes when all are stored

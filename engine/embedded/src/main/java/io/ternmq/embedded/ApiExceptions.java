@@ -6,6 +6,8 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
+import io.ternmq.engine.GroupDisabledException;
+import io.ternmq.engine.ListTooLargeException;
 import io.ternmq.engine.StaleRouteException;
 import io.ternmq.protocol.request.ErrorCode;
 
@@ -27,15 +29,21 @@ final class ApiExceptions {
                     STALE_EPOCH,
                     UNKNOWN_PRODUCER,
                     NO_TRANSACTION,
-                    TOO_LARGE,
                     BAD_MESSAGE,
                     NOT_RECALLABLE,
                     WRONG_KIND,
-                    NOT_PERMITTED,
                     UNAUTHENTICATED -> new InvalidRequestException(detail);
             case UNKNOWN_TRANSACTION, OUTCOME_UNKNOWN ->
                 // the broker no longer knows a transaction that has already ended, so its outcome is unknown
                 new OutcomeUnknownException(detail);
+            case TOO_LARGE ->
+                ListTooLargeException.isMeantBy(detail)
+                        ? new ListTooLargeException(detail)
+                        : new InvalidRequestException(detail);
+            case NOT_PERMITTED ->
+                GroupDisabledException.isMeantBy(detail)
+                        ? new GroupDisabledException(detail)
+                        : new InvalidRequestException(detail);
             case BUSY -> new BusyException(detail);
             case STALE_ROUTE -> new StaleRouteException(detail);
             case DISK_FULL, READ_ONLY, FAILED -> new UnavailableException(detail);

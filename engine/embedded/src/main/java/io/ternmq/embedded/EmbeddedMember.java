@@ -180,7 +180,10 @@ final class EmbeddedMember implements GroupMember {
 
     @Override
     public CompletableFuture<Void> deadLetter(LeasedMessage lease, String reason) {
-        return finish(lease, new Settlement.DeadLettered(reason));
+        // The shard responds before it copies the message. On the other engines, the caller finds the dead letter at
+        // once.
+        return finish(lease, new Settlement.DeadLettered(reason))
+                .thenCompose(done -> dependencies.access().nextIteration());
     }
 
     @Override

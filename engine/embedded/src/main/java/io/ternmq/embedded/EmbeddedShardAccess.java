@@ -6,6 +6,7 @@ import io.ternmq.runtime.CallbackThread;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +61,13 @@ final class EmbeddedShardAccess implements AutoCloseable {
     /** Removes a member from its canary lanes. Never blocks or fails, because a member's close must not. */
     void leaveLanes(String group, String member) {
         submitEventually(shard.leases().leave(group, member, new CommandFuture<>()));
+    }
+
+    /** Completes after the shard's next iteration, and so after the work that follows the commands answered so far. */
+    CompletableFuture<Void> nextIteration() {
+        return this.<Boolean>request(outcome -> StateCommand.read(outcome, decision -> true))
+                .handle((done, failure) -> true)
+                .thenAccept(any -> {});
     }
 
     <T> CompletableFuture<T> request(Function<Outcome<T>, Command> command) {

@@ -87,8 +87,7 @@ public final class Topics implements TopicAdmin {
             case MESSAGES -> Page.byValue(topics, shard::messageCount, Topic::name, page);
             case WAITING -> Page.byValue(topics, topic -> waiting.ofTopic(topic.name()), Topic::name, page);
         };
-        return found.map(
-                topic -> view(topic, isInOtherShards(topic) ? 0 : topic.config().readQueues(), waiting));
+        return found.map(topic -> view(topic, isInOtherShards(topic) ? 0 : partitionCount(topic), waiting));
     }
 
     private boolean isInOtherShards(Topic topic) {
@@ -420,7 +419,13 @@ public final class Topics implements TopicAdmin {
     }
 
     private TopicView view(Topic topic, Backlog.Snapshot waiting) {
-        return view(topic, topic.config().readQueues(), waiting);
+        return view(topic, partitionCount(topic), waiting);
+    }
+
+    /** RocketMQ's protocol removes partitions by lowering only the number of write queues. */
+    private static int partitionCount(Topic topic) {
+        TopicConfig config = topic.config();
+        return config.writeQueues() == 0 ? config.readQueues() : Math.min(config.readQueues(), config.writeQueues());
     }
 
     private TopicView view(Topic topic, int partitions, Backlog.Snapshot waiting) {

@@ -24,6 +24,9 @@ public final class SendRequest {
     /** A request field that only TernMQ's client sets: the queue of each message of a batch, separated by commas. */
     public static final String QUEUE_IDS = "queueIds";
 
+    /** The field of a route that tells TernMQ's client that the server accepts {@link #QUEUE_IDS}. */
+    public static final String ATOMIC_LISTS = "atomicLists";
+
     /** The queue of a request with {@link #QUEUE_IDS}, so that a server without that field rejects it. */
     public static final int SEVERAL_QUEUES = Integer.MAX_VALUE;
 

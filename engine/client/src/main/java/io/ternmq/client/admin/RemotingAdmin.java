@@ -183,6 +183,7 @@ public final class RemotingAdmin implements ProtocolAdmin {
                                     .field("readQueueNums", readable)
                                     .field("writeQueueNums", partitions)
                                     .field("perm", READ_AND_WRITE)
+                                    .field("keepPerm", true)
                                     .field("topicFilterType", "SINGLE_TAG")
                                     .field("topicSysFlag", 0)
                                     .field("order", false)
@@ -211,7 +212,8 @@ public final class RemotingAdmin implements ProtocolAdmin {
     private CompletableFuture<Void> awaitRoute(String name, int partitions, int pollsLeft) {
         routes.invalidate(name);
         return routes.route(name).thenCompose(route -> {
-            if (highest(route.writable()) == partitions) {
+            boolean isReadOnly = route.writable().isEmpty() && highest(route.readable()) >= partitions;
+            if (highest(route.writable()) == partitions || isReadOnly) {
                 return CompletableFuture.completedFuture(null);
             }
             if (pollsLeft == 0) {

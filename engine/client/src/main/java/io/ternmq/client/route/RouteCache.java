@@ -267,6 +267,12 @@ public final class RouteCache {
         return entry != null && entry.route.assumed();
     }
 
+    /** Returns false if the topic's server is known not to store a list atomically in several partitions. */
+    public boolean offersAtomicLists(String topic) {
+        Entry entry = byTopic.get(topic);
+        return entry == null || entry.route.offersAtomicLists();
+    }
+
     /**
      * Returns the connection to a broker, by name.
      *

@@ -4,6 +4,7 @@ import io.ternmq.Partition;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.protocol.partition.PartitionNumbers;
 import io.ternmq.protocol.remoting.HostPort;
+import io.ternmq.protocol.remoting.SendRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param cluster the first broker's cluster, or empty
  * @param assumed whether this is the expected route of a topic that the first send will auto-create
  * @param numbers the number of each partition in the whole topic, where it is known
+ * @param offersAtomicLists whether the server stores a list atomically in several partitions
  */
 public record TopicRoute(
         List<Partition> readable,
@@ -27,7 +29,8 @@ public record TopicRoute(
         Map<String, HostPort> brokers,
         String cluster,
         boolean assumed,
-        Map<Partition, Integer> numbers) {
+        Map<Partition, Integer> numbers,
+        boolean offersAtomicLists) {
 
     private static final int READABLE = 4;
     private static final int WRITABLE = 2;
@@ -37,7 +40,7 @@ public record TopicRoute(
     /** RocketMQ's broker id of a master; replicas are numbered from 1. */
     private static final String MASTER = "0";
 
-    static final TopicRoute NONE = new TopicRoute(List.of(), List.of(), Map.of(), "", false, Map.of());
+    static final TopicRoute NONE = new TopicRoute(List.of(), List.of(), Map.of(), "", false, Map.of(), false);
 
     static TopicRoute read(String topic, JsonObject body) {
         Map<String, HostPort> masters = masters(body);
@@ -65,7 +68,13 @@ public record TopicRoute(
                 .findFirst()
                 .orElse("");
         return new TopicRoute(
-                List.copyOf(readable), List.copyOf(writable), masters, cluster, false, Map.copyOf(numbers));
+                List.copyOf(readable),
+                List.copyOf(writable),
+                masters,
+                cluster,
+                false,
+                Map.copyOf(numbers),
+                body.text(SendRequest.ATOMIC_LISTS, "").equals("true"));
     }
 
     /**
@@ -89,7 +98,7 @@ public record TopicRoute(
         Map<Partition, Integer> expected = new HashMap<>();
         numbers.forEach(
                 (partition, number) -> expected.put(new Partition(topic, partition.broker(), partition.id()), number));
-        return new TopicRoute(List.of(), partitions, brokers, cluster, true, Map.copyOf(expected));
+        return new TopicRoute(List.of(), partitions, brokers, cluster, true, Map.copyOf(expected), offersAtomicLists);
     }
 
     private static Map<String, HostPort> masters(JsonObject body) {

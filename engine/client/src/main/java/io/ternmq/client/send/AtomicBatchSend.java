@@ -1,11 +1,13 @@
 package io.ternmq.client.send;
 
 import io.ternmq.OutcomeUnknownException;
+import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
 import io.ternmq.client.wire.Request;
 import io.ternmq.client.wire.RequestWriter;
 import io.ternmq.client.wire.ServerConnection;
+import io.ternmq.engine.ListTooLargeException;
 import io.ternmq.protocol.remoting.BadFieldException;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -78,9 +80,13 @@ final class AtomicBatchSend extends Request {
 
     @Override
     protected List<?> alsoOrderedAfter() {
+        return spansPartitions() ? partitions() : List.of();
+    }
+
+    List<Partition> partitions() {
         return spansPartitions()
                 ? messages.stream().map(WireMessage::partition).distinct().toList()
-                : List.of();
+                : List.of(first.partition());
     }
 
     private boolean spansPartitions() {
@@ -114,6 +120,9 @@ final class AtomicBatchSend extends Request {
             } catch (BadFieldException unreadable) {
                 fail(new OutcomeUnknownException("cannot " + description() + ": malformed response", unreadable));
             }
+        } else if (response.code() == ResponseCode.MESSAGE_ILLEGAL
+                && ListTooLargeException.isMeantBy(String.valueOf(response.remark()))) {
+            fail(new ListTooLargeException("cannot " + description() + ": " + response.remark()));
         } else {
             fail(PendingSend.toException(description(), response, context, first));
         }

@@ -74,11 +74,16 @@ final class SendAccumulator {
 
     /** Submits a send that has a request of its own. Later messages of the partition cannot overtake it. */
     void submitAlone(ServerConnection connection, Partition partition, Request request) {
+        submitAlone(connection, List.of(partition), request);
+    }
+
+    /** Like {@link #submitAlone(ServerConnection, Partition, Request)}, for a request with several partitions. */
+    void submitAlone(ServerConnection connection, List<Partition> partitions, Request request) {
         connection.submit(request);
         // Submit first, then remove the open batch. In the reverse order, another thread could open a new batch ahead
         // of this request, and later messages in that batch would overtake the request.
         synchronized (this) {
-            open.remove(partition);
+            partitions.forEach(open::remove);
         }
     }
 

@@ -8,6 +8,7 @@ import io.ternmq.client.message.Bodies;
 import io.ternmq.client.message.PropertiesText;
 import io.ternmq.client.wire.Request;
 import io.ternmq.client.wire.ServerConnection;
+import io.ternmq.engine.ListTooLargeException;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.RawSendResult;
 import io.ternmq.engine.SendListener;
@@ -33,6 +34,9 @@ public final class SendClient {
 
     /** How long a broker that has rejected a batch for several partitions gets no other. It may be upgraded. */
     private static final long UNSUPPORTED_MS = 60_000;
+
+    /** The most messages that a server accepts in one request. */
+    private static final int ACROSS_COUNT_MAX = 30_000;
 
     private final Map<String, Long> splitsUntilMs = new ConcurrentHashMap<>();
     private final SendContext context;
@@ -133,7 +137,9 @@ public final class SendClient {
     public CompletableFuture<Optional<List<SendReceipt>>> sendAcross(
             List<Partition> partitions, List<OutgoingMessage> messages) {
         String broker = partitions.get(0).broker();
-        if (clock.time() < splitsUntilMs.getOrDefault(broker, Long.MIN_VALUE)) {
+        if (messages.size() > ACROSS_COUNT_MAX
+                || !context.routes().offersAtomicLists(partitions.get(0).topic())
+                || clock.time() < splitsUntilMs.getOrDefault(broker, Long.MIN_VALUE)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return sendBatch(partitions::get, messages).thenApply(receipts -> {
@@ -157,10 +163,13 @@ public final class SendClient {
             AtomicBatchSend batch = new AtomicBatchSend(
                     accumulator.requests(), connection, drafts, messages.get(0).original() != null);
             if (batch.bytes() > MessageRecordLayout.BODY_BYTES_MAX) {
-                throw new InvalidRequestException("batch: " + batch.bytes() + " bytes (expected: at most "
+                throw new ListTooLargeException("batch: " + batch.bytes() + " bytes (expected: at most "
                         + MessageRecordLayout.BODY_BYTES_MAX + ")");
             }
-            submitAlone(connection, partition, batch, batch.result());
+            topicCreationGate.submit(
+                    partition.topic(),
+                    () -> accumulator.submitAlone(connection, batch.partitions(), batch),
+                    batch.result());
             return batch.result();
         } catch (TernMQException rejected) {
             return CompletableFuture.failedFuture(rejected);

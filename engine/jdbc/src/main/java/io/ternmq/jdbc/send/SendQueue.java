@@ -1,9 +1,9 @@
 package io.ternmq.jdbc.send;
 
 import io.ternmq.BusyException;
-import io.ternmq.InvalidRequestException;
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.TernMQException;
+import io.ternmq.engine.ListTooLargeException;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.Session;
@@ -62,7 +62,7 @@ final class SendQueue<T> {
             encodedBytes += each.encodedBytesMax();
         }
         if (bytes > SEND_BYTES_MAX) {
-            throw new InvalidRequestException(
+            throw new ListTooLargeException(
                     "messages: " + bytes + " bytes in one send (expected: at most " + SEND_BYTES_MAX + ")");
         }
         dialect.checkSize(messages);

@@ -2,7 +2,7 @@ package io.ternmq.jdbc.sql;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ternmq.InvalidRequestException;
+import io.ternmq.engine.ListTooLargeException;
 import java.util.List;
 
 /**
@@ -40,7 +40,7 @@ final class PacketLimit {
             bytes += MESSAGE_BYTES + escapedLength(each.props().getBytes(UTF_8)) + escapedLength(each.body());
         }
         if (bytes > limit) {
-            throw new InvalidRequestException((messages.size() == 1 ? "message: " : "messages: ") + bytes
+            throw new ListTooLargeException((messages.size() == 1 ? "message: " : "messages: ") + bytes
                     + " bytes when encoded for the database (expected: at most " + limit + ", its max_allowed_packet)");
         }
     }

@@ -2,6 +2,7 @@ package io.ternmq.runtime.send;
 
 import io.ternmq.Partition;
 import io.ternmq.engine.SendListener;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
@@ -15,6 +16,11 @@ public interface Dispatch<T> {
      * @param routeSize see {@link io.ternmq.engine.OutgoingMessage#routeSize}; an operation may ignore it
      */
     void to(Partition partition, int routeSize, SendListener<T> listener);
+
+    /** Like {@link #to}, for an operation that needs the partitions among which the choice was made. */
+    default void among(List<Partition> partitions, Partition partition, int routeSize, SendListener<T> listener) {
+        to(partition, routeSize, listener);
+    }
 
     /** @param operation takes the partition and the route size */
     static <T> Dispatch<T> of(BiFunction<Partition, Integer, CompletableFuture<T>> operation) {

@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,39 +28,69 @@ final class KeySequence implements SendGate.PendingRetry {
         }
     }
 
-    /** A send's place in the sequence. */
-    static final class Place {
-
-        private final SendAttempts<?> send;
+    /** A send's place in the sequence. Its fields are guarded by the sequence. */
+    static final class Place implements Turn {
         private final KeySequence sequence;
+        private SendAttempts<?> send;
+
+        /** Set if the send has places in other sequences too. */
+        private @Nullable ListTurn list;
 
         /** Whether a later message may be stored, so that storing this one now would reorder them. */
         private boolean isOvertaken;
 
-        private Place(SendAttempts<?> send, KeySequence sequence) {
+        private Place(SendAttempts<?> send, @Nullable ListTurn list, KeySequence sequence) {
             this.send = send;
+            this.list = list;
             this.sequence = sequence;
         }
 
-        void retryAfter(Duration backOff) {
-            sequence.onFailed(backOff, false);
+        @Override
+        public void retryAfter(Duration backOff) {
+            sequence.onFailed(this, backOff, false);
         }
 
-        /** Like {@link #retryAfter}, for a send that was rejected because the topic's partition count has changed. */
-        void redirectAfter(Duration backOff) {
-            sequence.onFailed(backOff, true);
+        @Override
+        public void redirectAfter(Duration backOff) {
+            sequence.onFailed(this, backOff, true);
         }
 
-        /**
-         * Returns the partitions to choose among. The sends in flight share them, because a send with a newer route
-         * would overtake an earlier one that is rejected for its route.
-         */
-        List<Partition> route(List<Partition> writable) {
+        @Override
+        public List<Partition> route(List<Partition> writable) {
             return sequence.route(writable);
         }
 
-        void leave(boolean mayBeStored) {
+        @Override
+        public void leave(boolean mayBeStored) {
             sequence.onFinished(this, mayBeStored);
+        }
+
+        boolean isOvertaken() {
+            synchronized (sequence) {
+                return isOvertaken;
+            }
+        }
+
+        /** Passes a list's place on to the send of one of its parts. */
+        void passTo(SendAttempts<?> part) {
+            synchronized (sequence) {
+                send = part;
+                list = null;
+            }
+        }
+
+        /** Lets the sends behind a list follow, unless the list has failed since and waits again. */
+        void onDispatched(ListTurn turn, int round) {
+            synchronized (sequence) {
+                if (sequence.granted == this && turn.round() == round) {
+                    sequence.granted = null;
+                }
+            }
+            sequence.proceed();
+        }
+
+        void proceed() {
+            sequence.proceed();
         }
     }
 
@@ -71,6 +102,9 @@ final class KeySequence implements SendGate.PendingRetry {
 
     private final Deque<Place> held = new ArrayDeque<>(0);
     private int inFlightCount;
+
+    /** The place of a list that still waits in other sequences. It counts as in flight. */
+    private @Nullable Place granted;
 
     /** Set from a failure until its retry. */
     private @Nullable Duration backOff;
@@ -95,28 +129,49 @@ final class KeySequence implements SendGate.PendingRetry {
     /**
      * Starts a send, or holds it back.
      *
-     * @return false if this sequence has ended, so that the send needs a new one
+     * @return null if this sequence has ended, so that the send needs a new one
      * @throws io.ternmq.BusyException if too many sends are held back
      */
-    boolean add(SendAttempts<?> send) {
-        Place place = new Place(send, this);
+    @Nullable
+    Place add(SendAttempts<?> send) {
+        Place place;
         synchronized (this) {
             if (isRetired) {
-                return false;
+                return null;
             }
-            if (backOff != null || isResending || isProbing) {
+            place = pipeline(send, null);
+            if (place == null) {
                 gate.requireRoomToHold();
-                gate.countHeld(1);
-                send.placeAt(place);
-                held.add(place);
-                return true;
+                Place waiting = Objects.requireNonNull(hold(send, null));
+                send.takeTurn(waiting);
+                return waiting;
             }
-            send.placeAt(place);
-            sent.add(place);
-            inFlightCount++;
+            send.takeTurn(place);
         }
         send.enter();
-        return true;
+        return place;
+    }
+
+    /** Adds a send that the caller starts at once. Returns null if the sequence has ended, or holds sends back. */
+    synchronized @Nullable Place pipeline(SendAttempts<?> send, @Nullable ListTurn list) {
+        if (isRetired || backOff != null || isResending || isProbing || granted != null || !held.isEmpty()) {
+            return null;
+        }
+        var place = new Place(send, list, this);
+        sent.add(place);
+        inFlightCount++;
+        return place;
+    }
+
+    /** Adds a send that waits for its turn. Returns null if the sequence has ended. */
+    synchronized @Nullable Place hold(SendAttempts<?> send, @Nullable ListTurn list) {
+        if (isRetired) {
+            return null;
+        }
+        var place = new Place(send, list, this);
+        gate.countHeld(1);
+        held.add(place);
+        return place;
     }
 
     /** Called for a send with the same key that does not wait for its turn. */
@@ -132,8 +187,18 @@ final class KeySequence implements SendGate.PendingRetry {
         return route;
     }
 
-    private void onFailed(Duration delay, boolean isRedirect) {
+    private void onFailed(Place failed, Duration delay, boolean isRedirect) {
         synchronized (this) {
+            Place waiting = granted;
+            if (waiting == failed) {
+                granted = null;
+            } else if (waiting != null && waiting.list != null && waiting.list.revoke()) {
+                granted = null;
+                sent.removeLastOccurrence(waiting);
+                held.addFirst(waiting);
+                gate.countHeld(1);
+                inFlightCount--;
+            }
             needsProbe |= isRedirect || isProbing;
             inFlightCount--;
             backOff = backOff == null ? delay : backOff;
@@ -144,6 +209,7 @@ final class KeySequence implements SendGate.PendingRetry {
     private void onFinished(Place finished, boolean mayBeStored) {
         synchronized (this) {
             inFlightCount--;
+            granted = granted == finished ? null : granted;
             if (isProbing) { // the held sends follow; after a probe that gave up, the first of them is the next probe
                 isProbing = false;
                 needsProbe = !mayBeStored;
@@ -164,18 +230,25 @@ final class KeySequence implements SendGate.PendingRetry {
     private void proceed() {
         Duration delay;
         synchronized (this) {
-            if (inFlightCount > 0 || isRetryScheduled || isResending) {
+            if (isRetired || isRetryScheduled || isResending) {
                 return;
             }
             delay = backOff;
-            if (delay == null) {
+            if (delay == null && !held.isEmpty() && mayRelease()) {
+                isResending = true;
+            } else if (inFlightCount > 0) {
+                return;
+            } else if (delay == null) {
                 isRetired = true;
                 gate.remove(key, this);
                 return;
+            } else {
+                isRetryScheduled = true;
             }
-            isRetryScheduled = true;
         }
-        if (delay.isZero()) {
+        if (delay == null) {
+            gate.engine().callbacks().execute(this::release);
+        } else if (delay.isZero()) {
             retry();
         } else if (!gate.scheduleRetry(this, delay)) {
             fail(new UnavailableException("the send cannot be retried: the queue is closed, or too many sends wait"));
@@ -205,26 +278,37 @@ final class KeySequence implements SendGate.PendingRetry {
             needsProbe = false;
             route = null;
         }
-        for (Place place = next(); place != null; place = next()) {
-            place.send.resume(isOvertaken(place));
+        release();
+    }
+
+    private void release() {
+        for (Runnable step = next(); step != null; step = next()) {
+            step.run();
         }
         proceed();
     }
 
-    private synchronized boolean isOvertaken(Place place) {
-        return place.isOvertaken;
+    private boolean mayRelease() {
+        return backOff == null && granted == null && !(isProbing && inFlightCount > 0);
     }
 
-    private synchronized @Nullable Place next() {
-        Place place = backOff == null && !(isProbing && inFlightCount > 0) ? held.poll() : null;
+    /** Returns what sends the next held send; null if none may go now. */
+    private synchronized @Nullable Runnable next() {
+        Place place = mayRelease() ? held.poll() : null;
         if (place == null) {
             isResending = false;
-        } else {
-            gate.countHeld(-1);
-            sent.add(place);
-            inFlightCount++;
+            return null;
         }
-        return place;
+        gate.countHeld(-1);
+        sent.add(place);
+        inFlightCount++;
+        ListTurn list = place.list;
+        if (list == null) {
+            SendAttempts<?> send = place.send;
+            return () -> send.resume(place.isOvertaken());
+        }
+        granted = place;
+        return list.grant() ? list::dispatch : () -> {};
     }
 
     @Override
@@ -236,6 +320,12 @@ final class KeySequence implements SendGate.PendingRetry {
             isRetired = true;
             gate.remove(key, this);
         }
-        all.forEach(place -> place.send.fail(cause));
+        for (Place place : all) {
+            if (place.list == null) {
+                place.send.fail(cause);
+            } else {
+                place.list.fail(place, cause);
+            }
+        }
     }
 }

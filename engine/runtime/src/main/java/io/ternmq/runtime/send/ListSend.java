@@ -20,6 +20,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,15 +57,34 @@ final class ListSend implements SendGate.PendingRoute {
 
     CompletableFuture<List<SendReceipt>> start() {
         var result = new CompletableFuture<List<SendReceipt>>();
-        var unused = Futures.of(() -> startParts(ListPart.split(messages, plan.selector()), null))
-                .whenComplete((stored, failure) -> {
-                    if (failure == null) {
-                        result.complete(List.of(receipts));
-                    } else {
-                        result.completeExceptionally(Awaiting.cause(failure));
-                    }
-                });
+        var unused = Futures.of(this::startWholeOrParts).whenComplete((stored, failure) -> {
+            if (failure == null) {
+                result.complete(stored);
+            } else {
+                result.completeExceptionally(Awaiting.cause(failure));
+            }
+        });
         return result;
+    }
+
+    private CompletableFuture<List<SendReceipt>> startWholeOrParts() {
+        List<ListPart> parts = ListPart.split(messages, plan.selector());
+        if (parts.size() > 1) {
+            var atomic = new AtomicListSend(gate, plan, messages, parts);
+            if (!atomic.spansBrokers()) {
+                return atomic.start((places, writable) -> continueParts(parts, places, writable));
+            }
+        }
+        return startParts(parts, null).thenApply(stored -> List.of(receipts));
+    }
+
+    private CompletableFuture<List<SendReceipt>> continueParts(
+            List<ListPart> parts, List<KeySequence.Place> places, List<Partition> writable) {
+        List<CompletableFuture<Boolean>> results = IntStream.range(0, parts.size())
+                .mapToObj(i -> attempts(parts.get(i)).continueAsPart(ready, places.get(i)))
+                .toList();
+        tryWith(CompletableFuture.completedFuture(writable));
+        return Outcomes.ofParts(results.stream()).thenApply(stored -> List.of(receipts));
     }
 
     /** Like {@link SendAttempts#startAndWait}. */

@@ -1,5 +1,6 @@
 package io.ternmq.runtime.send;
 
+import io.ternmq.BusyException;
 import io.ternmq.Message;
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.Partition;
@@ -57,7 +58,7 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
     private @Nullable OutcomeUnknownException unknown;
 
     /** Set for an asynchronous send whose order matters. */
-    private KeySequence.@Nullable Place place;
+    private @Nullable Turn turn;
 
     private @Nullable List<SendAttempts<T>> firstAttempts;
     private long attemptNanos;
@@ -102,8 +103,28 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
         return result;
     }
 
-    void placeAt(KeySequence.Place newPlace) {
-        place = newPlace;
+    void takeTurn(Turn newTurn) {
+        turn = newTurn;
+    }
+
+    /** Starts an atomic list, which has one of these messages for each of its keys. */
+    CompletableFuture<T> startAsList(ListTurn list, List<Message> keyed) {
+        turn = list;
+        try {
+            list.start(keyed);
+        } catch (BusyException e) {
+            fail(e);
+        }
+        return result;
+    }
+
+    /** Like {@link #startAsPart}, in the place that the whole list had. */
+    CompletableFuture<T> continueAsPart(List<SendAttempts<T>> ready, KeySequence.Place place) {
+        firstAttempts = ready;
+        turn = place;
+        place.passTo(this);
+        enter();
+        return result;
     }
 
     private boolean hasKey() {
@@ -166,8 +187,8 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
     }
 
     private void leaveSequence(boolean mayBeStored) {
-        if (place != null) {
-            place.leave(mayBeStored);
+        if (turn != null) {
+            turn.leave(mayBeStored);
         }
     }
 
@@ -240,12 +261,12 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
 
     private void sendToOneOf(List<Partition> writable) {
         try {
-            List<Partition> partitions = place == null || !hasKey() ? writable : place.route(writable);
+            List<Partition> partitions = turn == null || !hasKey() ? writable : turn.route(writable);
             Partition partition = selected(partitions);
             chosen = partition;
             attempt++;
             attemptNanos = plan.observesAttempts() ? engine.nanoTime() : 0;
-            dispatch.to(partition, plan.selector().isBound(message) ? partitions.size() : 0, this);
+            dispatch.among(partitions, partition, plan.selector().isBound(message) ? partitions.size() : 0, this);
         } catch (RuntimeException | Error e) { // a selector that throws must not block the sends queued behind this one
             onComplete(null, e);
         }
@@ -326,8 +347,8 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
         }
         if (isRetriable(cause) && hasAttemptsLeft() && !wouldTimeOut(backOff)) {
             exclude(partition);
-            if (place != null) {
-                place.retryAfter(backOff);
+            if (turn != null) {
+                turn.retryAfter(backOff);
                 return;
             }
             if (sendGate.scheduleRetry(this, backOff)) {
@@ -348,8 +369,8 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
         if (wouldTimeOut(backOff)) {
             leaveSequence(mayBeStored());
             giveUp(cause);
-        } else if (place != null) {
-            place.redirectAfter(backOff);
+        } else if (turn != null) {
+            turn.redirectAfter(backOff);
         } else if (backOff.isZero()) {
             retry();
         } else if (!sendGate.scheduleRetry(this, backOff)) {

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,7 @@ public final class SendGate {
     private volatile boolean isEmpty = true;
     private final Set<PendingRetry> pendingRetries = ConcurrentHashMap.newKeySet();
     private final Map<KeySequence.Key, KeySequence> sequences = new ConcurrentHashMap<>();
+    private final Object listOrder = new Object();
     private final AtomicInteger heldCount = new AtomicInteger();
     private final LongAdder started = new LongAdder();
     private final LongAdder ended = new LongAdder();
@@ -109,13 +111,25 @@ public final class SendGate {
 
     /** Starts a send once the earlier sends with its key allow it. */
     void startInOrder(Message message, SendAttempts<?> send) {
-        KeySequence.Key key = KeySequence.Key.of(message);
-        boolean isAdded = false;
-        while (!isAdded) {
-            isAdded = sequences
-                    .computeIfAbsent(key, same -> new KeySequence(this, same))
-                    .add(send);
+        KeySequence.Place unused = withSequence(message, sequence -> sequence.add(send));
+    }
+
+    KeySequence sequence(Message message) {
+        return sequences.computeIfAbsent(KeySequence.Key.of(message), key -> new KeySequence(this, key));
+    }
+
+    /** @param adding returns null for a sequence that has just ended */
+    KeySequence.Place withSequence(Message message, Function<KeySequence, KeySequence.@Nullable Place> adding) {
+        KeySequence.Place place = null;
+        while (place == null) {
+            place = adding.apply(sequence(message));
         }
+        return place;
+    }
+
+    /** Returns the lock under which a list takes its places. */
+    Object listOrder() {
+        return listOrder;
     }
 
     /** Ends the retries of earlier sends with the message's key, because this one does not wait for them. */

@@ -43,15 +43,16 @@ public final class TopicRequests {
                         request.getInt("writeQueueNums"),
                         request.getInt("perm"),
                         request.getBoolean("order", false),
-                        AttributeChanges.parse(request.get("attributes")))));
+                        AttributeChanges.parse(request.get("attributes")))),
+                request.getBoolean("keepPerm", false));
     }
 
     public void putAll(Exchange exchange, RemotingFrame request) {
-        put(exchange, TopicJson.parseList(request.body()));
+        put(exchange, TopicJson.parseList(request.body()), false);
     }
 
     /** Applies the settings of each topic in order. The first rejection becomes the response. */
-    private void put(Exchange exchange, List<TopicAdmin.Settings> rows) {
+    private void put(Exchange exchange, List<TopicAdmin.Settings> rows, boolean keepsPermission) {
         admin.updateServer(
                 exchange,
                 server -> rows.forEach(row -> {
@@ -65,7 +66,7 @@ public final class TopicRequests {
                                     row.name(),
                                     row.readQueues(),
                                     row.writeQueues(),
-                                    row.permission(),
+                                    keepsPermission && existing != null ? existing.permission() : row.permission(),
                                     row.ordered(),
                                     attributes));
                 }));

@@ -6,6 +6,7 @@ import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.partition.PartitionNumbers;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.protocol.remoting.SendRequest;
 import io.ternmq.remoting.body.JsonBody;
 import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.connection.Exchange;
@@ -90,7 +91,8 @@ public final class RouteRequests {
             exchange.respond(ResponseCode.TOPIC_NOT_EXIST, "no route for the topic '" + topic + "'");
             return;
         }
-        exchange.succeed(JsonObjectBody.of("brokerDatas", brokers)
+        exchange.succeed(JsonObjectBody.of(SendRequest.ATOMIC_LISTS, isRocketMq ? null : true)
+                .with("brokerDatas", brokers)
                 .with("filterServerTable", Map.of())
                 .with("orderTopicConf", isMerged ? null : routes.partitionOrder(topic))
                 .with("queueDatas", allQueues));
