@@ -308,6 +308,15 @@ class ArchitectureTest {
                     access -> access.getTargetOwner().isEquivalentTo(FeatureLevel.class)
                             && !Set.of("OLDEST", "NEWEST").contains(access.getName())));
 
+    /** Above the engines a message has the same fields, whichever of them has stored it. */
+    @ArchTest
+    static final ArchRule onlyEnginesKnowTheOriginOfAMessage = noClasses()
+            .that()
+            .resideOutsideOfPackages(
+                    "io.ternmq.engine", "io.ternmq.client..", "io.ternmq.jdbc..", "io.ternmq.embedded..")
+            .should()
+            .callMethod("io.ternmq.engine.StoredMessage", "origin");
+
     @ArchTest
     static final ArchRule onlyTheClusterKnowsRatis = noClasses()
             .that()

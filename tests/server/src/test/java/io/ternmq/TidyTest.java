@@ -21,6 +21,10 @@ class TidyTest {
     private static final Pattern LATER = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X:)");
     private static final Pattern SLEEP = Pattern.compile("\\bThread\\.sle" + "ep\\(");
     private static final Pattern DISABLED = Pattern.compile("@Dis" + "abled\\b");
+    private static final Pattern ENCODED_FIELD = Pattern.compile(
+            "__TERN_|PropertyNames\\.(BINARY_KEY|BINARY_HEADERS|NULL_BODY|EMPTY_BODY|ORDERED_BY_KEY|\\*)");
+    private static final Pattern CODEC =
+            Pattern.compile("/io/ternmq/(protocol/(message|batch)/|engine/BinaryProperties)");
     private static final Pattern PUBLIC_TYPE = Pattern.compile(
             "^public (?:(?:static|final|abstract|sealed|non-sealed) )*(?:class|record|interface|@interface|enum) ",
             Pattern.MULTILINE);
@@ -66,6 +70,16 @@ class TidyTest {
         assertThat(sources(TidyTest::isTest)
                         .filter(file -> SLEEP.matcher(text(file)).find()
                                 || DISABLED.matcher(text(file)).find()))
+                .isEmpty();
+    }
+
+    /** The compiler inlines these constants, so only the sources show their users. */
+    @Test
+    void onlyCodecsNameThePropertiesThatHoldBinaryFields() {
+        assertThat(sources(TidyTest::isMain)
+                        .filter(file -> !CODEC.matcher(file.toUri().getPath()).find())
+                        .filter(file -> ENCODED_FIELD.matcher(text(file)).find()))
+                .as("files that should use BinaryFields instead")
                 .isEmpty();
     }
 

@@ -8,7 +8,6 @@ import io.ternmq.cli.terminal.Fields;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.engine.BinaryProperties;
 import io.ternmq.protocol.message.BinaryFields;
-import io.ternmq.protocol.message.PropertyNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Formats messages for output, as text or JSON. */
 public final class MessageFormat {
@@ -44,8 +42,7 @@ public final class MessageFormat {
         fields.put("reconsumeTimes", message.attempts());
         fields.put("partition", NumberedPartition.numberOf(message));
         fields.put("properties", message.properties());
-        if (Stream.of(PropertyNames.BINARY_KEY, PropertyNames.BINARY_HEADERS, PropertyNames.NULL_BODY)
-                .anyMatch(message.properties()::containsKey)) {
+        if (BinaryFields.arePresentIn(message.properties())) {
             fields.put("binary", binary(message));
         }
         putBody(fields, message.body());
@@ -115,7 +112,7 @@ public final class MessageFormat {
         }
         if (!keys(message).isEmpty()) {
             line.append("  keys=").append(field(keys(message)));
-        } else if (message.properties().containsKey(PropertyNames.BINARY_KEY)) {
+        } else if (BinaryFields.storedKey(message.properties()::get) != null) {
             Optional.ofNullable(BinaryFields.of(message.properties()).key())
                     .ifPresent(key -> line.append("  keys=").append(body(key, true)));
         }

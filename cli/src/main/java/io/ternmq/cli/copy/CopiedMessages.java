@@ -35,17 +35,7 @@ final class CopiedMessages {
     }
 
     static StoredMessage inTopic(StoredMessage message, String topic) {
-        return new StoredMessage(
-                new Partition(topic, "", 0),
-                message.offset(),
-                message.id(),
-                message.body(),
-                message.headers(),
-                message.properties(),
-                message.attempt(),
-                message.sentAt(),
-                message.storedAt(),
-                message.origin());
+        return message.shownIn(new Partition(topic, "", 0));
     }
 
     static InvalidRequestException codecMissing(String id, String topic) {

@@ -7,6 +7,7 @@ import io.ternmq.engine.BinaryProperties;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.protocol.message.OrderingKey;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
 import java.time.Instant;
@@ -33,15 +34,15 @@ record MessageContent(
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
     static MessageContent of(StoredMessage stored) {
-        var hidden = stored.origin();
-        Map<String, String> reserved = new TreeMap<>(hidden.reserved());
+
+        Map<String, String> reserved = new TreeMap<>(stored.reserved());
         reserved.entrySet()
                 .removeIf(each -> !ReservedProperties.isContent(each.getKey())
                         || each.getValue().isEmpty());
         Map<String, String> properties = new LinkedHashMap<>(stored.properties());
         properties.values().removeIf(String::isEmpty); // only SQL can write one, and it counts as not set
         properties.remove(CopyMark.PROPERTY);
-        int flag = (int) MessageProperties.number(properties.remove(FLAG_PROPERTY), hidden.flag());
+        int flag = (int) MessageProperties.number(properties.remove(FLAG_PROPERTY), stored.flag());
         return new MessageContent(
                 stored.id(), stored.body(), stored.sentAt().toEpochMilli(), flag, reserved, properties);
     }
@@ -121,7 +122,7 @@ record MessageContent(
         for (Map<String, String> map : List.of(reserved, ordered)) {
             for (Map.Entry<String, String> property : map.entrySet()) {
                 // A listed delayed message lacks this one, and must still be recognized after its delivery.
-                if (!property.getKey().equals(PropertyNames.ORDERED_BY_KEY)) {
+                if (!OrderingKey.isMarker(property.getKey())) {
                     hash = mix(mix(hash, property.getKey()), property.getValue());
                 }
             }

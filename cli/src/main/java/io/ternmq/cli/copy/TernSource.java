@@ -127,8 +127,8 @@ final class TernSource implements CopySource {
      */
     @Override
     public boolean isPacked(Partition partition, StoredMessage message) {
-        if (message.origin() instanceof Origin origin) {
-            return origin.isPacked();
+        if (Origin.find(message).isPresent()) {
+            return message.isPacked();
         }
         byte[] body = message.body();
         if (endpoint.isDatabase()

@@ -8,7 +8,6 @@ import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.StoredMessage;
-import io.ternmq.jdbc.message.RowOrigin;
 import io.ternmq.protocol.message.PropertyNames;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -216,8 +215,8 @@ final class TopicCopy {
     }
 
     private boolean isRetry(Partition source, StoredMessage message) {
-        String group = message.origin() instanceof RowOrigin row && !GroupTopics.contains(topic)
-                ? row.all().get(PropertyNames.RETRY_GROUP)
+        String group = sides.from().isDatabase() && !GroupTopics.contains(topic)
+                ? message.reserved().get(PropertyNames.RETRY_GROUP)
                 : null;
         if (group != null) {
             retries.put(new WaitingCopies.Place(source, message.offset()), group);

@@ -12,6 +12,7 @@ import io.ternmq.client.lease.RetryDelayLevels;
 import io.ternmq.engine.BinaryProperties;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.RawSendResult;
+import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.runtime.message.Awaiting;
@@ -89,7 +90,7 @@ final class ApiSender implements PipelinedSender.Transport {
 
     private static boolean isRouting(String name, String value) {
         return name.equals(PropertyNames.SHARDING_KEY)
-                || name.equals(PropertyNames.BINARY_KEY)
+                || BinaryFields.isKeyProperty(name)
                 || (name.equals(PropertyNames.KEYS)
                         && MessageKeys.split(value).stream().allMatch(MessageKeys::isValid));
     }

@@ -45,7 +45,7 @@ final class ReceivedViews {
     /** A retried message shows its original topic, and a dead letter the dead-letter topic. */
     static MessageView view(StoredMessage message, ToIntFunction<Partition> numbers) {
         Partition partition = message.partition();
-        Origin origin = message.origin() instanceof Origin ofServer ? ofServer : null;
+        Origin origin = Origin.find(message).orElse(null);
         Map<String, String> properties = new LinkedHashMap<>(message.properties());
         message.reserved().forEach((name, value) -> {
             if (origin != null || ReservedProperties.isContent(name)) {

@@ -12,6 +12,14 @@ public interface StoredFields {
     /** Returns RocketMQ's application-defined flag. */
     int flag();
 
+    /** Returns whether the body is known to be still compressed, because it is corrupt or its codec is missing. */
+    boolean isPacked();
+
     /** The fields of a message whose origin needs nothing else. */
-    record Plain(Map<String, String> reserved, int flag) implements StoredFields {}
+    record Plain(Map<String, String> reserved, int flag) implements StoredFields {
+        @Override
+        public boolean isPacked() {
+            return false;
+        }
+    }
 }

@@ -222,6 +222,17 @@ public final class StoredMessage {
         return BinaryProperties.isBodyNull(body, reserved());
     }
 
+    /** Returns RocketMQ's application-defined flag. */
+    public int flag() {
+        return origin().flag();
+    }
+
+    /** See {@link StoredFields#isPacked}. */
+    public boolean isPacked() {
+        return origin().isPacked();
+    }
+
+    /** Returns what the engine needs to reply to the message or to send it back. Only that engine may call it. */
     public StoredFields origin() {
         return details().origin();
     }

@@ -152,7 +152,14 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
             Map<String, String> added = new HashMap<>();
             added.put(PropertyNames.REDRIVEN_FROM, new OffsetMessageId(record.storeHost(), record.position()).encode());
             if (resend.isRetry()) {
-                added.put(PropertyNames.RETRY_TOPIC, topic);
+                // The retry must name the topic that the group consumes.
+                String source = ResentProperties.deadLetterSource(record::property);
+                added.put(PropertyNames.RETRY_TOPIC, source == null ? topic : source);
+                if (source != null) {
+                    added.put(PropertyNames.DEAD_LETTER_ORIGIN_TOPIC, topic);
+                    putIfAbsent(
+                            TopicTemplate.deadLetterTopic(Names.groupOf(source))); // a purge has deleted it, perhaps
+                }
                 added.put(
                         PropertyNames.ORIGIN_MESSAGE_ID,
                         Objects.requireNonNullElse(record.property(PropertyNames.ORIGIN_MESSAGE_ID), ""));
@@ -169,7 +176,10 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
 
     /** Returns the group's retry topic, which every kind of consumer reads, and creates it if it is missing. */
     private String retryTopic(String group) {
-        TopicConfig config = TopicTemplate.retryTopic(shard.group(group));
+        return putIfAbsent(TopicTemplate.retryTopic(shard.group(group)));
+    }
+
+    private String putIfAbsent(TopicConfig config) {
         if (shard.catalog().topic(config.name()) == null) {
             Topic unused = shard.execute(outcome -> StateCommands.putTopicIfAbsent(config, outcome));
         }

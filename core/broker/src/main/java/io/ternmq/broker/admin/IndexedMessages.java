@@ -5,10 +5,10 @@ import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.common.PageSize;
 import io.ternmq.admin.common.SearchRules;
+import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
-import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.Topic;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -82,7 +82,7 @@ final class IndexedMessages implements SearchRules.Storage<MessageView> {
                 (buffer, index, length, offset) -> {
                     MessageView message = MessageViews.of(record.wrap(buffer, index, length), bodyBytesMax, shard);
                     if (!criterion.matches(
-                            message.id(), message.key(), message.properties().get(PropertyNames.BINARY_KEY))) {
+                            message.id(), message.key(), BinaryFields.storedKey(message.properties()::get))) {
                         return true;
                     }
                     found.add(message);

@@ -6,6 +6,7 @@ import io.ternmq.admin.MessageView;
 import io.ternmq.protocol.filter.BadFilterException;
 import io.ternmq.protocol.filter.RecordMatcher;
 import io.ternmq.protocol.filter.SqlFilter;
+import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.BodyDecompression;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
@@ -97,7 +98,7 @@ public final class MessageViews {
 
     private static boolean hasKey(MessageRecord record, String key) {
         return MessageKeys.split(record.property(PropertyNames.KEYS)).contains(key)
-                || key.equals(record.property(PropertyNames.BINARY_KEY));
+                || key.equals(BinaryFields.storedKey(record::property));
     }
 
     private static boolean matches(RecordMatcher matcher, MessageRecord record) {

@@ -148,7 +148,7 @@ final class SentProperties {
             tagHash = TagHash.of(buffer, scanner.valueIndex(), scanner.valueLength());
         } else if (scanner.nameIs(PropertyNames.KEYS)) {
             keyed |= keys.addKeys(buffer, scanner.valueIndex(), scanner.valueLength());
-        } else if (scanner.nameIs(PropertyNames.BINARY_KEY)) {
+        } else if (scanner.isBinaryKey()) {
             keyed |= scanner.valueLength() > 0;
             keys.addKey(buffer, scanner.valueIndex(), scanner.valueLength());
         } else if (scanner.nameIs(PropertyNames.DELAY_LEVEL)) {

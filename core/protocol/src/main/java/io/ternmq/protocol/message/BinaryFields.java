@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
@@ -44,6 +45,9 @@ public record BinaryFields(byte @Nullable [] key, boolean isBodyNull, List<Heade
 
     /** Larger headers, such as stack traces, are stored compressed, and are no ordinary properties. */
     private static final int PLAIN_HEADERS_BYTES_MAX = 8 << 10;
+
+    private static final List<String> PROPERTIES =
+            List.of(PropertyNames.BINARY_KEY, PropertyNames.BINARY_HEADERS, PropertyNames.NULL_BODY);
 
     private static final String NULL = "-";
     private static final char BASE64 = 'b';
@@ -118,6 +122,31 @@ public record BinaryFields(byte @Nullable [] key, boolean isBodyNull, List<Heade
                             .ifPresent(value -> all.add(new Header(name, value.getBytes(UTF_8)))));
             return new BinaryFields(plainKey(properties), isBodyNull, all);
         }
+    }
+
+    /** Returns whether a message has a field that its text properties cannot express. */
+    public static boolean arePresentIn(Map<String, String> properties) {
+        return PROPERTIES.stream().anyMatch(properties::containsKey);
+    }
+
+    /** Returns whether a property holds one of these fields. */
+    public static boolean isProperty(String name) {
+        return PROPERTIES.contains(name);
+    }
+
+    /** Returns whether a property holds the key. */
+    public static boolean isKeyProperty(String name) {
+        return name.equals(PropertyNames.BINARY_KEY);
+    }
+
+    /** Returns a key that is not text in its stored form, by which it is hashed and compared; null for any other. */
+    public static @Nullable String storedKey(Function<String, @Nullable String> property) {
+        return property.apply(PropertyNames.BINARY_KEY);
+    }
+
+    /** Returns whether an empty body is a value, and no tombstone, in a compacted topic. */
+    public static boolean isEmptyValue(Function<String, @Nullable String> property) {
+        return property.apply(PropertyNames.EMPTY_BODY) != null;
     }
 
     private static byte @Nullable [] plainKey(Map<String, String> properties) {

@@ -34,4 +34,9 @@ public final class OrderingKey {
             reserved.put(PropertyNames.ORDERED_BY_KEY, "true");
         }
     }
+
+    /** Returns whether a property is the one that {@link #keepIn} adds. */
+    public static boolean isMarker(String property) {
+        return property.equals(PropertyNames.ORDERED_BY_KEY);
+    }
 }

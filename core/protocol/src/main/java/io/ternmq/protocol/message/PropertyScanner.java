@@ -87,4 +87,9 @@ public final class PropertyScanner {
         }
         return i;
     }
+
+    /** Returns whether the current property holds a key that is not text. */
+    public boolean isBinaryKey() {
+        return nameIs(PropertyNames.BINARY_KEY);
+    }
 }

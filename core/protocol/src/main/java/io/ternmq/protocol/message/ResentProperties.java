@@ -1,5 +1,6 @@
 package io.ternmq.protocol.message;
 
+import io.ternmq.protocol.naming.Names;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -64,5 +65,11 @@ public final class ResentProperties {
     public static @Nullable String originTopic(Function<String, @Nullable String> property) {
         String origin = property.apply(PropertyNames.DEAD_LETTER_ORIGIN_TOPIC);
         return origin == null ? property.apply(PropertyNames.RETRY_TOPIC) : origin;
+    }
+
+    /** Returns the dead-letter topic from which a failed message's group has received it; null for any other topic. */
+    public static @Nullable String deadLetterSource(Function<String, @Nullable String> property) {
+        String source = property.apply(PropertyNames.RETRY_TOPIC);
+        return source != null && Names.isDeadLetterTopic(source) ? source : null;
     }
 }

@@ -1,6 +1,7 @@
 package io.ternmq.shard.catalog;
 
 import io.ternmq.admin.MessageKeys;
+import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.partition.PartitionMap;
 import java.util.List;
@@ -33,7 +34,7 @@ public final class Partitioner {
     /** Returns the first key, or else the binary key in its stored form; null if there is neither. */
     public static @Nullable String key(Function<String, @Nullable String> property) {
         String first = firstKey(property.apply(PropertyNames.KEYS));
-        return first != null ? first : property.apply(PropertyNames.BINARY_KEY);
+        return first != null ? first : BinaryFields.storedKey(property);
     }
 
     /** Returns null if there is no key. */

@@ -1,5 +1,6 @@
 package io.ternmq.shard.command;
 
+import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
@@ -21,14 +22,14 @@ public final class CompactionKey {
         if (keys != null && !keys.isBlank()) {
             return keys;
         }
-        String binary = record.property(PropertyNames.BINARY_KEY);
+        String binary = BinaryFields.storedKey(record::property);
         // no property's value contains the separator, so a binary key differs from every text key
         return binary == null || binary.isEmpty() ? null : (char) MessageProperties.ENTRY_SEPARATOR + binary;
     }
 
     /** Returns whether the record deletes its key. */
     public static boolean isTombstone(MessageRecord record) {
-        return record.bodyLength() == 0 && record.property(PropertyNames.EMPTY_BODY) == null;
+        return record.bodyLength() == 0 && !BinaryFields.isEmptyValue(record::property);
     }
 
     /**

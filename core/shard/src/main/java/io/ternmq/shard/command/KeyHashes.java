@@ -77,7 +77,7 @@ public final class KeyHashes {
         begin(topic);
         scanner.wrap(buffer, index, length);
         while (scanner.next()) {
-            if (scanner.nameIs(PropertyNames.UNIQUE_KEY) || scanner.nameIs(PropertyNames.BINARY_KEY)) {
+            if (scanner.nameIs(PropertyNames.UNIQUE_KEY) || scanner.isBinaryKey()) {
                 addKey(buffer, scanner.valueIndex(), scanner.valueLength());
             } else if (scanner.nameIs(PropertyNames.KEYS)) {
                 boolean unused = addKeys(buffer, scanner.valueIndex(), scanner.valueLength());

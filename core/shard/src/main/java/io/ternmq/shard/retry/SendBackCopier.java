@@ -5,6 +5,7 @@ import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.ResentProperties;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -218,7 +219,11 @@ public final class SendBackCopier {
     }
 
     private static void setDeadLetterOrigin(Map<String, String> properties) {
-        copyProperty(properties, PropertyNames.RETRY_TOPIC, PropertyNames.DEAD_LETTER_ORIGIN_TOPIC);
+        // A dead letter that fails in a consumer of its dead-letter topic still comes from its first topic.
+        if (ResentProperties.deadLetterSource(properties::get) == null
+                || !properties.containsKey(PropertyNames.DEAD_LETTER_ORIGIN_TOPIC)) {
+            copyProperty(properties, PropertyNames.RETRY_TOPIC, PropertyNames.DEAD_LETTER_ORIGIN_TOPIC);
+        }
         copyProperty(properties, PropertyNames.ORIGIN_MESSAGE_ID, PropertyNames.DEAD_LETTER_ORIGIN_MESSAGE_ID);
     }
 

@@ -7,6 +7,7 @@ import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.PropertyScanner;
 import java.util.Map;
+import java.util.Optional;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,11 @@ public record Origin(
     /** @param message read by this engine */
     public static Origin of(StoredMessage message) {
         return (Origin) message.origin();
+    }
+
+    /** Returns where a server has stored a message; empty for a message of another engine. */
+    public static Optional<Origin> find(StoredMessage message) {
+        return message.origin() instanceof Origin origin ? Optional.of(origin) : Optional.empty();
     }
 
     /** Returns the id that encodes the log position; empty for a reply. */

@@ -6,6 +6,7 @@ import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.common.SearchRules;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.topic.JdbcTopics;
+import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.PropertyNames;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -108,7 +109,7 @@ record LogSearch(LogRows rows, List<TopicState> topics) implements SearchRules.S
                                         .filter(entry -> criterion.matches(
                                                 entry.row().id(),
                                                 entry.property(PropertyNames.KEYS),
-                                                entry.property(PropertyNames.BINARY_KEY))))
+                                                BinaryFields.storedKey(entry::property))))
                         .sorted(LogEntry.OLDEST_FIRST.reversed())
                         .limit(countMax)
                         .toList();

@@ -17,8 +17,10 @@ import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.SqlTransaction;
 import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.jdbc.topic.JdbcNames;
+import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
+import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.FieldEdits;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ResentProperties;
@@ -39,16 +41,15 @@ final class Resender {
     /** The pseudo group id under which {@code tern_once} records the dead letters that were redriven or retried. */
     static final int RESOLVED_GROUP = 0;
 
-    /** The reserved properties that a sender sets. */
+    /** The reserved properties that a sender sets, beside the binary fields. */
     private static final Set<String> HEADERS = Set.of(
             PropertyNames.KEYS,
-            PropertyNames.BINARY_KEY,
-            PropertyNames.BINARY_HEADERS,
-            PropertyNames.NULL_BODY,
             PropertyNames.TAGS,
             PropertyNames.SHARDING_KEY,
             PropertyNames.LANE,
             PropertyNames.PRIORITY);
+
+    private static final String MARK = "INSERT INTO tern_once (grp, part, pos, since) VALUES (?, ?, ?, $now)";
 
     private static final int REDIRECTS_MAX = 8;
 
@@ -96,19 +97,26 @@ final class Resender {
         properties.put(PropertyNames.REDRIVEN_FROM, dead.offsetId());
         if (resend.isRetry()) {
             properties.put(PropertyNames.RETRY_GROUP, resend.group());
+            String source = ResentProperties.deadLetterSource(dead::property);
+            if (source != null) {
+                properties.put(PropertyNames.RETRY_TOPIC, topic);
+                NewMessage copy =
+                        MessageRows.create(dead.row().id(), dead.row().sentMs(), properties, body(dead, edit));
+                return retryInDeadLetterTopic(dead, resend, source, copy);
+            }
         }
         JdbcTopic target = target(topic);
         int part = target.route(selector, properties).id();
         NewMessage copy = MessageRows.create(dead.row().id(), dead.row().sentMs(), properties, body(dead, edit));
         Dialect dialect = context.parts().dialect();
-        String mark = "INSERT INTO tern_once (grp, part, pos, since) VALUES (?, ?, ?, $now)";
+
         boolean isSent = context.sql().call(connection -> {
             if (resend.isRetry()) {
                 ProcessIds.requireNoPreviousRelease(connection, dialect, "a retry for one group");
             }
             return SqlTransaction.run(connection, open -> {
                 boolean sends = dialect.insertIfAbsent(
-                                open, mark, RESOLVED_GROUP, dead.range().id(), dead.offset())
+                                open, MARK, RESOLVED_GROUP, dead.range().id(), dead.offset())
                         || !resend.skipsMarked();
                 requireStored(open, dead);
                 if (sends) {
@@ -119,6 +127,38 @@ final class Resender {
         });
         context.parts().relay().expect();
         return isSent;
+    }
+
+    /**
+     * Retries a dead letter of a group that consumes another group's dead letters. The copy joins those, as a resolved
+     * one. Its mark needs its offset, so the copy is stored first, and a crash in between leaves both unresolved.
+     */
+    private boolean retryInDeadLetterTopic(
+            LogEntry dead, DeadLetterRules.Resend resend, String source, NewMessage copy) {
+        Dialect dialect = context.parts().dialect();
+        String select = "SELECT pos FROM tern_once WHERE grp = ? AND part = ? AND pos = ?";
+        boolean isMarked = context.sql().call(connection -> {
+            ProcessIds.requireNoPreviousRelease(connection, dialect, "a retry for one group");
+            requireStored(connection, dead);
+            return dialect.number(
+                            connection, select, RESOLVED_GROUP, dead.range().id(), dead.offset())
+                    .isPresent();
+        });
+        if (isMarked && resend.skipsMarked()) {
+            return false;
+        }
+        JdbcPartition part = context.await(context.parts().topics().getOrCreate(source))
+                .parts()
+                .get(0);
+        long offset = context.await(context.parts().appender().append(part.partition(), List.of(copy)))
+                .first();
+        return context.sql()
+                .call(connection -> SqlTransaction.run(connection, open -> {
+                    dialect.insertIfAbsent(open, MARK, RESOLVED_GROUP, part.id(), offset);
+                    dialect.insertIfAbsent(
+                            open, MARK, RESOLVED_GROUP, dead.range().id(), dead.offset());
+                    return true;
+                }));
     }
 
     /** The mark of a dead letter that a failover has lost would resolve the next one at that offset. */
@@ -147,7 +187,10 @@ final class Resender {
 
     private static Map<String, String> properties(LogEntry stored, MessageAdmin.Edit edit) {
         Objects.requireNonNullElse(edit.properties(), Map.<String, String>of()).forEach((name, value) -> {
-            if (!value.isEmpty() && ReservedProperties.contains(name) && !HEADERS.contains(name)) {
+            if (!value.isEmpty()
+                    && ReservedProperties.contains(name)
+                    && !HEADERS.contains(name)
+                    && !BinaryFields.isProperty(name)) {
                 throw AdminException.invalid("property: '" + name + "' (expected: a name that the queue does not use)");
             }
         });

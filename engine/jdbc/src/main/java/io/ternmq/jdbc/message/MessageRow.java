@@ -76,7 +76,7 @@ public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<St
                 attempt + number(all.get(PropertyNames.RECONSUME_TIME)),
                 Instant.ofEpochMilli(sentMs),
                 Instant.ofEpochMilli(storedMs),
-                new RowOrigin(group, part.id(), pos, all));
+                new RowOrigin(group, partition.topic(), part.id(), pos, all));
     }
 
     /** Returns how often the original message was redelivered before this retry or dead-letter copy was stored. */

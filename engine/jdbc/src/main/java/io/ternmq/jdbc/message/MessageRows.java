@@ -9,6 +9,7 @@ import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
+import io.ternmq.protocol.naming.Names;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +77,14 @@ public final class MessageRows {
         Map<String, String> properties = new LinkedHashMap<>(stored.reserved());
         properties.remove(PropertyNames.FAILURE); // the recorded failure belongs to an earlier delivery attempt
         properties.remove(PropertyNames.FAILURE_MS);
+        properties.remove(PropertyNames.RETRY_GROUP); // every consumer of the dead-letter topic must get it
         properties.putIfAbsent(PropertyNames.RETRY_TOPIC, stored.partition().topic());
+        String source = RowOrigin.of(stored).topic();
+        if (Names.isDeadLetterTopic(source)) { // as on a server
+            properties.putIfAbsent(
+                    PropertyNames.DEAD_LETTER_ORIGIN_TOPIC, stored.partition().topic());
+            properties.put(PropertyNames.RETRY_TOPIC, source);
+        }
         properties.putAll(systemProperties);
         // unchecked, because the largest message must have room for its failure
         return row(stored.id(), stored.sentAt().toEpochMilli(), properties, stored.body());

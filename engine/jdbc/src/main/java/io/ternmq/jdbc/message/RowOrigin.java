@@ -9,9 +9,10 @@ import java.util.Map;
  * The source of a delivered message, needed to reply to it or send it back.
  *
  * @param group the id of the receiving group; 0 for a read without a group
+ * @param topic the topic of the row, which may be a retry or dead-letter topic
  * @param all its user and system properties
  */
-public record RowOrigin(int group, int part, long pos, Map<String, String> all) implements StoredFields {
+public record RowOrigin(int group, String topic, int part, long pos, Map<String, String> all) implements StoredFields {
 
     /** @param message read by this engine */
     public static RowOrigin of(StoredMessage message) {
@@ -26,6 +27,11 @@ public record RowOrigin(int group, int part, long pos, Map<String, String> all) 
     @Override
     public int flag() {
         return 0;
+    }
+
+    @Override
+    public boolean isPacked() {
+        return false;
     }
 
     /**

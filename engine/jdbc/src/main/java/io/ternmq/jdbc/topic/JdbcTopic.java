@@ -7,9 +7,11 @@ import io.ternmq.admin.MessageKeys;
 import io.ternmq.jdbc.sql.SentId;
 import io.ternmq.protocol.attribute.Deduplication;
 import io.ternmq.protocol.attribute.Priority;
+import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.PropertyNames;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * An immutable snapshot of a topic's metadata.
@@ -59,7 +61,7 @@ public record JdbcTopic(int id, String name, int writable, List<JdbcPartition> p
         List<String> keys = MessageKeys.split(properties.get(PropertyNames.KEYS));
         return properties.getOrDefault(
                 PropertyNames.SHARDING_KEY,
-                keys.isEmpty() ? properties.getOrDefault(PropertyNames.BINARY_KEY, "") : keys.get(0));
+                keys.isEmpty() ? Objects.requireNonNullElse(BinaryFields.storedKey(properties::get), "") : keys.get(0));
     }
 
     /** Returns whether this is a priority topic, in which each partition holds the messages of one priority. */

@@ -86,12 +86,10 @@ public record BinaryFieldsJson(
 
     /** Returns null if the message has no such parts. */
     static @Nullable BinaryFieldsJson of(Map<String, String> properties) {
-        boolean hasKey = properties.containsKey(PropertyNames.BINARY_KEY);
-        if (!hasKey
-                && !properties.containsKey(PropertyNames.BINARY_HEADERS)
-                && !properties.containsKey(PropertyNames.NULL_BODY)) {
+        if (!BinaryFields.arePresentIn(properties)) {
             return null;
         }
+        boolean hasKey = BinaryFields.storedKey(properties::get) != null;
         BinaryFields fields = BinaryFields.of(properties);
         byte[] key = fields.key();
         return new BinaryFieldsJson(

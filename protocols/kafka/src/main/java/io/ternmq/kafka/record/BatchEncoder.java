@@ -255,8 +255,7 @@ public final class BatchEncoder {
         keySource = key == null ? encodedProperties : key;
         keyIndex = 0;
         keyLength = key == null ? NONE : key.length;
-        isBodyNull = fields.isBodyNull()
-                || (isCompacted && key != null && !properties.containsKey(PropertyNames.EMPTY_BODY));
+        isBodyNull = fields.isBodyNull() || (isCompacted && key != null && !BinaryFields.isEmptyValue(properties::get));
         encodedHeaders = encode(headers);
     }
 

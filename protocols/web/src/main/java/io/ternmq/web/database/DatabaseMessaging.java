@@ -12,7 +12,6 @@ import io.ternmq.engine.StoredMessage;
 import io.ternmq.http.messaging.HttpMessaging;
 import io.ternmq.jdbc.JdbcEngine;
 import io.ternmq.jdbc.consume.DetachedLeases;
-import io.ternmq.jdbc.message.RowOrigin;
 import io.ternmq.jdbc.topic.Group;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.node.Caller;
@@ -173,8 +172,7 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
                     user.requireReceive(topic, take.group());
                     List<Leased> messages = new ArrayList<>();
                     for (long bytes = 0; !left.isEmpty() && !cancelled.isDone(); ) {
-                        if (!user.mayReadMessage(
-                                topic, ((RowOrigin) left.element().message().origin()).all()::get)) {
+                        if (!user.mayReadMessage(topic, left.element().message().reserved()::get)) {
                             if (!messages.isEmpty()) {
                                 break;
                             }
