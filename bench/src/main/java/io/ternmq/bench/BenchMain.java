@@ -15,6 +15,7 @@ import io.ternmq.bench.compare.ManyQueuesBench;
 import io.ternmq.bench.compare.MqttBench;
 import io.ternmq.bench.compare.NodeBench;
 import io.ternmq.bench.compare.OrderedBench;
+import io.ternmq.bench.compare.OutboxBench;
 import io.ternmq.bench.compare.RestartBench;
 import io.ternmq.bench.compare.TimersBench;
 import io.ternmq.bench.compare.TransactionsBench;
@@ -46,7 +47,7 @@ import java.util.List;
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
-            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, transactions, transactions-load, compaction, ordered, ordered-load, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, cost, queues, restart, test-server, backup, many-queues, timers, timer-load";
+            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, transactions, transactions-load, compaction, ordered, ordered-load, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, outbox, cost, queues, restart, test-server, backup, many-queues, timers, timer-load";
     private static final int FAILED = 4;
     private static final int USAGE = 2;
 
@@ -105,6 +106,7 @@ public final class BenchMain {
             case "shards" -> new ShardsBench(options, System.out).run();
             case "jdbc" -> new JdbcBench(options, System.out).run();
             case "jdbc-soak" -> new JdbcSoak(options, System.out).run();
+            case "outbox" -> new OutboxBench(options, System.out).run();
             case "cost" -> new CostBench(options, System.out).run();
             case "queues" -> new QueuesBench(options, System.out).run();
             case "backup" -> new BackupBench(options, System.out).run();

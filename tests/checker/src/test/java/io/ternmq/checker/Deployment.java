@@ -32,7 +32,9 @@ enum Deployment {
     MYSQL(Setup.DATABASE),
     MARIADB(Setup.DATABASE),
     /** A standalone server with one or two shards, or three nodes in a quarter of the seeds. */
-    BACKUPS(Setup.BACKUPS);
+    BACKUPS(Setup.BACKUPS),
+    /** A standalone server, and applications that send through an outbox in PostgreSQL. */
+    OUTBOX(Setup.SERVER);
 
     final Setup setup;
 
@@ -45,9 +47,11 @@ enum Deployment {
                 && switch (fault) {
                     // They wait for a minute, and can truncate the binary log that a standby needs.
                     case FULL_DISK -> this != MYSQL && this != MARIADB;
+                    // They need other protocols.
+                    case BURST -> this != OUTBOX;
                     case SPLIT_LEADERS -> this != CLUSTER;
                     // The topics of transactions stay in the shards that exist at the start.
-                    case COORDINATOR_CRASH, PARTICIPANT_CRASH -> this != CLUSTER && this != GROWTH;
+                    case COORDINATOR_CRASH, PARTICIPANT_CRASH -> this != CLUSTER && this != GROWTH && this != OUTBOX;
                     // Its own steps add nodes and shards, and take the first round.
                     case RESIZE, ADD_SHARD, UPGRADE -> this != GROWTH;
                     // They need every node to store every shard.
@@ -57,17 +61,21 @@ enum Deployment {
     }
 
     Optional<DatabaseKind> database() {
+        if (this == OUTBOX) {
+            return Optional.of(DatabaseKind.POSTGRESQL);
+        }
         return setup == Setup.DATABASE ? Optional.of(DatabaseKind.valueOf(name())) : Optional.empty();
     }
 
     boolean serves(Workload workload) {
-        boolean hasAllProtocols = setup == Setup.CLUSTER || setup == Setup.SERVER;
+        // The retries of other protocols get new ids, which once cannot recognize.
+        boolean hasAllProtocols = setup == Setup.CLUSTER || (setup == Setup.SERVER && this != OUTBOX);
         return switch (workload) {
             case REMOTING, GRPC, MQTT, KAFKA, SHARE_GROUPS, LIBRDKAFKA, RECORD_BATCHES, USERS -> hasAllProtocols;
             case KAFKA_TRANSACTIONS, KAFKA_STREAMS -> hasAllProtocols;
             case COMPACTION -> hasAllProtocols || setup == Setup.FILE;
-            case HTTP -> setup != Setup.FILE;
-            case OUTBOX -> setup == Setup.DATABASE;
+            case HTTP -> setup != Setup.FILE && this != OUTBOX;
+            case OUTBOX -> database().isPresent();
             default -> true;
         };
     }

@@ -2,6 +2,7 @@ package io.ternmq.checker;
 
 import io.ternmq.checker.fault.Injection;
 import io.ternmq.checker.fault.Schedule;
+import io.ternmq.checker.fault.Setup;
 import io.ternmq.checker.history.History;
 import io.ternmq.checker.history.HistoryReader;
 import io.ternmq.checker.history.Operation;
@@ -16,6 +17,7 @@ import io.ternmq.checker.rule.TransactionCoverage;
 import io.ternmq.checker.rule.Violation;
 import io.ternmq.checker.testbed.Applications;
 import io.ternmq.checker.testbed.Machine;
+import io.ternmq.checker.testbed.OutboxDatabase;
 import io.ternmq.checker.testbed.Target;
 import io.ternmq.checker.testbed.Testbed;
 import io.ternmq.checker.testbed.Version;
@@ -27,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +53,7 @@ final class Run {
     private final HistoryReader reader;
     private final Testbed testbed;
     private final Target target;
+    private final Optional<OutboxDatabase> outbox;
     private final Version current = Sandbox.current();
 
     private Run(Scenario scenario, Path scratch, Path output) throws IOException {
@@ -58,6 +62,7 @@ final class Run {
         recorder = new Recorder(output, "run");
         reader = new HistoryReader(output);
         testbed = new Testbed(scratch, output, recorder, scenario.jvm());
+        outbox = scenario.target() == Deployment.OUTBOX ? Optional.of(new OutboxDatabase(testbed)) : Optional.empty();
         Version first = scenario.upgrades() ? Sandbox.released() : current;
         var random = new Random(Long.hashCode(scenario.seed() * 0x9E3779B97F4A7C15L));
         target = scenario.target()
@@ -91,7 +96,7 @@ final class Run {
             report.print(history, Rule.checkSafety(history));
             e.printStackTrace();
         }
-        if (!passed && scenario.target().database().isEmpty()) {
+        if (!passed && scenario.target().setup != Setup.DATABASE) {
             run.target.servers().forEach(Machine::dumpThreads);
             Time.letPass(Duration.ofSeconds(2));
         }
@@ -100,7 +105,14 @@ final class Run {
 
     private List<String> application(int number, String address, List<String> hosts) {
         var settings = new Application.Settings(
-                number, output, scenario.seed(), address, hosts, scenario.workloads(), scenario.loadPercent());
+                number,
+                output,
+                scenario.seed(),
+                address,
+                hosts,
+                scenario.workloads(),
+                scenario.loadPercent(),
+                outbox.map(OutboxDatabase::url).orElse(""));
         List<String> words = new ArrayList<>(List.of(Application.class.getName()));
         words.addAll(settings.arguments());
         return words;
@@ -112,6 +124,7 @@ final class Run {
         if (!scenario.upgrades() || scenario.release() != Release.V0_1) {
             Phase.UPGRADED.begin(output);
         }
+        outbox.ifPresent(OutboxDatabase::start);
         target.start();
         awaitWorkloads();
         List<Schedule.Round> rounds = new ArrayList<>(scenario.schedule().rounds());

@@ -79,6 +79,9 @@ record Scenario(
         if (faults.stream().anyMatch(fault -> fault.needsTransactions() && target.survives(fault))) {
             drawn.add(Workload.KAFKA_TRANSACTIONS);
         }
+        if (target == Deployment.OUTBOX) {
+            drawn.add(Workload.OUTBOX);
+        }
         return drawn;
     }
 

@@ -100,6 +100,8 @@ class StandaloneSoakTest {
                                 POWER_LOSS,
                                 Fault.COORDINATOR_CRASH)
                         .reaching(Goal.COORDINATOR_CRASH),
+                once(Deployment.OUTBOX, List.of(Workload.OUTBOX), KILL, CLIENT_KILL, POWER_LOSS)
+                        .reaching(Goal.COMMIT_WITHOUT_SERVER),
                 once(
                                 Deployment.MYSQL,
                                 List.of(

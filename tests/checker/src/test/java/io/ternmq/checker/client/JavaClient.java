@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** TernMQ's Java API, on any engine. */
@@ -53,7 +54,8 @@ public final class JavaClient implements AdminClient {
     private final boolean isInDatabase;
 
     /** @param transactions null for a client that sends none */
-    public JavaClient(String address, Map<String, String> settings, Optional<Login> login, Transactions transactions) {
+    public JavaClient(
+            String address, Consumer<TernMQBuilder> settings, Optional<Login> login, Transactions transactions) {
         this.transactions = transactions;
         isInDatabase = address.startsWith("jdbc:");
         TernMQBuilder builder = TernMQ.at(address);
@@ -64,7 +66,7 @@ public final class JavaClient implements AdminClient {
                             ? TransactionChecker.Decision.COMMIT
                             : TransactionChecker.Decision.ROLLBACK);
         }
-        settings.forEach(builder::set);
+        settings.accept(builder);
         login.ifPresent(who -> builder.credentials(new Credentials(who.user(), who.secret())));
         mq = Loop.untilResult("open", builder::open);
     }

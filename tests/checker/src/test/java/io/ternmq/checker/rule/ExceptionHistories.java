@@ -256,6 +256,11 @@ final class ExceptionHistories {
                         s -> s.pause(FOLLOWER).send("a", OK).read("a", "a")),
                 row(
                         Rule.DUPLICATES,
+                        "an outbox relays a message again long after it was sent",
+                        s -> s.sendJoined("a", OK).pass(3).crash(LEADER).read("a", "a"),
+                        s -> s.sendJoined("a", OK).pass(10).crash(LEADER).read("a", "a")),
+                row(
+                        Rule.DUPLICATES,
                         "a send is repeated after the recovery",
                         s -> s.crash(LEADER).pass(5).send("a", OK).read("a", "a"),
                         s -> s.crash(LEADER)

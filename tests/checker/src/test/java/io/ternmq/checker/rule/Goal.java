@@ -48,7 +48,9 @@ public enum Goal {
     /** So much was overwritten that a segment must be freed. */
     SURPLUS_SEGMENT,
     /** A group handled a message of a compressed batch. */
-    COMPRESSED_BATCH;
+    COMPRESSED_BATCH,
+    /** A transaction with a send committed while a server was down. */
+    COMMIT_WITHOUT_SERVER;
 
     static Stream<Violation> violations(History history) {
         return missing(history).stream().map(goal -> Violation.of("the run never reached " + goal));
@@ -123,6 +125,15 @@ public enum Goal {
                 count(history, Type.PURGE, Operation::isOk) + count(history, Type.DELETE_TOPIC, Operation::isOk);
             case PARTITION_CHANGE -> count(history, Type.SET_PARTITIONS, Operation::isOk);
             case EXPIRY -> count(history, Type.READ, read -> showsExpiry(history, read));
+            case COMMIT_WITHOUT_SERVER ->
+                count(
+                        history,
+                        Type.JOINED_SEND,
+                        send -> send.isOk()
+                                && history.stream(Type.DOWNTIME)
+                                        .anyMatch(down -> down.actor().startsWith("node")
+                                                && down.startMicros() < send.startMicros()
+                                                && send.endMicros() < down.endMicros()));
             case SURPLUS_SEGMENT -> SpaceRules.surplusSegments(history);
             case COMPRESSED_BATCH ->
                 BatchCoverage.countsByGroup(history).values().stream()

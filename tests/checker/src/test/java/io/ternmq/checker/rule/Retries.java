@@ -10,6 +10,9 @@ import io.ternmq.checker.history.Type;
 final class Retries {
     private static final long SLOW_MICROS = SECOND_MICROS / 2;
 
+    /** An outbox stores that it has relayed a message within this time. */
+    private static final long RELAY_MICROS = 5 * SECOND_MICROS;
+
     private Retries() {}
 
     /** Returns whether an attempt may have timed out. */
@@ -30,6 +33,14 @@ final class Retries {
         return isSlow(request)
                 && new Impact(history, Operation.ANY_SHARD, request.startMicros(), request.endMicros())
                         .isAnyRouteImpaired(request.machine());
+    }
+
+    /** Returns whether a fault hit the server or an application while the send may have been in an outbox. */
+    static boolean mayBeRelayedAgain(History history, Operation send) {
+        return send.type() == Type.JOINED_SEND
+                && !Impact.isInDatabase(history)
+                && new Impact(history, Operation.ANY_SHARD, send.startMicros(), send.endMicros() + RELAY_MICROS)
+                        .isImpaired("app1", "app2");
     }
 
     static boolean isIdempotent(History history, Operation send) {

@@ -213,6 +213,7 @@ final class StorageRules {
         return history.sendsOf(first.id()).stream()
                 .filter(send -> !Retries.isIdempotent(history, send))
                 .anyMatch(send -> Retries.isSlow(send)
+                        || Retries.mayBeRelayedAgain(history, send)
                         || copies.stream().anyMatch(copy -> Retries.mayFollowFault(history, send, copy.shard())));
     }
 }

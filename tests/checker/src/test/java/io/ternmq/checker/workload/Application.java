@@ -2,6 +2,7 @@ package io.ternmq.checker.workload;
 
 import static java.util.stream.Collectors.toCollection;
 
+import io.ternmq.TernMQBuilder;
 import io.ternmq.checker.client.AdminClient;
 import io.ternmq.checker.client.Client;
 import io.ternmq.checker.client.Client.Feature;
@@ -63,6 +64,7 @@ public final class Application {
      * @param address for the Java API
      * @param hosts for the other protocols
      * @param loadPercent scales the rate of every workload
+     * @param outbox the URL of the outbox's database; empty for none
      */
     public record Settings(
             int number,
@@ -71,7 +73,8 @@ public final class Application {
             String address,
             List<String> hosts,
             Set<Workload> workloads,
-            int loadPercent) {
+            int loadPercent,
+            String outbox) {
 
         public String name() {
             return "app" + number;
@@ -86,7 +89,8 @@ public final class Application {
                     address,
                     String.join(",", hosts),
                     workloads.stream().map(Workload::name).collect(Collectors.joining(",")),
-                    Integer.toString(loadPercent));
+                    Integer.toString(loadPercent),
+                    outbox);
         }
 
         static Settings parse(String[] arguments) {
@@ -100,7 +104,8 @@ public final class Application {
                             .filter(name -> !name.isEmpty())
                             .map(Workload::valueOf)
                             .collect(toCollection(() -> EnumSet.noneOf(Workload.class))),
-                    Integer.parseInt(arguments[6]));
+                    Integer.parseInt(arguments[6]),
+                    arguments[7]);
         }
     }
 
@@ -110,7 +115,14 @@ public final class Application {
         topics = new Topics(settings.workloads());
         transactions = new TransactionWorkload(settings.name(), recorder);
         login = Login.load(settings.directory());
-        java = new JavaClient(settings.address(), engineSettings(), login, transactions);
+        java = new JavaClient(settings.address(), this::configure, login, transactions);
+    }
+
+    private void configure(TernMQBuilder builder) {
+        engineSettings().forEach(builder::set);
+        if (!settings.outbox().isEmpty()) {
+            builder.outbox(settings.outbox()).set("outbox.beat", "2s");
+        }
     }
 
     private Map<String, String> engineSettings() {
@@ -149,7 +161,9 @@ public final class Application {
 
     private void start() {
         boolean isFirst = settings.number() == 1;
-        var database = has(Workload.OUTBOX) ? new DatabaseWorkload(settings.address(), java.api()) : null;
+        var database = has(Workload.OUTBOX)
+                ? new DatabaseWorkload(settings.outbox().isEmpty() ? settings.address() : settings.outbox(), java.api())
+                : null;
         if (isFirst && !Phase.CREATED.hasBegun(settings.directory())) {
             // With several shards, each change takes about a second.
             boolean isServer = settings.address().startsWith("tern:");

@@ -61,7 +61,7 @@ final class UserWorkload {
         } catch (IOException e) {
             return false;
         }
-        var client = new JavaClient(address, Map.of(), Optional.of(login), null);
+        var client = new JavaClient(address, builder -> {}, Optional.of(login), null);
         var guest = new Actor(user, client, operator.recorder(), operator.random.nextLong(), operator.nextId());
         guest.recorder().record(guest.operation(Type.UNTIMED));
         Loop.untilDone(
