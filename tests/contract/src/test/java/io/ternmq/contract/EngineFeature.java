@@ -11,11 +11,17 @@ import java.util.stream.Stream;
 
 /** The differences between engines, as the table in {@code docs/clients/api.md} states them. */
 enum EngineFeature {
-    SHARING("several instances"),
+    SHARING("several instances share"),
+    SHARED_PARTITIONS("several instances lease"),
     ALLOCATION("`allocate`"),
     JOINING("`joining`"),
     BACKUP("`backup`"),
-    TOPIC_CREATION("subscribing");
+    FEATURE_LEVEL("`featureLevel`"),
+    ADDED_SHARDS("`addShard`"),
+    TOPIC_ACCESS("a topic can be made"),
+    READ_ONLY_IS_OUTAGE("a send to a read-only topic"),
+    TOPIC_CREATION("subscribing"),
+    RETRY_IN_TOPIC("a retried dead letter");
 
     private final String rowStart;
 

@@ -1,55 +1,61 @@
 package io.ternmq.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.ternmq.Admin;
 import io.ternmq.Message;
+import io.ternmq.MessageSelection;
+import io.ternmq.Receiver;
 import io.ternmq.TernMQ;
-import io.ternmq.TernMQBuilder;
 import io.ternmq.TernMQException;
+import io.ternmq.UnavailableException;
 import io.ternmq.UnsupportedException;
-import io.ternmq.contract.EngineProgram.Step;
-import io.ternmq.contract.EngineProgram.Target;
+import io.ternmq.contract.Program.Step;
+import io.ternmq.contract.Target.Setup;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.server.settings.ServerSetting;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A random program behaves like the {@link QueueModel} on every engine. {@code -Dternmq.seed} is the first seed,
- * {@code -Dternmq.seeds} their number, and {@code -Dternmq.engines} a list of setups. {@code -Dternmq.shrink=true} removes
- * the steps that a failure does not need; shorten its waits with {@code -Dternmq.patience=SECONDS}.
+ * A random {@link Program} behaves like its model on every engine. {@code -Dternmq.seed} is the first seed,
+ * {@code -Dternmq.seeds} their number, and {@code -Dternmq.engines} and {@code -Dternmq.kinds} are lists of setups and
+ * kinds. {@code -Dternmq.minutes} lets the soak run that long instead. {@code -Dternmq.shrink=true} removes the steps that
+ * a failure does not need; shorten its waits with {@code -Dternmq.patience=SECONDS}.
  */
 @Tag("slow")
 class EngineModelTest {
 
-    /** Each of them has once failed. */
-    private static final List<Long> SEEDS = List.of(6L, 8L, 14L, 15L);
-
-    private static final int STEPS = 30;
     /** Programs mostly wait, so several run at once. */
-    private static final int THREADS = 6;
+    private static final int THREADS = Integer.getInteger("ternmq.threads", 12);
+
+    private static final @Nullable Long MINUTES = Long.getLong("ternmq.minutes");
 
     private static final AtomicInteger RUNS = new AtomicInteger();
 
@@ -61,76 +67,126 @@ class EngineModelTest {
     static final RemoteServer SHARDED = new RemoteServer(
             Map.of(ServerSetting.SHARDS, "3", ServerSetting.BROKER_PORT, "14480", ServerSetting.GRPC_ENABLED, "false"));
 
-    enum Setup {
-        MEMORY("mem:"),
-        FILE("file:"),
-        SERVER("tern://"),
-        SHARDED("tern://"),
-        OUTBOX("tern://"),
-        POSTGRESQL("jdbc:"),
-        MARIADB("jdbc:");
+    enum Kind {
+        DELIVERY(6, 8, 14),
+        LOG(1, 2),
+        DEAD_LETTERS(1),
+        /** Deliveries with crashes, transaction checks and handlers that outlast their leases. */
+        FAULTS(1, 2);
 
-        final String scheme;
+        /** The seeds of a run that names none. */
+        @SuppressWarnings("ImmutableEnumChecker") // the list is unmodifiable
+        final List<Long> seeds;
 
-        Setup(String scheme) {
-            this.scheme = scheme;
+        Kind(long... seeds) {
+            this.seeds = LongStream.of(seeds).boxed().toList();
+        }
+
+        List<Step> generate(long seed) {
+            return switch (this) {
+                case DELIVERY, FAULTS -> DeliveryProgram.generate(seed, 30, this == FAULTS);
+                case LOG -> LogProgram.generate(seed, 25);
+                case DEAD_LETTERS -> DeadLetterProgram.generate(seed, 16);
+            };
+        }
+
+        Program open(Target target, long seed) {
+            return switch (this) {
+                case DELIVERY, FAULTS -> new DeliveryProgram(target, seed, this == FAULTS);
+                case LOG -> new LogProgram(target, seed);
+                case DEAD_LETTERS -> new DeadLetterProgram(target, seed);
+            };
+        }
+    }
+
+    private record Run(Setup setup, Kind kind, long seed) {
+        @Override
+        public String toString() {
+            return setup + " " + kind + " seed " + seed;
         }
     }
 
     @TempDir
     Path folder;
 
-    static Stream<Setup> setups() {
-        String chosen = System.getProperty("ternmq.engines");
-        return chosen == null
-                ? Stream.of(Setup.values())
-                : Stream.of(chosen.split(",", -1)).map(Setup::valueOf);
+    @Test
+    void programsFollowTheModel() {
+        assumeThat(MINUTES).as("the soak runs all kinds").isNull();
+        runAll(Kind.DELIVERY, Kind.LOG, Kind.DEAD_LETTERS);
     }
 
-    @ParameterizedTest
-    @MethodSource("setups")
-    void programsFollowTheModel(Setup setup) {
-        runAll(setup, false);
-    }
-
-    /** Runs an eighth of the seeds. */
     @Tag("soak")
-    @ParameterizedTest
-    @MethodSource("setups")
-    void programsThatOutlastTheirLeasesFollowTheModel(Setup setup) {
-        runAll(setup, true);
+    @Test
+    void programsWithFaultsFollowTheModel() {
+        runAll(MINUTES == null ? new Kind[] {Kind.FAULTS} : Kind.values());
     }
 
     @ParameterizedTest
     @EnumSource(names = {"MEMORY", "FILE", "SERVER", "POSTGRESQL"})
-    void enginesDifferAsDocumented(Setup setup) throws SQLException {
-        Supplier<TernMQBuilder> queue = target(setup).queue();
-        try (TernMQ mq = queue.get().open();
+    void enginesDifferAsDocumented(Setup setup) throws Exception {
+        try (Target target = target(setup);
                 Connection connection = DriverManager.getConnection(url(setup))) {
             connection.setAutoCommit(false);
-            mq.admin().putTopic("probe", 1);
+            TernMQ mq = target.open().mq;
+            Admin admin = mq.admin();
+            admin.putTopic("probe", 1);
             mq.consumer("probe").on("missing", message -> {}).start();
             assertThat(Stream.of(EngineFeature.values()).filter(feature -> switch (feature) {
-                        case SHARING -> seesProbe(queue.get());
+                        case SHARING -> seesProbe(target);
+                        case SHARED_PARTITIONS ->
+                            target.has(EngineFeature.SHARING) && sharesPartition(mq, target.open().mq);
+                        case ADDED_SHARDS -> isSupported(() -> admin.addShard(1));
                         case ALLOCATION ->
                             isSupported(() -> mq.consumer("allocating")
                                     .allocate((member, members, partitions) -> partitions)
                                     .on("probe", message -> {})
                                     .start());
                         case JOINING -> isSupported(() -> mq.joining(connection).send(Message.to("probe")));
-                        case BACKUP -> isSupported(() -> mq.admin().backup());
-                        case TOPIC_CREATION -> mq.admin().topic("missing").isPresent();
+                        case BACKUP -> isSupported(admin::backup);
+                        case FEATURE_LEVEL -> isSupported(admin::featureLevel);
+                        case TOPIC_ACCESS ->
+                            isSupported(() -> admin.configureTopic("probe", topic -> topic.readable(false)));
+                        case READ_ONLY_IS_OUTAGE ->
+                            isSupported(() -> admin.configureTopic("probe", topic -> topic.writable(false)))
+                                    && catchThrowable(() -> mq.producer()
+                                                    .attempts(1)
+                                                    .open()
+                                                    .send(Message.to("probe")))
+                                            instanceof UnavailableException;
+                        case TOPIC_CREATION -> admin.topic("missing").isPresent();
+                        case RETRY_IN_TOPIC -> storesRetryInTopic(mq);
                     }))
                     .hasSameElementsAs(EngineFeature.documentedFor(setup.scheme));
         }
     }
 
-    private static boolean seesProbe(TernMQBuilder queue) {
-        try (TernMQ second = queue.open()) {
-            return second.admin().topic("probe").isPresent();
+    private static boolean seesProbe(Target target) {
+        try {
+            return target.open().mq.admin().topic("probe").isPresent();
         } catch (TernMQException locked) {
             return false;
         }
+    }
+
+    private static boolean sharesPartition(TernMQ one, TernMQ other) {
+        one.admin().putTopic("single", 1);
+        try (Receiver first = one.receiver("sharing", "single").open();
+                Receiver second = other.receiver("sharing", "single").open()) {
+            one.send(List.of(Message.to("single"), Message.to("single")));
+            return Stream.of(first, second)
+                    .noneMatch(each -> each.receive(1, Duration.ofMinutes(1), Duration.ofSeconds(1))
+                            .isEmpty());
+        }
+    }
+
+    private static boolean storesRetryInTopic(TernMQ mq) {
+        String id = mq.send(Message.to("retried")).id();
+        try (Receiver receiver = mq.receiver("retrying", "retried").open()) {
+            receiver.receive(1, Duration.ofMinutes(1), Program.PATIENCE).get(0).deadLetter();
+            mq.admin().deadLetters("retrying").retry(id);
+            receiver.receive(1, Duration.ofMinutes(1), Program.PATIENCE).get(0).ack();
+        }
+        return mq.admin().messages("retried").browse(MessageSelection.ALL).count() > 1;
     }
 
     private static boolean isSupported(Runnable call) {
@@ -142,54 +198,93 @@ class EngineModelTest {
         }
     }
 
-    private void runAll(Setup setup, boolean outlastsLeases) {
+    private static <E extends Enum<E>> List<E> chosen(String property, E[] all) {
+        List<String> names = List.of(System.getProperty(property, "").split(",", -1));
+        return Stream.of(all)
+                .filter(each -> names.contains(each.name()) || names.equals(List.of("")))
+                .toList();
+    }
+
+    private static Iterator<Run> runs(List<Setup> setups, List<Kind> kinds) {
         Long first = Long.getLong("ternmq.seed");
         Long count = Long.getLong("ternmq.seeds");
-        List<Long> seeds = first == null && count == null
-                ? SEEDS
-                : LongStream.iterate(first == null ? 1 : first, seed -> seed + 1)
-                        .limit(count == null ? 1 : Math.max(1, outlastsLeases ? count / 8 : count))
-                        .boxed()
-                        .toList();
-        target(setup).queue().get().open().close(); // creates the tables, or skips a database that is not installed
+        Stream<Run> runs;
+        if (first == null && count == null && MINUTES == null) {
+            runs = kinds.stream()
+                    .flatMap(kind -> kind.seeds.stream()
+                            .flatMap(seed -> setups.stream().map(setup -> new Run(setup, kind, seed))));
+        } else {
+            long endNanos =
+                    System.nanoTime() + TimeUnit.MINUTES.toNanos(MINUTES == null ? Integer.MAX_VALUE / 64 : MINUTES);
+            runs = LongStream.iterate(
+                            first == null ? 1 : first, seed -> System.nanoTime() - endNanos < 0, seed -> seed + 1)
+                    .limit(count != null ? count : MINUTES == null ? 1 : Long.MAX_VALUE)
+                    .boxed()
+                    .flatMap(seed ->
+                            kinds.stream().flatMap(kind -> setups.stream().map(setup -> new Run(setup, kind, seed))));
+        }
+        return runs.iterator();
+    }
+
+    private void runAll(Kind... kinds) {
+        List<Setup> setups = chosen("ternmq.engines", Setup.values());
+        for (Setup setup : setups) { // creates the tables, or skips the test if a database is not installed
+            target(setup).open().close();
+        }
+        Iterator<Run> runs = runs(setups, chosen("ternmq.kinds", kinds));
+        List<String> failures = new CopyOnWriteArrayList<>();
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         try {
-            List<CompletableFuture<Optional<String>>> runs = seeds.stream()
-                    .map(seed -> CompletableFuture.supplyAsync(
-                            () -> check(setup, seed, EngineProgram.generate(seed, STEPS, outlastsLeases)), threads))
-                    .toList();
-            assertThat(runs.stream().map(CompletableFuture::join).flatMap(Optional::stream))
-                    .isEmpty();
+            Stream.generate(() -> CompletableFuture.runAsync(
+                            () -> {
+                                for (Run run = next(runs); run != null; run = next(runs)) {
+                                    check(run).ifPresent(failures::add);
+                                }
+                            },
+                            threads))
+                    .limit(THREADS)
+                    .toList()
+                    .forEach(CompletableFuture::join);
         } finally {
             threads.shutdown();
         }
+        assertThat(failures).isEmpty();
     }
 
-    private Optional<String> check(Setup setup, long seed, List<Step> steps) {
-        return run(setup, seed, steps)
-                .map(failure -> "\n" + setup + " seed " + seed + ": " + failure + "\nprogram: "
-                        + (Boolean.getBoolean("ternmq.shrink") ? shrink(setup, seed, steps) : steps));
+    private static synchronized @Nullable Run next(Iterator<Run> runs) {
+        return runs.hasNext() ? runs.next() : null;
     }
 
-    private List<Step> shrink(Setup setup, long seed, List<Step> failing) {
+    private Optional<String> check(Run run) {
+        List<Step> steps = run.kind.generate(run.seed);
+        return run(run, steps)
+                .map(failure -> "\n" + run + ": " + failure + "\nprogram: "
+                        + (Boolean.getBoolean("ternmq.shrink") ? shrink(run, steps) : steps));
+    }
+
+    private List<Step> shrink(Run run, List<Step> failing) {
         List<Step> shortest = failing;
         for (int size = failing.size() / 2; size > 0; size /= 2) {
             for (int end = shortest.size(); end >= size; end -= size) {
                 List<Step> shorter = new ArrayList<>(shortest);
                 shorter.subList(end - size, end).clear();
-                shortest = run(setup, seed, shorter).isPresent() ? shorter : shortest;
+                shortest = run(run, shorter).isPresent() ? shorter : shortest;
             }
         }
         return shortest;
     }
 
-    private Optional<String> run(Setup setup, long seed, List<Step> steps) {
-        try (var program = new EngineProgram(target(setup), "run" + RUNS.incrementAndGet(), seed, steps)) {
-            System.out.println(setup + " seed " + seed + " passed, with " + program.run() + " pairs of operations");
+    private Optional<String> run(Run run, List<Step> steps) {
+        long startNanos = System.nanoTime();
+        try (Target target = target(run.setup);
+                Program program = run.kind.open(target, run.seed)) {
+            String remark = program.run(steps);
+            System.out.println(run + " passed in " + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos)
+                    + " s: " + remark);
             return Optional.empty();
         } catch (Exception | AssertionError failure) {
             String text = Stream.of(failure.getStackTrace())
-                            .filter(frame -> frame.getClassName().equals(EngineProgram.class.getName()))
+                            .filter(frame -> frame.getClassName().contains("Program"))
                             .map(frame -> frame.getMethodName() + ':' + frame.getLineNumber())
                             .toList()
                     + " "
@@ -198,34 +293,18 @@ class EngineModelTest {
                                     : failure)
                             .toString()
                             .replaceAll("\\s+", " ");
-            System.out.println(setup + " seed " + seed + " failed: " + text);
+            System.out.println(run + " failed: " + text);
             return Optional.of(text);
         }
     }
 
     private Target target(Setup setup) {
-        int number = RUNS.incrementAndGet();
-        Supplier<TernMQBuilder> queue = () -> switch (setup) {
-            case MEMORY -> TernMQ.at("mem:");
-            case FILE -> TernMQ.at("file:" + folder.resolve("data" + number)).set("segment.size", "16MiB");
-            case SERVER -> SERVER.queue();
-            case SHARDED -> SHARDED.queue();
-            case OUTBOX ->
-                SERVER.queue()
-                        .outbox(url(setup))
-                        .set("outbox.prefix", "model_outbox_")
-                        .set("outbox.name", "outbox" + number)
-                        .set("outbox.beat", "1s");
-            case POSTGRESQL, MARIADB ->
-                TernMQ.at(url(setup)).set("prefix", "model_").set("beat", "1s");
-        };
-        Set<EngineFeature> features = EngineFeature.documentedFor(setup.scheme);
         return new Target(
-                queue,
-                features.contains(EngineFeature.SHARING),
-                features.contains(EngineFeature.JOINING) || setup == Setup.OUTBOX
-                        ? () -> DriverManager.getConnection(url(setup))
-                        : null);
+                setup,
+                RUNS.incrementAndGet(),
+                folder,
+                setup == Setup.SHARDED ? SHARDED::queue : SERVER::queue,
+                setup == Setup.OUTBOX || setup.scheme.equals("jdbc:") ? url(setup) : null);
     }
 
     private static String url(Setup setup) {

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The reference model of one consumer group. The program reports what it does, and the handlers what they get. The model
@@ -41,16 +42,29 @@ final class QueueModel {
         final String key;
         final String tag;
         final boolean isBinary;
+        final String lane;
         private final Deque<Outcome> failures;
         private final List<String> history = new CopyOnWriteArrayList<>();
         private State state = State.HIDDEN;
         private String path = UNORDERED;
         private long rank;
         private boolean isOptional;
-        private boolean isRunning;
+        private final List<Member> handlers = new ArrayList<>();
         private boolean isInTopic;
 
-        Item(String name, String topic, String key, String tag, boolean isBinary, List<Outcome> failures) {
+        /** Whether the sender does not know that it was stored. */
+        private boolean isUncertain;
+
+        /** Whether it may be delivered although it was acknowledged. */
+        private boolean mayRepeat;
+
+        private boolean hasFailed;
+
+        /** The member that has kept the message's lane open since before it was sent. */
+        private @Nullable Member laneKeeper;
+
+        Item(String name, String topic, String key, String tag, boolean isBinary, String lane, List<Outcome> failures) {
+            this.lane = lane;
             this.name = name;
             this.topic = topic;
             this.key = key;
@@ -61,14 +75,23 @@ final class QueueModel {
 
         @Override
         public String toString() {
-            return String.join(" ", name, topic, key, tag, state.name(), history.toString());
+            return String.join(" ", name, topic, key, tag, lane, state.name(), history.toString());
         }
     }
 
-    record Member(int instance, Set<String> topics, Set<String> tags) {
+    /** @param number distinguishes the members that have run on one instance */
+    record Member(int number, int instance, Set<String> topics, Set<String> tags, String lane) {
         boolean wants(Item item) {
-            return topics.contains(item.topic) && tags.contains(item.tag);
+            return topics.contains(item.topic) && tags.contains(item.tag) && (lane.isEmpty() || lane.equals(item.lane));
         }
+    }
+
+    /** How the members share the messages. */
+    enum Mode {
+        LEASES,
+        ORDERED_LEASES,
+        /** A partition has one reader, except during a rebalance, and a paused member keeps its partitions. */
+        OFFSETS
     }
 
     /** The path of a send that is in its partition when it returns. */
@@ -77,17 +100,20 @@ final class QueueModel {
     /** The path of a message that has no place in its key's order, such as a retried dead letter. */
     static final String UNORDERED = "";
 
+    private final Mode mode;
     private final boolean isOrdered;
     private final boolean startsAtLatest;
     private final Map<String, Item> items = new LinkedHashMap<>();
     private final Set<Member> members = new HashSet<>();
     private final Set<Member> paused = new HashSet<>();
+    private final Set<Member> dead = new HashSet<>();
     private final Set<String> startedTopics = new HashSet<>();
     private final List<String> violations = new ArrayList<>();
     private long ranks;
 
-    QueueModel(boolean isOrdered, boolean startsAtLatest) {
-        this.isOrdered = isOrdered;
+    QueueModel(Mode mode, boolean startsAtLatest) {
+        this.mode = mode;
+        this.isOrdered = mode == Mode.ORDERED_LEASES;
         this.startsAtLatest = startsAtLatest;
     }
 
@@ -106,7 +132,19 @@ final class QueueModel {
         item.rank = ++ranks;
         item.isInTopic = true;
         item.isOptional = false;
+        item.isUncertain = false;
+        item.laneKeeper = members.stream()
+                .filter(member -> path.equals(DIRECT) && !member.lane.isEmpty() && member.wants(item))
+                .findAny()
+                .orElse(null);
         excuseUnwanted();
+    }
+
+    /** Like {@link #publish}, for a send without a result. */
+    synchronized void publishMaybe(Item item) {
+        publish(item, UNORDERED);
+        item.isOptional = true;
+        item.isUncertain = true;
     }
 
     synchronized void setPath(Item item, String path) {
@@ -140,6 +178,22 @@ final class QueueModel {
         excuseUnwanted();
     }
 
+    /** Call before the member's instance dies. Its handlers no longer count, and its last outcomes may be lost. */
+    synchronized void crash(Member member) {
+        dead.add(member);
+        items.values().forEach(item -> item.handlers.removeIf(member::equals));
+        allowRepeats();
+        leave(member);
+    }
+
+    synchronized void allowRepeats() {
+        items.values().forEach(item -> item.mayRepeat = true);
+    }
+
+    synchronized boolean isDead(Member member) {
+        return dead.contains(member);
+    }
+
     synchronized void setPaused(Member member, boolean isPaused) {
         if (isPaused) {
             paused.add(member);
@@ -150,22 +204,28 @@ final class QueueModel {
 
     private void excuseUnwanted() {
         for (Item item : in(State.VISIBLE)) {
-            item.isOptional |= members.stream().anyMatch(member -> member.topics.contains(item.topic))
-                    && members.stream().noneMatch(member -> member.wants(item));
+            item.isOptional |=
+                    members.stream().anyMatch(member -> member.lane.isEmpty() && member.topics.contains(item.topic))
+                            && members.stream().noneMatch(member -> member.wants(item));
         }
     }
 
     /** Call when a handler begins. Returns what it must do. */
     synchronized Outcome begin(Member member, Item item) {
+        if (dead.contains(member)) {
+            return Outcome.RETRY;
+        }
+        boolean isByOffset = mode == Mode.OFFSETS;
         check(item.state != State.HIDDEN && item.state != State.FORBIDDEN, "delivered: " + item);
-        check(member.wants(item) || item.isOptional, member + " got " + item);
-        check(!item.isRunning, "two handlers at once: " + item);
+        check(item.state == State.VISIBLE || item.mayRepeat || isByOffset, "delivered again: " + item);
+        check(member.wants(item) || (member.topics.contains(item.topic) && item.hasFailed), member + " got " + item);
+        check(item.handlers.isEmpty() || isByOffset || item.mayRepeat, "two handlers at once: " + item);
+        check(!member.lane.isEmpty() || item.hasFailed || !members.contains(item.laneKeeper), "left its lane: " + item);
         for (Item other : items.values()) {
-
             if (isOrdered && other != item && other.topic.equals(item.topic) && other.key.equals(item.key)) {
                 boolean precedes =
                         other.rank < item.rank && (other.path.equals(item.path) || other.path.equals(DIRECT));
-                if (other.isRunning) {
+                if (!other.handlers.isEmpty()) {
                     violations.add("two handlers for one key: " + item + " and " + other);
                 } else if (precedes
                         && !item.path.equals(UNORDERED)
@@ -175,12 +235,18 @@ final class QueueModel {
                 }
             }
         }
-        item.isRunning = true;
+        item.handlers.add(member);
+        if (item.state == State.DEAD) { // a crash may have lost the dead letter
+            return Outcome.DEAD_LETTER;
+        }
         return item.state == State.VISIBLE && !item.failures.isEmpty() ? item.failures.remove() : Outcome.ACKNOWLEDGE;
     }
 
-    synchronized void end(Item item, Outcome outcome) {
-        item.isRunning = false;
+    synchronized void end(Member member, Item item, Outcome outcome) {
+        if (!item.handlers.remove(member)) {
+            return;
+        }
+        item.hasFailed |= outcome != Outcome.ACKNOWLEDGE;
         item.history.add(outcome.name());
         if (item.state == State.VISIBLE && outcome != Outcome.RETRY) {
             item.state = outcome == Outcome.ACKNOWLEDGE ? State.DONE : State.DEAD;
@@ -195,22 +261,27 @@ final class QueueModel {
                         isOrdered && !hasActiveMember(item) && paused.stream().anyMatch(member -> member.wants(item)))
                 .map(item -> item.topic)
                 .collect(Collectors.toSet());
+        if (mode == Mode.OFFSETS && !paused.isEmpty()) {
+            return List.of();
+        }
         return visible.stream()
                 .filter(item -> !item.isOptional && hasActiveMember(item) && !blockedTopics.contains(item.topic))
                 .toList();
     }
 
     private boolean hasActiveMember(Item item) {
-        return members.stream().anyMatch(member -> member.wants(item) && !paused.contains(member));
+        return members.stream()
+                .anyMatch(member -> member.lane.isEmpty() && member.wants(item) && !paused.contains(member));
     }
 
     synchronized List<Item> in(State state) {
         return items.values().stream().filter(item -> item.state == state).toList();
     }
 
-    synchronized Set<String> contentOf(String topic) {
+    /** Returns the messages that a topic must have, or those that it may have. */
+    synchronized Set<String> contentOf(String topic, boolean withUncertain) {
         return items.values().stream()
-                .filter(item -> item.isInTopic && item.topic.equals(topic))
+                .filter(item -> item.isInTopic && (withUncertain || !item.isUncertain) && item.topic.equals(topic))
                 .map(item -> item.name)
                 .collect(Collectors.toSet());
     }

@@ -1,0 +1,247 @@
+package io.ternmq.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ternmq.DeadLetter;
+import io.ternmq.DeadLetterQueue;
+import io.ternmq.Lease;
+import io.ternmq.Message;
+import io.ternmq.MessageHeader;
+import io.ternmq.MessageSelection;
+import io.ternmq.ReceivedMessage;
+import io.ternmq.Receiver;
+import io.ternmq.TernMQ;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A chain of groups, of which each consumes the dead letters of the one before, and a bystander on the first topic. Calls
+ * run one at a time, so the model is exact: each group's pending messages and unresolved dead letters.
+ */
+final class DeadLetterProgram extends Program {
+
+    enum Operation {
+        SEND,
+        CONSUME,
+        RETRY,
+        RETRY_ALL,
+        REDRIVE,
+        PURGE,
+        RESTART
+    }
+
+    private record Content(String id, String body) {}
+
+    private static final class Group {
+        final String name;
+        final String topic;
+        final List<Content> pending = new ArrayList<>();
+        final List<Content> unresolved = new ArrayList<>();
+
+        /** The group that consumes this one's dead letters. */
+        @Nullable
+        Group next;
+
+        Group(String name, String topic) {
+            this.name = name;
+            this.topic = topic;
+        }
+    }
+
+    private final String topic = name("source");
+    private final List<Group> groups = new ArrayList<>();
+    private Target.Instance instance = target.open();
+    private int count;
+
+    DeadLetterProgram(Target target, long seed) {
+        super(target, seed);
+        instance.mq.admin().putTopic(topic, 1 + random.nextInt(2));
+        groups.add(new Group(name("bystander"), topic));
+        groups.add(new Group(name("first"), topic));
+        for (String suffix : List.of("second", "third")) {
+            Group last = groups.get(groups.size() - 1);
+            last.next = new Group(name(suffix), instance.mq.admin().deadLetterTopic(last.name));
+            groups.add(last.next);
+        }
+    }
+
+    static List<Step> generate(long seed, int count) {
+        return generate(
+                new SplittableRandom(~seed),
+                count,
+                List.of(
+                        Operation.SEND,
+                        Operation.CONSUME,
+                        Operation.CONSUME,
+                        Operation.CONSUME,
+                        Operation.CONSUME,
+                        Operation.RETRY),
+                EnumSet.allOf(Operation.class));
+    }
+
+    @Override
+    void run(Enum<?> operation) {
+        Optional<Group> failed =
+                any(groups.stream().filter(group -> !group.unresolved.isEmpty()).toList());
+        switch ((Operation) operation) {
+            case SEND -> send();
+            case CONSUME -> {
+                if (groups.stream().skip(1).allMatch(group -> group.pending.isEmpty())) {
+                    send();
+                }
+                consume(
+                        pick(groups.stream()
+                                .skip(1)
+                                .filter(group -> !group.pending.isEmpty())
+                                .toList()),
+                        true);
+            }
+            case RETRY -> failed.ifPresent(group -> resend(group, true));
+            case RETRY_ALL -> failed.ifPresent(this::retryAll);
+            case REDRIVE -> failed.ifPresent(group -> resend(group, false));
+            case PURGE -> purge(pick(groups));
+            case RESTART -> {
+                if (target.isDurable()) {
+                    instance.close();
+                    instance = target.open();
+                }
+            }
+        }
+    }
+
+    @Override
+    String finish() {
+        groups.forEach(this::retryAll);
+        groups.forEach(group -> consume(group, false));
+        deleteAll(instance.mq.admin());
+        return count + " messages";
+    }
+
+    private void send() {
+        for (int i = random.nextInt(3); i >= 0; i--) {
+            String body = "m" + count++;
+            Message message =
+                    Message.to(topic).binaryKey(BYTES).header("schema", BYTES).body(body);
+            published(new Content(
+                    instance.mq
+                            .producer()
+                            .timeout(PATIENCE)
+                            .open()
+                            .send(message)
+                            .id(),
+                    body));
+        }
+    }
+
+    private void published(Content content) {
+        groups.stream().filter(group -> group.topic.equals(topic)).forEach(group -> group.pending.add(content));
+    }
+
+    private Content content(ReceivedMessage message) {
+        assertThat(message.topic()).as("topic of %s", message).isEqualTo(topic);
+        assertThat(message.binaryKey())
+                .hasValueSatisfying(key -> assertThat(key).isEqualTo(BYTES));
+        assertThat(message.headers()).contains(MessageHeader.of("schema", BYTES));
+        return new Content(message.id(), message.text());
+    }
+
+    /** A new instance has no cached route, which would lack a shard that has just stored its first dead letter. */
+    private void consume(Group group, boolean mayFail) {
+        Target.Instance consuming = target.setup.scheme.equals("tern://") ? target.open() : instance;
+        TernMQ mq = consuming.mq;
+        List<Lease> leases = new ArrayList<>();
+        try (Receiver receiver = mq.receiver(group.name, group.topic).open()) {
+            eventually(() -> {
+                leases.addAll(receiver.receive(32, Duration.ofMinutes(10), BRIEFLY));
+                assertThat(leases.size())
+                        .as("leases of %s, for %s", group.name, group.pending)
+                        .isGreaterThanOrEqualTo(group.pending.size());
+            });
+            assertThat(leases)
+                    .as("leases of %s", group.name)
+                    .map(lease -> content(lease.message()))
+                    .containsExactlyInAnyOrderElementsOf(group.pending);
+            group.pending.clear();
+            for (Lease lease : leases) {
+                if (mayFail && random.nextInt(5) > 0) {
+                    lease.deadLetter();
+                    group.unresolved.add(content(lease.message()));
+                    if (group.next != null) {
+                        group.next.pending.add(content(lease.message()));
+                    }
+                } else {
+                    lease.ack();
+                }
+            }
+        }
+        if (consuming != instance) {
+            consuming.close();
+        }
+        unresolved(group);
+    }
+
+    private DeadLetterQueue letters(Group group) {
+        return instance.mq.admin().deadLetters(group.name);
+    }
+
+    private List<DeadLetter> unresolved(Group group) {
+        List<DeadLetter> found = letters(group)
+                .browse(MessageSelection.ALL)
+                .filter(letter -> !letter.resolved())
+                .toList();
+        assertThat(found)
+                .as("unresolved in %s", group.name)
+                .map(letter -> content(letter.message()))
+                .containsExactlyInAnyOrderElementsOf(group.unresolved);
+        assertThat(letters(group).unresolved()).isEqualTo(found.size());
+        assertThat(instance.mq.admin().unresolvedDeadLetters().getOrDefault(group.name, 0L))
+                .isEqualTo(found.size());
+        return found;
+    }
+
+    private void resend(Group group, boolean isRetry) {
+        DeadLetter letter = pick(unresolved(group));
+        Content before = content(letter.message());
+        assertThat(letters(group).find(letter.handle()).map(found -> content(found.message())))
+                .contains(before);
+        assertThat(letters(group).find(before.id())).isPresent();
+        Content after = random.nextBoolean() ? before : new Content(before.id(), before.body() + '+');
+        UnaryOperator<Message> edit = message -> message.body(after.body());
+        if (!isRetry) {
+            letters(group).redrive(letter.handle(), edit);
+            published(after);
+        } else {
+            if (after.equals(before)) {
+                letters(group).retry(letter.handle());
+            } else {
+                letters(group).retry(letter.handle(), edit);
+            }
+            group.pending.add(after);
+        }
+        group.unresolved.remove(before);
+        unresolved(group);
+    }
+
+    private void retryAll(Group group) {
+        assertThat(letters(group).retryAll()).as("retried in %s", group.name).isEqualTo(group.unresolved.size());
+        group.pending.addAll(group.unresolved);
+        group.unresolved.clear();
+        unresolved(group);
+    }
+
+    private void purge(Group group) {
+        long stored = letters(group).browse(MessageSelection.ALL).count();
+        assertThat(letters(group).purge()).as("purged").isEqualTo(stored);
+        group.unresolved.clear();
+        if (group.next != null) {
+            group.next.pending.clear();
+        }
+        unresolved(group);
+    }
+}
