@@ -68,13 +68,11 @@ class EngineModelTest {
             Map.of(ServerSetting.SHARDS, "3", ServerSetting.BROKER_PORT, "14480", ServerSetting.GRPC_ENABLED, "false"));
 
     enum Kind {
-        DELIVERY(6, 8, 14),
-        LOG(1, 2),
-        DEAD_LETTERS(1),
+        DELIVERY(2, 14), LOG(1, 1002), DEAD_LETTERS(1),
         /** Deliveries with crashes, transaction checks and handlers that outlast their leases. */
-        FAULTS(1, 2);
+        FAULTS(2, 4, 1002);
 
-        /** The seeds of a run that names none. */
+        /** The seeds of a run that names none. Most have once failed. */
         @SuppressWarnings("ImmutableEnumChecker") // the list is unmodifiable
         final List<Long> seeds;
 

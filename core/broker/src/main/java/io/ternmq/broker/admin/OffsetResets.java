@@ -1,5 +1,6 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.shard.claim.AcknowledgedOffsets;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.admin.common.PageSize;
@@ -107,25 +108,23 @@ public final class OffsetResets implements OffsetAdmin {
         String name = shard.group(group).name();
         Topic topic = shard.topic(target.topic());
         int[] queueIds = shard.queueIds(topic, target.partition());
-        List<Long> committed = shard.progress(progress -> IntStream.of(queueIds)
-                .mapToObj(queueId -> progress.get(name, topic.name(), queueId))
+        record Consumed(long committed, AcknowledgedOffsets acknowledged) {}
+        List<Consumed> consumed = shard.progress(progress -> IntStream.of(queueIds)
+                .mapToObj(queueId -> new Consumed(progress.get(name, topic.name(), queueId), progress.acknowledged(name, topic.name(), queueId)))
                 .toList());
         List<ResetPlan.Position> positions = IntStream.range(0, queueIds.length)
-                .mapToObj(i -> position(topic, queueIds[i], committed.get(i)))
+                .mapToObj(i -> position(topic, queueIds[i], consumed.get(i).committed, consumed.get(i).acknowledged))
                 .toList();
         return ResetPlan.of(name, target, maySkip, positions, time -> offsetsAt(topic, queueIds, time));
     }
 
-    private ResetPlan.Position position(Topic topic, int queueId, long committed) {
-        int queueNo = topic.queueNo(queueId);
+    private ResetPlan.Position position(Topic topic, int queueId, long committed, AcknowledgedOffsets acknowledged) { int queueNo = topic.queueNo(queueId);
         return new ResetPlan.Position(
                 queueId,
                 shard.queues().minOffset(queueNo),
                 shard.queues().maxOffset(queueNo),
                 committed < 0 ? null : committed,
-                committed,
-                List.of(),
-                shard.label(),
+                Math.max(committed, acknowledged.end()), acknowledged.open(), shard.label(),
                 shard.partitionNumber(topic.name(), queueId));
     }
 

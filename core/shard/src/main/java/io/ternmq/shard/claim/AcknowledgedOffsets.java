@@ -1,5 +1,6 @@
 package io.ternmq.shard.claim;
 
+import java.util.List;
 import java.util.Arrays;
 
 /**
@@ -26,6 +27,11 @@ public final class AcknowledgedOffsets {
         int found = Arrays.binarySearch(open, offset);
         int index = found >= 0 ? found : -found - 1;
         return index < open.length ? open[index] : end;
+    }
+
+    /** Returns the unacknowledged offsets before {@link #end}, ascending. */
+    public List<Long> open() {
+        return Arrays.stream(open).boxed().toList();
     }
 
     public boolean contains(long offset) {

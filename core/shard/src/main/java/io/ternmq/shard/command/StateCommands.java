@@ -155,8 +155,7 @@ public final class StateCommands {
     public static Command commitOffset(CommittedOffset offset, Outcome<CommittedOffset> outcome) {
         return StateCommand.write(outcome, d -> {
             checkPending(d, offset);
-            if (d.progress().isLeased(offset)) {
-                seek(d, List.of(offset));
+            if (d.progress().isLeased(offset) || isStart(d, offset)) { seek(d, List.of(offset));
             } else {
                 d.progress().seek(offset);
             }
@@ -171,9 +170,23 @@ public final class StateCommands {
     public static Command reportOffset(CommittedOffset offset, Outcome<CommittedOffset> outcome) {
         return StateCommand.write(outcome, d -> {
             checkPending(d, offset);
-            d.progress().report(offset);
+            if (isStart(d, offset)) {
+                seek(d, List.of(offset));
+            } else {
+                d.progress().report(offset);
+            }
             return offset;
         });
+    }
+
+    /**
+     * Returns whether this is the group's first offset in the queue, which is durable on completion if the disk has
+     * space. A group that starts at the latest message and lost that offset would skip what has arrived since.
+     */
+    private static boolean isStart(Decision decision, CommittedOffset offset) {
+        return decision.progress().get(offset.group(), offset.topic(), offset.queueId()) == Progress.NONE
+                && !decision.progress().hasLeases(offset)
+                && decision.hasSpace(2L * Decision.RECORDS_BYTES);
     }
 
     /** Resets consumer offsets on an operator's request. Durable on completion. */

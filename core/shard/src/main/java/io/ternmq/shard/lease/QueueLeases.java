@@ -130,7 +130,7 @@ final class QueueLeases implements LeasedQueue {
     }
 
     /** Returns the acknowledged offsets, including messages about to be dead-lettered. */
-    AcknowledgedOffsets acknowledged() {
+    @Override public AcknowledgedOffsets acknowledged() {
         long firstParked = parked.firstOffset();
         long[] unacknowledged = open.all().stream()
                 .filter(messageLease -> messageLease.offset() < firstParked)

@@ -1,5 +1,6 @@
 package io.ternmq.shard.state;
 
+import io.ternmq.shard.claim.AcknowledgedOffsets;
 /** A leased queue, as seen by offset tracking. Shard thread only. */
 public interface LeasedQueue {
     /** Advances to an offset committed by a pull consumer, closing any earlier leases. */
@@ -14,4 +15,6 @@ public interface LeasedQueue {
      * @param offset the committed offset, or the first retained one if that is higher
      */
     long acknowledgedFrom(long offset);
+
+    AcknowledgedOffsets acknowledged();
 }

@@ -1,5 +1,6 @@
 package io.ternmq.shard.state;
 
+import io.ternmq.shard.claim.AcknowledgedOffsets;
 import io.ternmq.shard.claim.QueueClaim;
 import io.ternmq.shard.claim.QueueClaims;
 import io.ternmq.shard.record.CommittedOffset;
@@ -111,6 +112,12 @@ public final class PendingProgress {
         long next = Math.max(begin, get(group, topic, queueId));
         LeasedQueue leases = leased.get(new Key(group, topic, queueId));
         return Math.max(0, end - next - (leases == null ? 0 : leases.acknowledgedFrom(next)));
+    }
+
+    /** Returns what the group has acknowledged in the queue, also out of order. */
+    public AcknowledgedOffsets acknowledged(String group, String topic, int queueId) {
+        LeasedQueue leases = leased.get(new Key(group, topic, queueId));
+        return leases == null ? new AcknowledgedOffsets(get(group, topic, queueId), new long[0]) : leases.acknowledged();
     }
 
     public boolean hasBuffered(String group) {
