@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.ClosedException;
+import io.ternmq.DelayedQueue;
 import io.ternmq.Message;
 import io.ternmq.Reader;
+import io.ternmq.RecallResult;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
 import io.ternmq.Retry;
+import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,6 +21,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -76,6 +80,33 @@ class WithTernMQTest {
             return topics.size() >= 3;
         });
         assertThat(topics).containsOnly("order.paid");
+    }
+
+    @Test
+    void laterMovesSweepOnlyTheHandlesOfMessagesThatAreLongDue(TernMQ mq, TestClock clock) {
+        List<SendReceipt> waiting = sendAndMove(mq, clock, Duration.ofDays(30));
+        List<SendReceipt> delivered = sendAndMove(mq, clock, Duration.ofHours(2));
+        clock.advance(Duration.ofDays(2));
+
+        List<SendReceipt> latest = sendAndMove(mq, clock, Duration.ofDays(30));
+
+        assertThat(waiting).map(mq::recall).containsOnly(RecallResult.CANCELLED);
+        assertThat(latest).map(mq::recall).containsOnly(RecallResult.CANCELLED);
+        assertThat(delivered).map(mq::recall).doesNotContain(RecallResult.CANCELLED);
+    }
+
+    private static List<SendReceipt> sendAndMove(TernMQ mq, TestClock clock, Duration delay) {
+        DelayedQueue delayed = mq.admin().delayed("reminders");
+        return Stream.generate(() -> {
+                    SendReceipt receipt = mq.send(Message.to("reminders").delay(Duration.ofHours(1)));
+                    assertThat(delayed.move(
+                                    delayed.find(receipt.id()).orElseThrow(),
+                                    clock.now().plus(delay)))
+                            .isTrue();
+                    return receipt;
+                })
+                .limit(40)
+                .toList();
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.shard.claim.AcknowledgedOffsets;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.admin.common.PageSize;
@@ -10,6 +9,7 @@ import io.ternmq.log.index.Holes;
 import io.ternmq.protocol.member.ConsumerKind;
 import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.claim.AcknowledgedOffsets;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.lease.Leases;
 import io.ternmq.shard.record.CommittedOffset;
@@ -110,7 +110,8 @@ public final class OffsetResets implements OffsetAdmin {
         int[] queueIds = shard.queueIds(topic, target.partition());
         record Consumed(long committed, AcknowledgedOffsets acknowledged) {}
         List<Consumed> consumed = shard.progress(progress -> IntStream.of(queueIds)
-                .mapToObj(queueId -> new Consumed(progress.get(name, topic.name(), queueId), progress.acknowledged(name, topic.name(), queueId)))
+                .mapToObj(queueId -> new Consumed(
+                        progress.get(name, topic.name(), queueId), progress.acknowledged(name, topic.name(), queueId)))
                 .toList());
         List<ResetPlan.Position> positions = IntStream.range(0, queueIds.length)
                 .mapToObj(i -> position(topic, queueIds[i], consumed.get(i).committed, consumed.get(i).acknowledged))
@@ -118,13 +119,16 @@ public final class OffsetResets implements OffsetAdmin {
         return ResetPlan.of(name, target, maySkip, positions, time -> offsetsAt(topic, queueIds, time));
     }
 
-    private ResetPlan.Position position(Topic topic, int queueId, long committed, AcknowledgedOffsets acknowledged) { int queueNo = topic.queueNo(queueId);
+    private ResetPlan.Position position(Topic topic, int queueId, long committed, AcknowledgedOffsets acknowledged) {
+        int queueNo = topic.queueNo(queueId);
         return new ResetPlan.Position(
                 queueId,
                 shard.queues().minOffset(queueNo),
                 shard.queues().maxOffset(queueNo),
                 committed < 0 ? null : committed,
-                Math.max(committed, acknowledged.end()), acknowledged.open(), shard.label(),
+                Math.max(committed, acknowledged.end()),
+                acknowledged.open(),
+                shard.label(),
                 shard.partitionNumber(topic.name(), queueId));
     }
 

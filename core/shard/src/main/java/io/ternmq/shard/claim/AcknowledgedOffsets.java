@@ -1,7 +1,7 @@
 package io.ternmq.shard.claim;
 
-import java.util.List;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * The offsets that a group had acknowledged in a queue when it stopped consuming that queue by lease (POP). Immutable.

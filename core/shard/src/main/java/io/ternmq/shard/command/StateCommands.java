@@ -155,7 +155,8 @@ public final class StateCommands {
     public static Command commitOffset(CommittedOffset offset, Outcome<CommittedOffset> outcome) {
         return StateCommand.write(outcome, d -> {
             checkPending(d, offset);
-            if (d.progress().isLeased(offset) || isStart(d, offset)) { seek(d, List.of(offset));
+            if (d.progress().isLeased(offset) || isStart(d, offset)) {
+                seek(d, List.of(offset));
             } else {
                 d.progress().seek(offset);
             }

@@ -130,7 +130,8 @@ final class QueueLeases implements LeasedQueue {
     }
 
     /** Returns the acknowledged offsets, including messages about to be dead-lettered. */
-    @Override public AcknowledgedOffsets acknowledged() {
+    @Override
+    public AcknowledgedOffsets acknowledged() {
         long firstParked = parked.firstOffset();
         long[] unacknowledged = open.all().stream()
                 .filter(messageLease -> messageLease.offset() < firstParked)

@@ -1,6 +1,7 @@
 package io.ternmq.shard.state;
 
 import io.ternmq.shard.claim.AcknowledgedOffsets;
+
 /** A leased queue, as seen by offset tracking. Shard thread only. */
 public interface LeasedQueue {
     /** Advances to an offset committed by a pull consumer, closing any earlier leases. */

@@ -117,7 +117,9 @@ public final class PendingProgress {
     /** Returns what the group has acknowledged in the queue, also out of order. */
     public AcknowledgedOffsets acknowledged(String group, String topic, int queueId) {
         LeasedQueue leases = leased.get(new Key(group, topic, queueId));
-        return leases == null ? new AcknowledgedOffsets(get(group, topic, queueId), new long[0]) : leases.acknowledged();
+        return leases == null
+                ? new AcknowledgedOffsets(get(group, topic, queueId), new long[0])
+                : leases.acknowledged();
     }
 
     public boolean hasBuffered(String group) {

@@ -91,6 +91,23 @@ class SendAccumulatorTest {
     }
 
     @Test
+    void aLaterSendDoesNotJoinABatchAheadOfAListInSeveralPartitions() {
+        var second = new Partition("orders", partition.broker(), 1);
+        routes.invalidate("orders"); // whose server offers no such lists
+        connections.schedule(
+                Duration.ZERO,
+                () -> { // so that the event loop writes nothing in between
+                    client.submit(second, message("early"), (receipt, failure) -> {});
+                    var unused = client.sendAcross(List.of(partition, second), List.of(message("a"), message("b")));
+                    client.submit(second, message("late"), (receipt, failure) -> {});
+                });
+
+        await().atMost(PATIENCE)
+                .until(() -> sends().stream().anyMatch(send -> bodies(send).contains("late")));
+        assertThat(sends()).flatMap(SendAccumulatorTest::bodies).containsExactly("early", "a", "b", "late");
+    }
+
+    @Test
     void aDeduplicatedMessageGetsThePlaceOfItsOriginal() {
         fillPipeline();
         List<CompletableFuture<SendReceipt>> sent = List.of(send("a"), send("b"));
