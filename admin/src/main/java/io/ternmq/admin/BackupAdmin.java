@@ -181,6 +181,8 @@ public interface BackupAdmin {
      *     too old to know
      * @param coordinatesTransactions whether the log may hold decisions of Kafka transactions, whose records are in other
      *     shards
+     * @param freed the ranges that the log's records have deleted, of which some may still be among the segments; null
+     *     if the server is too old to know
      */
     record PinnedLog(
             long pin,
@@ -191,7 +193,8 @@ public interface BackupAdmin {
             List<Base> bases,
             String keyFingerprint,
             @Nullable String clock,
-            boolean coordinatesTransactions) {}
+            boolean coordinatesTransactions,
+            @Nullable List<Extent> freed) {}
 
     record Extent(long begin, long end) {}
 
@@ -201,8 +204,14 @@ public interface BackupAdmin {
      * @param startPosition the first log position that a replay needs
      * @param timeMs the earliest time that it can restore
      * @param bytes the size of the checkpoint
+     * @param freed the ranges that a replay does not need; null if the server is too old to know
      */
-    record Base(long position, long startPosition, long timeMs, long bytes) {}
+    record Base(
+            long position,
+            long startPosition,
+            long timeMs,
+            long bytes,
+            @Nullable List<Extent> freed) {}
 
     /**
      * Whole log entries, or a corrupt range.

@@ -2,6 +2,7 @@ package io.ternmq.backup;
 
 import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.BackupAdmin.BackupSummary;
+import io.ternmq.log.index.PositionRanges;
 import io.ternmq.shard.ClockHistory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,11 +32,12 @@ import org.jspecify.annotations.Nullable;
  * {@code backup-ID.manifest-copy}, stands in if the first is corrupt. Older versions ignore further words on a line.
  * The lines name the {@link BackupPiece}s:
  * <pre>
- *   ternmq-backup 1
+ *   ternmq-backup 1                                              2 if there is a line "freed"
  *   backup ID SERIES KEY_FINGERPRINT COPIED_BYTES [RESTORE_ID]   the fingerprint is "-" without a key
  *   shard LOG_ID TIME_MS LAST_ENTRY_POSITION ITS_CHECKSUM [CLOCK] for each shard, followed by:
  *   extension POSITION                                           only if there are Kafka transactions
  *   base POSITION LOG_START EARLIEST_TIME_MS                     a checkpoint; position 0 is the empty state
+ *   freed BEGIN END                                              a later range that this base does not need
  *   checkpoint PIECE
  *   segment PIECE [corrupt]                                      a piece that begins a segment
  *   log PIECE [corrupt]
@@ -57,6 +59,7 @@ record BackupManifest(
     private static final String SUFFIX = ".manifest";
     private static final String COPY_SUFFIX = "-copy";
     private static final String HEAD = "ternmq-backup 1";
+    private static final String HEAD_WITH_GAPS = "ternmq-backup 2";
     private static final String END = "checksum ";
     private static final String NO_KEY = "-";
     private static final Pattern NAME = Pattern.compile("backup-\\d{8}T\\d{9}Z\\.manifest");
@@ -68,8 +71,21 @@ record BackupManifest(
         static final Tail NONE = new Tail(BackupAdmin.NO_ENTRY, BackupAdmin.NO_ENTRY);
     }
 
-    /** A starting point for replay (a base), with the backup files that hold its checkpoint. */
-    record StoredBase(long position, long startPosition, long timeMs, List<BackupPiece> pieces) {}
+    /**
+     * A starting point for replay (a base), with the backup files that hold its checkpoint.
+     *
+     * @param deleted the ranges of the log that a replay does not need
+     */
+    record StoredBase(long position, PositionRanges deleted, long timeMs, List<BackupPiece> pieces) {
+        long startPosition() {
+            return deleted.skip(0);
+        }
+
+        /** Returns the deleted ranges after the start. */
+        PositionRanges freed() {
+            return deleted.within(startPosition(), Long.MAX_VALUE);
+        }
+    }
 
     /**
      * The backup of one shard.
@@ -117,7 +133,7 @@ record BackupManifest(
 
         /** Returns whether the image begins with the first entry that the log ever had. */
         boolean isFromCreation() {
-            return bases.get(0).position == 0 && bases.get(0).startPosition == 0;
+            return bases.get(0).position == 0 && bases.get(0).deleted.count() == 0;
         }
 
         Stream<BackupPiece> pieces() {
@@ -125,9 +141,12 @@ record BackupManifest(
         }
 
         boolean isCorrupt() {
+            PositionRanges deleted = last(bases).deleted;
             return IntStream.range(0, log.size())
                     .anyMatch(i -> log.get(i).isCorrupt()
-                            || (i > 0 && log.get(i - 1).end() != log.get(i).position()));
+                            || (i > 0
+                                    && !deleted.covers(
+                                            log.get(i - 1).end(), log.get(i).position())));
         }
     }
 
@@ -250,7 +269,10 @@ record BackupManifest(
 
     void write(BackupStore store) throws IOException {
         StringBuilder text = new StringBuilder();
-        line(text, HEAD);
+        boolean hasGaps = shards.stream()
+                .flatMap(shard -> shard.bases.stream())
+                .anyMatch(base -> base.freed().count() > 0);
+        line(text, hasGaps ? HEAD_WITH_GAPS : HEAD);
         String key = keyFingerprint.isEmpty() ? NO_KEY : keyFingerprint;
         line(text, "backup", id, series, key, copiedBytes + (restoreId.isEmpty() ? "" : " " + restoreId));
         for (ShardImage shard : shards) {
@@ -265,7 +287,8 @@ record BackupManifest(
                 line(text, "extension", shard.extensionPosition);
             }
             for (StoredBase base : shard.bases) {
-                line(text, "base", base.position, base.startPosition, base.timeMs);
+                line(text, "base", base.position, base.startPosition(), base.timeMs);
+                LogRanges.extents(base.freed()).forEach(range -> line(text, "freed", range.begin(), range.end()));
                 base.pieces.forEach(piece -> line(text, "checkpoint", piece.name()));
             }
             for (BackupPiece piece : shard.log) {
@@ -319,7 +342,7 @@ record BackupManifest(
         if (!text.substring(body.length()).equals(END + checksum(body) + "\n")) {
             throw new CorruptFileException(file + " is corrupt");
         }
-        if (!body.startsWith(HEAD + "\n")) {
+        if (!body.startsWith(HEAD + "\n") && !body.startsWith(HEAD_WITH_GAPS + "\n")) {
             throw new IOException(name(id) + ": an unknown format (expected: '" + HEAD + "'; a newer TernMQ wrote it)");
         }
         try {
@@ -359,9 +382,15 @@ record BackupManifest(
                             .bases
                             .add(new StoredBase(
                                     Long.parseLong(words[1]),
-                                    Long.parseLong(words[2]),
+                                    PositionRanges.of(0, Long.parseLong(words[2])),
                                     Long.parseLong(words[3]),
                                     new ArrayList<>()));
+                case "freed" -> {
+                    List<StoredBase> bases = last(shards).bases;
+                    StoredBase base = bases.remove(bases.size() - 1);
+                    PositionRanges deleted = base.deleted.with(Long.parseLong(words[1]), Long.parseLong(words[2]));
+                    bases.add(new StoredBase(base.position, deleted, base.timeMs, base.pieces));
+                }
                 case "checkpoint" -> last(last(shards).bases).pieces.add(BackupPiece.parse(words[1], false, false));
                 case "segment", "log" ->
                     last(shards).log.add(BackupPiece.parse(words[1], words[0].equals("segment"), words.length > 2));

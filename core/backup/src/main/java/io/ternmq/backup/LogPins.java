@@ -91,12 +91,18 @@ final class LogPins implements AutoCloseable {
                         .map(extent -> new Extent(extent.begin(), extent.end()))
                         .toList(),
                 log.bases().stream()
-                        .map(base -> new Base(base.position(), base.startPosition(), base.timeMs(), base.bytes()))
+                        .map(base -> new Base(
+                                base.position(),
+                                base.startPosition(),
+                                base.timeMs(),
+                                base.bytes(),
+                                LogRanges.extents(base.deleted())))
                         .toList(),
                 Objects.requireNonNullElse(
                         Authentication.keyFingerprintInUse(shard.broker().catalog()), ""),
                 shard.broker().shard().clockHistory().text(),
-                coordinatesTransactions());
+                coordinatesTransactions(),
+                LogRanges.extents(log.deleted()));
     }
 
     /** Call after pinning, since the first transaction may be decided just before that. */

@@ -362,7 +362,7 @@ public final class Restore {
                 files.appendCheckpoint(piece.read(store));
             }
             for (BackupPiece piece : shard.log()) {
-                if (piece.end() > base.startPosition() && piece.position() < limit) {
+                if (!base.deleted().covers(piece.position(), piece.end()) && piece.position() < limit) {
                     byte[] bytes = readLog(piece, shard.logId());
                     isDamaged |= piece.isCorrupt() || (isSalvage && !piece.matches(bytes));
                     if (piece.end() > limit) {

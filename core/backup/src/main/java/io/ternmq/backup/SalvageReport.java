@@ -90,6 +90,10 @@ final class SalvageReport implements LogDump.Visitor {
     }
 
     private void reach(long position, String before) {
+        if (position > nextPosition && log.deleted().contains(nextPosition)) {
+            nextPosition = log.deleted().skip(nextPosition);
+            nextOffsets.clear(); // the range may have had messages of any queue
+        }
         if (position > nextPosition) {
             lostOutcomes.onGap(nextPosition);
             add((position - nextPosition) + " bytes of the log at position " + nextPosition + ", stored after "
@@ -99,7 +103,7 @@ final class SalvageReport implements LogDump.Visitor {
     }
 
     private void reach(int queueNo, long offset) {
-        long next = nextOffsets.getOrDefault(queueNo, log.startPosition() == 0 ? 0 : offset);
+        long next = nextOffsets.getOrDefault(queueNo, log.deleted().ceiling(0) >= nextPosition ? 0 : offset);
         if (offset > next && partitions.containsKey(queueNo)) {
             add(partitions.get(queueNo) + offsets(next, offset - next));
         }

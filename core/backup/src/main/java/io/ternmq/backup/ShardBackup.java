@@ -10,11 +10,12 @@ import io.ternmq.backup.BackupManifest.ShardImage;
 import io.ternmq.backup.BackupManifest.StoredBase;
 import io.ternmq.backup.BackupManifest.Tail;
 import io.ternmq.log.DataFormat;
+import io.ternmq.log.index.PositionRanges;
+import io.ternmq.log.recovery.LogAssembler;
 import io.ternmq.shard.ClockHistory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -23,11 +24,12 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.agrona.collections.MutableReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies one shard into a backup. The previous backup's pieces are reused only if the log still has that backup's last
- * entry. The log id is not enough, because a log that was restored, or truncated by a power failure, keeps its id.
+ * Copies one shard into a backup. The previous backup's pieces are reused only up to an entry that the log still has.
+ * The log id is not enough, because a log that was restored, or truncated by a power failure, keeps its id.
  * After a leader change, the log is pinned again and the copy continues. Not thread-safe.
  */
 final class ShardBackup {
@@ -114,7 +116,9 @@ final class ShardBackup {
         image.log().forEach(piece -> pieces.put(piece.position(), piece));
         long from = pieces.isEmpty() ? 0 : pieces.lastEntry().getValue().end();
         Tail tail = laterTail(image);
-        if (log.logId() != image.logId() || (tail.position() >= 0 && !has(log, tail))) {
+        if (log.logId() != image.logId()
+                || (tail.position() >= 0 && !has(log, tail))
+                || gone(log).end() > from) {
             throw new IOException("shard " + number + " no longer has its log at position " + tail.position()
                     + ", which the backup needs for Kafka's transactions. Repeat the backup; if retention has deleted"
                     + " that part, raise the backup's rate, backup.grace or log.retention-size");
@@ -176,7 +180,7 @@ final class ShardBackup {
         keyFingerprint = log.keyFingerprint();
         isSourceOutdated = log.clock() == null;
         coordinatesTransactions = log.coordinatesTransactions();
-        long start = log.segments().isEmpty() ? 0 : log.segments().get(0).begin();
+        PositionRanges gone = gone(log);
         boolean isAdded = previous != null && number >= previous.shards().size();
         ShardImage before =
                 previous == null || isAdded ? null : previous.shards().get(number);
@@ -184,25 +188,36 @@ final class ShardBackup {
         ShardImage shared = before != null && isSameLog && has(log, before.tail()) ? before : null;
         continuesPrevious = isAdded
                 || shared != null
-                || (before != null && isSameLog && before.tail().position() < start);
+                || (before != null
+                        && isSameLog
+                        && (before.tail().position() < 0
+                                || gone.contains(before.tail().position())));
         if (!has(log, copiedTail)) {
             copied.clear();
             copiedTail = Tail.NONE;
         }
 
-        NavigableMap<Long, StoredBase> bases = new TreeMap<>();
+        List<BackupPiece> earlier = shared != null
+                ? shared.log()
+                : before != null && isSameLog ? provenPieces(log, before, gone) : List.of();
         NavigableMap<Long, BackupPiece> pieces = new TreeMap<>();
-        if (shared != null) {
-            inheritBases(shared, start).forEach(base -> bases.put(base.position(), base));
-        }
-        long first = Math.min(start, startOf(bases.values()));
-        Stream.concat(shared == null ? Stream.empty() : shared.log().stream(), copied.values().stream())
-                .filter(piece -> piece.end() > first && piece.isIn(stored))
+        Stream.concat(earlier.stream(), copied.values().stream())
+                .filter(piece -> piece.isIn(stored))
                 // Copy a corrupt range again if the log still has it, because it may have been repaired since.
-                .filter(piece -> !piece.isCorrupt() || piece.end() <= start)
+                .filter(piece -> !piece.isCorrupt() || gone.covers(piece.position(), piece.end()))
                 .filter(piece -> !overlaps(pieces, piece))
                 .forEach(piece -> pieces.put(piece.position(), piece));
-        addBases(log, first, shared, bases);
+
+        NavigableMap<Long, StoredBase> bases = new TreeMap<>();
+        if (shared != null) {
+            inheritBases(shared, gone.without(LogRanges.of(pieces.values())))
+                    .forEach(base -> bases.put(base.position(), base));
+        }
+        PositionRanges unneeded = bases.isEmpty()
+                ? gone
+                : gone.without(gone.without(bases.firstEntry().getValue().deleted()));
+        pieces.values().removeIf(piece -> unneeded.covers(piece.position(), piece.end()));
+        addBases(log, gone.without(LogRanges.of(pieces.values())), shared, bases);
         copyMissing(log, missing(log.segments(), pieces), shared, pieces, listener);
         return new ShardImage(
                 log.logId(),
@@ -245,8 +260,42 @@ final class ShardBackup {
         return tail.position() >= 0 && source.checksum(log.pin(), tail.position()) == tail.checksum();
     }
 
-    private static long startOf(Collection<StoredBase> bases) {
-        return bases.stream().mapToLong(StoredBase::startPosition).min().orElse(Long.MAX_VALUE);
+    private static long start(PinnedLog log) {
+        return log.segments().isEmpty() ? 0 : log.segments().get(0).begin();
+    }
+
+    /** Returns the deleted ranges whose files the server no longer has. */
+    private static PositionRanges gone(PinnedLog log) {
+        return LogRanges.ofExtents(log.freed()).with(0, start(log)).without(LogRanges.ofExtents(log.segments()));
+    }
+
+    /**
+     * For a backup whose last entry was freed, returns its pieces up to the last one that the log still has, if that
+     * one shows the same history. Otherwise each such backup would copy a whole archive again.
+     */
+    private List<BackupPiece> provenPieces(PinnedLog log, ShardImage before, PositionRanges gone) throws IOException {
+        for (int i = before.log().size() - 1;
+                i >= 0 && gone.contains(before.tail().position());
+                i--) {
+            BackupPiece piece = before.log().get(i);
+            if (!gone.contains(piece.end() - 1) && !piece.isCorrupt() && piece.isIn(stored)) {
+                return has(log, tailOf(piece, log.logId())) ? before.log().subList(0, i + 1) : List.of();
+            }
+        }
+        return List.of();
+    }
+
+    private Tail tailOf(BackupPiece piece, long logId) throws IOException {
+        var tail = new MutableReference<>(Tail.NONE);
+        try {
+            int unused = LogAssembler.takeWhile(logId, piece.position(), piece.read(store), entry -> {
+                tail.set(new Tail(entry.position(), Integer.toUnsignedLong(entry.checksum())));
+                return true;
+            });
+        } catch (CorruptFileException e) {
+            return Tail.NONE;
+        }
+        return tail.get();
     }
 
     private static boolean overlaps(NavigableMap<Long, BackupPiece> pieces, BackupPiece piece) {
@@ -257,35 +306,38 @@ final class ShardBackup {
     /**
      * Returns the checkpoints to inherit from the previous backup; none if one of their files is missing. They allow a
      * restore to any time between the two backups, even after retention has deleted that part of the log.
+     *
+     * @param lost the ranges that neither the server nor the store has
      */
-    private List<StoredBase> inheritBases(ShardImage shared, long start) {
+    private List<StoredBase> inheritBases(ShardImage shared, PositionRanges lost) {
         // The previous backup covers the time until its earliest shard was pinned, which was this long before this one.
         long earlierMs = shared.clock().clockMs(shared.timeMs())
                 - Objects.requireNonNull(previous).timeMs();
         long from = shared.baseFor(shared.timeMs() - earlierMs).position();
         List<StoredBase> bases =
                 shared.bases().stream().filter(base -> base.position() >= from).toList();
-        long first = startOf(bases);
-        Stream<BackupPiece> needed = Stream.concat(
-                bases.stream().flatMap(base -> base.pieces().stream()),
-                shared.log().stream().filter(piece -> piece.end() > first && piece.position() < start));
-        return needed.allMatch(piece -> piece.isIn(stored)) ? bases : List.of();
+        boolean areWhole = bases.stream()
+                .allMatch(base ->
+                        base.deleted().covers(lost) && base.pieces().stream().allMatch(piece -> piece.isIn(stored)));
+        return areWhole ? bases : List.of();
     }
 
-    /** @param first where the backup's log begins */
-    private void addBases(PinnedLog log, long first, @Nullable ShardImage shared, Map<Long, StoredBase> bases)
+    /** @param absent the deleted ranges that the backup lacks */
+    private void addBases(
+            PinnedLog log, PositionRanges absent, @Nullable ShardImage shared, Map<Long, StoredBase> bases)
             throws IOException {
         Base newest = log.bases().get(log.bases().size() - 1);
         for (Base base : log.bases()) {
             // If retention has deleted part of the log that a checkpoint needs, only a replay from the start is
             // correct.
-            boolean isWhole = base.startPosition() >= first;
+            PositionRanges deleted = LogRanges.ofExtents(base.freed()).with(0, base.startPosition());
+            boolean isWhole = deleted.covers(absent);
             if (!bases.containsKey(base.position()) && (isWhole || base.equals(newest))) {
                 bases.put(
                         base.position(),
                         new StoredBase(
                                 base.position(),
-                                Math.max(first, base.startPosition()),
+                                deleted.with(absent),
                                 isWhole ? Math.min(base.timeMs(), log.timeMs()) : log.timeMs(),
                                 checkpoint(log, base, shared)));
             }

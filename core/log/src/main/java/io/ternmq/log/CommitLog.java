@@ -7,9 +7,11 @@ import io.ternmq.log.append.EntryBuilder;
 import io.ternmq.log.append.EntryCommitter;
 import io.ternmq.log.append.Indexes;
 import io.ternmq.log.append.SealedEntries;
+import io.ternmq.log.append.SegmentBoundaries;
 import io.ternmq.log.checkpoint.CheckpointProducer;
 import io.ternmq.log.checkpoint.CheckpointSummary;
 import io.ternmq.log.checkpoint.Checkpoints;
+import io.ternmq.log.checkpoint.FreedSpace;
 import io.ternmq.log.entry.BatchRow;
 import io.ternmq.log.entry.ChainLink;
 import io.ternmq.log.entry.EntryLayout;
@@ -20,6 +22,7 @@ import io.ternmq.log.fault.LogFailureLatch;
 import io.ternmq.log.fault.LogListener;
 import io.ternmq.log.fault.LogOpenException;
 import io.ternmq.log.index.Marker;
+import io.ternmq.log.index.PositionRanges;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.log.index.QueueTransactions;
 import io.ternmq.log.index.Removal;
@@ -46,6 +49,7 @@ import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.protocol.batch.BatchSummary;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.upgrade.Feature;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -121,6 +125,8 @@ public final class CommitLog implements AutoCloseable {
     private final LogDirectory directory;
     private final CorruptionTracker corruptionTracker;
     private final LogReader reader;
+    private final EntryReader entryReader;
+    private final SegmentBoundaries boundaries;
     private final SegmentRepairer segmentRepairer;
     private final Checkpoints checkpoints;
     private final CheckpointProducer checkpointProducer;
@@ -167,10 +173,15 @@ public final class CommitLog implements AutoCloseable {
         try {
             flushedPosition = FlushedPositionFile.open(directory);
             files = new SegmentFiles(directory.child(Segment.DIRECTORY), settings.segmentBytes());
-            indexes = new Indexes(directory.child(INDEX), bounds, settings.keyRunEntries());
+            indexes = new Indexes(directory.child(INDEX), bounds, settings.keyRunEntries(), settings.segmentBytes());
+            boundaries = new SegmentBoundaries(
+                    settings.segmentBytes(),
+                    () -> state.featureLevel().has(Feature.FREED_RANGES),
+                    () -> files.active().begin());
             entries = new EntryBuilder(
                     settings.commandBytesMax() + settings.entryBytes() + SPILL_BYTES + REPLICATED_SPILL_BYTES,
-                    sealed::areReplicasUpgraded);
+                    sealed::areReplicasUpgraded,
+                    boundaries);
             logFailureLatch = new LogFailureLatch(listener);
             flusher = new LogFlusher(files, flushedPosition, logFailureLatch);
             diskSpaceGuard = new DiskSpaceGuard(
@@ -184,12 +195,12 @@ public final class CommitLog implements AutoCloseable {
             corruptionTracker = new CorruptionTracker(listener);
             EntryLocator entryLocator = new EntryLocator(flusher::logId);
             reader = new LogReader(files, indexes, corruptionTracker, bounds, settings, entryLocator);
+            entryReader = new EntryReader(files, flusher::logId, corruptionTracker);
             segmentRepairer = new SegmentRepairer(files, entryLocator, flusher, corruptionTracker);
             checkpoints = new Checkpoints(directory);
             checkpointProducer = new CheckpointProducer(indexes, state);
-            retention = new Retention(files, checkpoints, settings.retention(), entryLocator);
-            deferredDeletion =
-                    new DeferredDeletion(files, checkpoints, state, directory, diskSpaceGuard::reservedBytes);
+            retention = new Retention(files, checkpoints, bounds, settings.retention(), entryLocator);
+            deferredDeletion = new DeferredDeletion(files, checkpoints, state, diskSpaceGuard::reservedBytes);
             backgroundFsync = new BackgroundFsync(flusher);
             scrubber = new Scrubber(files, flusher, corruptionTracker, settings.scrubBytesPerSecond());
             checkpointWriter = new CheckpointWriter(checkpointProducer, checkpoints, indexes, flusher, listener);
@@ -266,7 +277,9 @@ public final class CommitLog implements AutoCloseable {
         report = outcome.report();
         readOnlyReason = report.readOnlyReason();
         unread = outcome.unread();
-        trim(Math.max(bounds.startPosition(), files.startPosition()));
+        bounds.deleted(bounds.deleted().with(0, files.startPosition()));
+        deferredDeletion.resume(bounds.deleted());
+        boolean unused = deferredDeletion.retireAtOnce(retention.policy());
         bounds.commit(end);
         if (report.tornBytes() > 0) {
             listener.onTornTailTruncated(end, report.tornBytes());
@@ -455,8 +468,14 @@ public final class CommitLog implements AutoCloseable {
         offsets.appended(queueNo, marker.offset(), 1);
     }
 
+    /** Applies what has waited until its record was durable, and returns whether no move is left. */
     private boolean settleMoves() {
-        return indexes.queues().applyMoves(Math.min(flusher.flushedPosition(), bounds.committedPosition())) == 0;
+        long safePosition = Math.min(flusher.flushedPosition(), bounds.committedPosition());
+        int pendingCount = indexes.queues().applyMoves(safePosition);
+        if (deferredDeletion.onDurable(safePosition)) {
+            fsyncInBackground();
+        }
+        return pendingCount == 0;
     }
 
     /**
@@ -505,6 +524,7 @@ public final class CommitLog implements AutoCloseable {
         if (!removals.isEmpty()) {
             removals.forEach((position, removal) -> indexes.queues().remove(removal, position));
             removals.clear();
+            indexes.removals().add(entries.entryPosition());
         }
         if (entries.entryBytes() >= settings.entryBytes()) {
             entries.closeEntry();
@@ -631,9 +651,9 @@ public final class CommitLog implements AutoCloseable {
         return diskSpaceGuard.reservedBytes();
     }
 
-    /** Returns the size of the trimmed segments that are still kept on the disk. Thread-safe. */
+    /** Returns the size of the deleted ranges whose files are still kept on the disk. Thread-safe. */
     public long trimmedBytes() {
-        return Math.max(0, bounds.startPosition() - files.startPosition());
+        return bounds.deleted().without(files.missing()).bytes();
     }
 
     public String storageName() {
@@ -739,11 +759,11 @@ public final class CommitLog implements AutoCloseable {
      * Reads raw committed bytes from the segment files. Thread-safe.
      *
      * @param bytes filled up to its limit or the end of the segment, whichever comes first
-     * @return the start position of that segment, or -1 if the position is outside the committed log
+     * @return the start position of that segment, or -1 if the position is deleted or beyond the committed log
      */
     public long copyBytes(long position, ByteBuffer bytes) throws IOException {
         long available = bounds.committedPosition() - position;
-        Segment segment = available > 0 && position >= bounds.startPosition() ? files.acquire(position) : null;
+        Segment segment = available > 0 && skipDeleted(position) == position ? files.acquire(position) : null;
         if (segment == null) {
             return -1;
         }
@@ -757,6 +777,15 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
+    /**
+     * Returns the first position from the given one on that a copy of the log needs: one that is not deleted, or that
+     * the newest checkpoint replays. The committed log has the records that have deleted the others. Thread-safe.
+     */
+    public long skipDeleted(long position) {
+        return Math.max(
+                position, Math.min(deferredDeletion.released().skip(position), checkpoints.newestReplayPosition()));
+    }
+
     /** Returns the file name of the newest checkpoint, or null if there is none. Thread-safe. */
     public @Nullable String newestCheckpoint() {
         List<CheckpointSummary> kept = checkpoints.retained();
@@ -765,7 +794,7 @@ public final class CommitLog implements AutoCloseable {
 
     /** Pins the committed log and its checkpoints for a backup. Thread-safe. */
     public LogPin pin() throws IOException {
-        return LogPin.of(this, files, checkpoints, directory);
+        return LogPin.of(this, files, checkpoints, directory, deferredDeletion::released);
     }
 
     // ---- positions and readers: any thread
@@ -778,6 +807,17 @@ public final class CommitLog implements AutoCloseable {
     /** Returns the log start position, which retention advances. Thread-safe. */
     public long startPosition() {
         return bounds.startPosition();
+    }
+
+    /** Returns the positions before the start, and those of the ranges that were freed after it. Thread-safe. */
+    public PositionRanges deleted() {
+        return bounds.deleted();
+    }
+
+    /** Returns the size of the committed log without its deleted ranges. Thread-safe. */
+    public long sizeBytes() {
+        long deletedBytes = bounds.deleted().bytes();
+        return Math.max(0, bounds.committedPosition() - deletedBytes);
     }
 
     /** Returns the position after the last appended record, whether or not it is written yet. */
@@ -796,6 +836,10 @@ public final class CommitLog implements AutoCloseable {
     /** Returns the message reader, which any engine thread may use. */
     public LogReader reader() {
         return reader;
+    }
+
+    public EntryReader entryReader() {
+        return entryReader;
     }
 
     /** Returns the number of corrupt ranges found since the log was opened. Thread-safe. */
@@ -834,26 +878,29 @@ public final class CommitLog implements AutoCloseable {
      * @return the amount of work done; call again soon unless it is 0
      */
     public int workOnCheckpoint(long nowMs) {
-        if (!settleMoves()) {
+        boolean isSettled = settleMoves();
+        if (deferredDeletion.update(retention.policy(), nowMs)) {
+            maintenance.wake();
+        }
+        if (!isSettled) {
             fsyncInBackground();
             return 0;
         }
         checkpointsTurn = false;
-        deferredDeletion.update(retention.policy(), bounds.startPosition(), nowMs);
-        if (files.all()[0].end()
-                <= Math.min(bounds.startPosition(), deferredDeletion.keptPosition(retention.policy()))) {
-            trim(bounds.startPosition()); // retry deleting the old segments that were waiting
-        }
         ChainLink next = entries.nextLink();
         if (readOnlyReason == null && isCheckpointDue(nowMs, next.position())) {
             isCheckpointRequested = false;
-            checkpointProducer.start(nowMs, next, bounds.startPosition());
+            checkpointProducer.start(nowMs, next, freedSpace());
         }
         int sliceCount = checkpointProducer.work(next.position());
         if (sliceCount > 0) {
             maintenance.wake();
         }
         return sliceCount + indexes.queues().sweep(SWEEP_ROWS);
+    }
+
+    private FreedSpace freedSpace() {
+        return new FreedSpace(bounds.deleted(), bounds.hasStoredStarts(), removalPositions());
     }
 
     private boolean isCheckpointDue(long nowMs, long endPosition) {
@@ -863,15 +910,7 @@ public final class CommitLog implements AutoCloseable {
 
     private LogSettings.CheckpointInterval checkpointInterval() {
         LogSettings.CheckpointInterval usual = settings.checkpoint();
-        Segment[] segments = files.all();
-        List<CheckpointSummary> kept = checkpoints.retained();
-        // The grace period of a trimmed segment begins with the first checkpoint that does not need it.
-        boolean isDeletionWaiting = segments.length > 1
-                && segments[0].end() <= bounds.startPosition()
-                && (segments[0].end() <= deferredDeletion.keptPosition(retention.policy())
-                        || kept.isEmpty()
-                        || kept.get(0).startPosition() < bounds.startPosition());
-        return isCheckpointRequested || isDeletionWaiting
+        return isCheckpointRequested || deferredDeletion.waitsForCheckpoint()
                 ? new LogSettings.CheckpointInterval(usual.bytes(), Math.min(usual.ms(), URGENT_CHECKPOINT_MS))
                 : usual;
     }
@@ -895,7 +934,7 @@ public final class CommitLog implements AutoCloseable {
         finishCheckpoint();
         ChainLink next = entries.nextLink();
         if (readOnlyReason == null && !checkpointProducer.isUpToDate(next.position())) {
-            checkpointProducer.start(nowMs, next, bounds.startPosition());
+            checkpointProducer.start(nowMs, next, freedSpace());
             finishCheckpoint();
         }
         return checkpoints.newestPosition() == next.position();
@@ -960,12 +999,28 @@ public final class CommitLog implements AutoCloseable {
         return retention.sealedPosition(bounds.startPosition(), countMax, limit, sealedBeforeMs);
     }
 
+    /** Returns the segments that are not deleted, oldest first. The last is the active one. */
+    public List<SegmentExtent> segments() {
+        return retention.extents();
+    }
+
+    /** Makes the next entry begin a new segment. Needs {@link Feature#FREED_RANGES}. */
+    public void requestRoll() {
+        boundaries.requestRoll();
+    }
+
+    /** Returns ranges that include each removal that is not deleted. Each range begins with an entry. */
+    public PositionRanges removalPositions() {
+        indexes.removals().drop(bounds.deleted());
+        return indexes.removals().ranges().without(bounds.deleted());
+    }
+
     /**
      * Returns the earliest log position that recovery needs in order to replay from either of the two retained
      * checkpoints.
      */
     public long checkpointedPosition() {
-        return retention.replayablePosition();
+        return checkpoints.replayablePosition();
     }
 
     /**
@@ -1004,11 +1059,23 @@ public final class CommitLog implements AutoCloseable {
      */
     public void trim(long position) {
         if (position > bounds.startPosition()) {
-            bounds.start(position);
+            bounds.deleted(bounds.deleted().with(0, position));
+            bounds.hasStoredStarts(false);
         }
-        long needed = Math.min(retention.replayablePosition(), deferredDeletion.keptPosition(retention.policy()));
-        files.trim(Math.min(position, needed));
-        maintenance.wakeIfDormant();
+        deferredDeletion.onTrimmed(position);
+        if (deferredDeletion.retireAtOnce(retention.policy())) {
+            maintenance.wakeIfDormant();
+        }
+    }
+
+    /**
+     * Deletes a range of whole entries that holds nothing live. Called while a record is being applied. Unlike
+     * {@link #trim}, it moves no queue's start, and the files stay until the record is durable.
+     */
+    public void free(long begin, long end, long recordPosition) {
+        bounds.hasStoredStarts(true);
+        bounds.deleted(bounds.deleted().with(begin, end));
+        deferredDeletion.onFreed(begin, end, recordPosition);
     }
 
     /**

@@ -1,28 +1,34 @@
 package io.ternmq.log;
 
+import io.ternmq.log.checkpoint.CheckpointSummary;
 import io.ternmq.log.checkpoint.Checkpoints;
+import io.ternmq.log.index.PositionRanges;
 import io.ternmq.log.segment.DiskSpace;
 import io.ternmq.log.segment.Segment;
 import io.ternmq.log.segment.SegmentFiles;
-import io.ternmq.log.storage.LogDirectory;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
- * Decides when the files of trimmed segments are deleted. Their messages are already invisible, but as long as the
- * files exist, a backup can copy them, and a point-in-time restore can undo a purge, a deletion or an expiry.
+ * Decides when the files of trimmed and freed segments are deleted. Their messages are already invisible, but as long
+ * as the files exist, a backup can copy them, and a point-in-time restore can undo a purge, a deletion or an expiry.
  *
  * <p>If backups are taken, a segment stays until every destination has it. Otherwise it stays for the grace period.
- * It never stays if the disk is nearly full or the log exceeds its size limit. Each replica decides for itself. Writer
- * thread only.
+ * It never stays if the disk is nearly full or the log exceeds its size limit, and always while a checkpoint needs it.
+ * Each replica decides for itself. Writer thread only, except {@link #released}.
  */
 final class DeferredDeletion {
     /** A destination without a schedule counts as abandoned if it has had no backup for this long. */
     static final long DESTINATION_IDLE_MS_MAX = TimeUnit.DAYS.toMillis(3);
 
     private static final long CHECK_MS = 200;
+
     /** The free space that kept segments leave, besides the reserve, is the largest of these three amounts. */
     private static final int FREE_SEGMENTS_MIN = 4;
 
@@ -32,41 +38,116 @@ final class DeferredDeletion {
     private final SegmentFiles files;
     private final Checkpoints checkpoints;
     private final LogState state;
-    private final LogDirectory directory;
     private final LongSupplier reserveBytes;
-    private long keptPosition;
-    private long checkedMs;
 
-    DeferredDeletion(
-            SegmentFiles files,
-            Checkpoints checkpoints,
-            LogState state,
-            LogDirectory directory,
-            LongSupplier reserveBytes) {
+    /** Freed ranges whose records, and the copies before them, may not be durable yet. */
+    private final Queue<Freed> pending = new ArrayDeque<>();
+
+    private volatile PositionRanges released = PositionRanges.EMPTY;
+    private boolean isChanged;
+    private long checkedMs;
+    private long checkedCheckpoint;
+    private boolean waitsForCheckpoint;
+
+    private record Freed(long begin, long end, long recordPosition) {}
+
+    DeferredDeletion(SegmentFiles files, Checkpoints checkpoints, LogState state, LongSupplier reserveBytes) {
         this.files = files;
         this.checkpoints = checkpoints;
         this.state = state;
-        this.directory = directory;
         this.reserveBytes = reserveBytes;
     }
 
-    /** Returns the position from which segments must stay on the disk. */
-    long keptPosition(LogSettings.RetentionPolicy policy) {
-        return policy.graceMs() == 0 ? Long.MAX_VALUE : keptPosition;
+    /** Returns the ranges whose files may be deleted. Thread-safe. */
+    PositionRanges released() {
+        return released;
     }
 
-    /** Recomputes {@link #keptPosition}, at most a few times a second. */
-    void update(LogSettings.RetentionPolicy policy, long startPosition, long nowMs) {
-        if (Math.abs(nowMs - checkedMs) < CHECK_MS) {
-            return;
+    /** Call after recovery, when everything is durable. */
+    void resume(PositionRanges deleted) {
+        pending.clear();
+        released = deleted;
+        isChanged = true;
+    }
+
+    void onTrimmed(long position) {
+        release(0, position);
+    }
+
+    void onFreed(long begin, long end, long recordPosition) {
+        pending.add(new Freed(begin, end, recordPosition));
+    }
+
+    /** Releases the freed ranges whose records are before a position, and returns whether others are left. */
+    boolean onDurable(long position) {
+        while (!pending.isEmpty() && pending.element().recordPosition < position) {
+            Freed freed = pending.remove();
+            release(freed.begin, freed.end);
         }
+        return !pending.isEmpty();
+    }
+
+    private void release(long begin, long end) {
+        released = released.with(begin, end);
+        isChanged = true;
+    }
+
+    /** Returns whether a deletion, or the grace period before it, waits for the next checkpoint. */
+    boolean waitsForCheckpoint() {
+        return waitsForCheckpoint;
+    }
+
+    /** Retires the segments that are due, and returns whether there were any. Checks a few times a second. */
+    boolean update(LogSettings.RetentionPolicy policy, long nowMs) {
+        if (!isChanged && Math.abs(nowMs - checkedMs) < CHECK_MS && checkpoints.newestPosition() == checkedCheckpoint) {
+            return false;
+        }
+        isChanged = false;
         checkedMs = nowMs;
-        long gracePosition = checkpoints.keepStateOf(nowMs - policy.graceMs(), policy.graceMs(), files.startPosition());
-        if (policy.graceMs() > 0) {
-            long wanted = backedUpPosition(policy, nowMs).orElse(gracePosition);
-            boolean keepsAny = files.all()[0].end() <= startPosition;
-            keptPosition = keepsAny ? Math.max(wanted, affordablePosition(policy)) : wanted;
+        checkedCheckpoint = checkpoints.newestPosition();
+        PositionRanges beforeGrace = checkpoints.keepStateOf(nowMs - policy.graceMs(), policy.graceMs(), gone());
+        OptionalLong backedUp = backedUpPosition(policy, nowMs);
+        return retire(
+                policy,
+                segment -> policy.graceMs() > 0
+                        && (backedUp.isPresent()
+                                ? segment.end() > backedUp.getAsLong()
+                                : !beforeGrace.covers(segment.begin(), segment.end())));
+    }
+
+    /** Like {@link #update}, for a policy without a grace period. */
+    boolean retireAtOnce(LogSettings.RetentionPolicy policy) {
+        return policy.graceMs() == 0 && retire(policy, segment -> false);
+    }
+
+    /** Returns the released ranges that have no file. Thread-safe. */
+    PositionRanges gone() {
+        PositionRanges missing = files.missing();
+        return missing.without(missing.without(released));
+    }
+
+    private boolean retire(LogSettings.RetentionPolicy policy, Predicate<Segment> isWanted) {
+        List<Segment> unneeded = files.coveredBy(released);
+        List<Segment> due = new ArrayList<>();
+        List<CheckpointSummary> retained = checkpoints.retained();
+        long missingBytes = unneeded.isEmpty() ? 0 : missingBytes(policy);
+        waitsForCheckpoint = false;
+        for (Segment segment : unneeded) {
+            if (missingBytes <= 0 && isWanted.test(segment)) {
+                // The grace period begins with the first checkpoint that does not need the segment.
+                waitsForCheckpoint |=
+                        retained.isEmpty() || !retained.get(0).deleted().covers(segment.begin(), segment.end());
+                continue;
+            }
+            missingBytes -= segment.end() - segment.begin();
+            if (segment.end() <= checkpoints.replayablePosition()) {
+                due.add(segment);
+            } else {
+                waitsForCheckpoint = true;
+            }
         }
+        files.retire(due);
+        return !due.isEmpty();
     }
 
     private OptionalLong backedUpPosition(LogSettings.RetentionPolicy policy, long nowMs) {
@@ -81,20 +162,14 @@ final class DeferredDeletion {
                 .min();
     }
 
-    /** Returns the position from which the log fits both its size limit and the disk. */
-    private long affordablePosition(LogSettings.RetentionPolicy policy) {
-        DiskSpace disk = DiskSpace.of(directory);
+    /** Returns by how much the files exceed the log's size limit, or their share of the disk. */
+    private long missingBytes(LogSettings.RetentionPolicy policy) {
+        DiskSpace disk = DiskSpace.of(files.directory());
         long freeBytes = Math.max(
                 Math.max(FREE_BYTES_MIN, FREE_SEGMENTS_MIN * (long) files.segmentBytes()),
                 disk.totalBytes() / FREE_DISK_DIVISOR);
-        long missingBytes = Math.max(
+        return Math.max(
                 freeBytes - Math.max(0, disk.usableBytes() - reserveBytes.getAsLong()),
-                files.writtenPosition() - files.startPosition() - policy.bytesMax());
-        for (Segment segment : files.all()) {
-            if (segment.begin() - files.startPosition() >= missingBytes) {
-                return segment.begin();
-            }
-        }
-        return files.writtenPosition();
+                files.writtenPosition() - files.missing().bytes() - policy.bytesMax());
     }
 }

@@ -4,6 +4,7 @@ import io.ternmq.log.checkpoint.CheckpointSummary;
 import io.ternmq.log.checkpoint.Checkpoints;
 import io.ternmq.log.entry.ChainLink;
 import io.ternmq.log.entry.EntryView;
+import io.ternmq.log.index.PositionRanges;
 import io.ternmq.log.segment.EntryScan;
 import io.ternmq.log.segment.Segment;
 import io.ternmq.log.segment.SegmentFiles;
@@ -20,6 +21,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,7 @@ public final class LogPin implements AutoCloseable {
     private final List<Base> bases = new ArrayList<>();
     private final Map<Long, StorageFile> checkpointFiles = new HashMap<>();
     private long endPosition;
+    private PositionRanges deleted = PositionRanges.EMPTY;
     private ByteBuffer chunk = ByteBuffer.allocate(0);
     private boolean isClosed;
 
@@ -47,11 +50,16 @@ public final class LogPin implements AutoCloseable {
      * A starting point for replaying the log: a checkpoint, or the empty state if the position is 0.
      *
      * @param position the log must extend at least to this position
-     * @param startPosition the first log position that a replay needs
+     * @param deleted the ranges that a replay does not need
      * @param timeMs an upper bound on the timestamps of the entries before {@code position}
      * @param bytes the size of the checkpoint file
      */
-    public record Base(long position, long startPosition, long timeMs, long bytes) {}
+    public record Base(long position, PositionRanges deleted, long timeMs, long bytes) {
+        /** Returns the first log position that a replay needs. */
+        public long startPosition() {
+            return deleted.skip(0);
+        }
+    }
 
     /**
      * Whole entries, or a corrupt range.
@@ -71,15 +79,24 @@ public final class LogPin implements AutoCloseable {
         this.scan = new EntryScan(log.logId(), new UnreadablePages(UnreadablePages.COUNT_MAX));
     }
 
-    static LogPin of(CommitLog log, SegmentFiles files, Checkpoints checkpoints, LogDirectory directory)
+    static LogPin of(
+            CommitLog log,
+            SegmentFiles files,
+            Checkpoints checkpoints,
+            LogDirectory directory,
+            Supplier<PositionRanges> released)
             throws IOException {
         LogPin pin = new LogPin(log);
         try {
             return pin.whileOpen(() -> {
-                // Read the checkpoints first, then the log end, then the segments. In this order, the log end is not
-                // before any checkpoint, and the segments reach the log end.
-                List<CheckpointSummary> retained = new ArrayList<>(checkpoints.retained());
-                pin.acquire(files, log.committedPosition());
+                // In this order, the log end is not before any checkpoint, and the segments reach the log end. It is
+                // also not before the record that has freed a missing segment, unless more was released meanwhile.
+                List<CheckpointSummary> retained;
+                do {
+                    pin.deleted = released.get();
+                    retained = new ArrayList<>(checkpoints.retained());
+                    pin.acquire(files, log.committedPosition());
+                } while (!pin.deleted.equals(released.get()));
                 pin.addBases(retained, checkpoints, directory);
                 return pin;
             });
@@ -90,6 +107,9 @@ public final class LogPin implements AutoCloseable {
     }
 
     private void acquire(SegmentFiles files, long end) {
+        segments.forEach(Segment::release);
+        segments.clear();
+        extents.clear();
         endPosition = end;
         for (Segment segment : files.all()) {
             if (segment.begin() < end && segment.acquire()) {
@@ -101,11 +121,12 @@ public final class LogPin implements AutoCloseable {
 
     private void addBases(List<CheckpointSummary> retained, Checkpoints checkpoints, LogDirectory directory)
             throws IOException {
-        if (extents.isEmpty() ? endPosition == 0 : extents.get(0).begin() == 0) {
-            bases.add(new Base(0, 0, readEntry(0) ? scan.entry().timeMs() : 0, 0));
+        PositionRanges gone = gone();
+        if (gone.count() == 0 && (!extents.isEmpty() || endPosition == 0)) {
+            bases.add(new Base(
+                    0, PositionRanges.EMPTY, readEntry(0) ? scan.entry().timeMs() : 0, 0));
         } else if (!extents.isEmpty()) {
-            CheckpointSummary archived =
-                    checkpoints.oldestArchived(log.logId(), extents.get(0).begin());
+            CheckpointSummary archived = checkpoints.oldestArchived(log.logId(), gone);
             if (archived != null && retained.stream().allMatch(other -> other.position() > archived.position())) {
                 retained.add(archived);
             }
@@ -117,7 +138,7 @@ public final class LogPin implements AutoCloseable {
                         && summary.position() <= endPosition
                         && checkpoints.read(summary.name(), (owner, number, stamp, in) -> {}) != null) {
                     checkpointFiles.put(summary.position(), directory.open(summary.name(), OpenMode.READ));
-                    bases.add(new Base(summary.position(), summary.startPosition(), timeMs(summary), summary.bytes()));
+                    bases.add(new Base(summary.position(), summary.deleted(), timeMs(summary), summary.bytes()));
                 }
             } catch (NoSuchFileException replaced) {
                 // a newer checkpoint has just replaced this one; the other retained checkpoint is enough
@@ -127,6 +148,18 @@ public final class LogPin implements AutoCloseable {
             throw new IOException(
                     "log: no valid checkpoint, though the log does not begin at 0; try again after the next checkpoint");
         }
+    }
+
+    /** Returns the deleted ranges that have no pinned file. */
+    private PositionRanges gone() {
+        PositionRanges gone =
+                deleted.with(0, extents.isEmpty() ? 0 : extents.get(0).begin());
+        for (Extent extent : extents) {
+            if (gone.ceiling(extent.begin()) < extent.end()) {
+                gone = gone.without(PositionRanges.of(extent.begin(), extent.end()));
+            }
+        }
+        return gone;
     }
 
     private long timeMs(CheckpointSummary checkpoint) throws IOException {
@@ -144,7 +177,12 @@ public final class LogPin implements AutoCloseable {
         return log.logId();
     }
 
-    /** Returns the segments, oldest first. A gap between two means that a file is missing. */
+    /** Returns the ranges that the pinned log's records have deleted. Some may still have their files. */
+    public PositionRanges deleted() {
+        return deleted;
+    }
+
+    /** Returns the segments, oldest first. A gap that is not {@link #deleted} means that a file is missing. */
     public List<Extent> extents() {
         return List.copyOf(extents);
     }

@@ -261,7 +261,7 @@ public final class LogReader {
                 long position = locations[i];
                 int size = (int) (locations[i + 1] >>> Integer.SIZE);
                 long recordPosition = position - IndexedSize.indexInRecord(size, (int) locations[i + 1]);
-                if (position < bounds.startPosition()
+                if (bounds.isDeleted(position)
                         || recordPosition + IndexedSize.storedBytes(size) > bounds.committedPosition()
                         || span.acquire(position) == 0) {
                     return false;
@@ -303,7 +303,7 @@ public final class LogReader {
         long position = entries.position(i);
         int size = entries.indexedSize(i);
         SpanReader span = spans(scratch);
-        if (position < bounds.startPosition() || span.acquire(position) == 0) {
+        if (bounds.isDeleted(position) || span.acquire(position) == 0) {
             return ReadStatus.NONE;
         }
         try {
@@ -518,7 +518,7 @@ public final class LogReader {
     }
 
     private ReadStatus readWithRetry(long position, ReadScratch scratch, SegmentRead read) {
-        if (position < bounds.startPosition()) {
+        if (bounds.isDeleted(position)) {
             return ReadStatus.NONE;
         }
         Segment segment = files.acquire(position);

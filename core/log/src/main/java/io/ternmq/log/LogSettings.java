@@ -54,8 +54,13 @@ public record LogSettings(
      * @param bytesMax the oldest segments are deleted while the log is larger than this
      * @param graceMs how long trimmed segments stay on the disk if no backups are taken; 0 never keeps them
      * @param hasScheduledBackups whether trimmed segments wait for the next scheduled backup, however late it is
+     * @param erasureMs the time within which the segments of purged and deleted messages are freed
      */
-    public record RetentionPolicy(long ageMs, long bytesMax, long graceMs, boolean hasScheduledBackups) {
+    public record RetentionPolicy(
+            long ageMs, long bytesMax, long graceMs, boolean hasScheduledBackups, long erasureMs) {
+        public RetentionPolicy(long ageMs, long bytesMax, long graceMs, boolean hasScheduledBackups) {
+            this(ageMs, bytesMax, graceMs, hasScheduledBackups, 24 * HOUR_MS);
+        }
         /** Creates a policy under which trimmed segments are deleted at once. */
         public RetentionPolicy(long ageMs, long bytesMax) {
             this(ageMs, bytesMax, 0, false);
@@ -65,6 +70,7 @@ public record LogSettings(
             requireRange("retention.ageMs", ageMs, 1, Long.MAX_VALUE);
             requireRange("retention.bytesMax", bytesMax, 1, Long.MAX_VALUE);
             requireRange("retention.graceMs", graceMs, 0, Long.MAX_VALUE);
+            requireRange("retention.erasureMs", erasureMs, 1, Long.MAX_VALUE);
         }
     }
 

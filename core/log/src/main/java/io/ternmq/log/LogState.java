@@ -13,8 +13,8 @@ import java.util.List;
  */
 public interface LogState extends RecoverableState {
     /**
-     * Called once, before any other method. The log is not open yet: only {@link CommitLog#queues()} and
-     * {@link CommitLog#trim} may be used.
+     * Called once, before any other method. The log is not open yet: only {@link CommitLog#queues()},
+     * {@link CommitLog#trim} and {@link CommitLog#free} may be used.
      */
     default void attach(CommitLog log) {}
 

@@ -166,6 +166,7 @@ final class ReplicatedEntryApplier {
                 Replay.notifyMessage(view, state);
             } else if (view.kind() == RecordKind.REMOVED) {
                 indexes.queues().remove(view.removal(), view.recordPosition());
+                indexes.removals().add(view.position());
             } else if (view.kind() == RecordKind.MARKER) {
                 indexes.queues().appendMarker(view.marker(), view.recordPosition());
             } else if (view.kind() <= RecordKind.OWNER_MAX) {

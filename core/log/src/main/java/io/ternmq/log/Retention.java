@@ -1,10 +1,12 @@
 package io.ternmq.log;
 
-import io.ternmq.log.checkpoint.CheckpointSummary;
 import io.ternmq.log.checkpoint.Checkpoints;
+import io.ternmq.log.index.LogBounds;
+import io.ternmq.log.index.PositionRanges;
 import io.ternmq.log.segment.Segment;
 import io.ternmq.log.segment.SegmentFiles;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
@@ -18,6 +20,7 @@ final class Retention {
 
     private final SegmentFiles files;
     private final Checkpoints checkpoints;
+    private final LogBounds bounds;
     private final EntryLocator entryLocator;
     private final ReadScratch scratch = new ReadScratch();
     private volatile LogSettings.RetentionPolicy retentionPolicy;
@@ -25,10 +28,12 @@ final class Retention {
     Retention(
             SegmentFiles files,
             Checkpoints checkpoints,
+            LogBounds bounds,
             LogSettings.RetentionPolicy retentionPolicy,
             EntryLocator entryLocator) {
         this.files = files;
         this.checkpoints = checkpoints;
+        this.bounds = bounds;
         this.retentionPolicy = retentionPolicy;
         this.entryLocator = entryLocator;
     }
@@ -50,10 +55,11 @@ final class Retention {
     long position(LongUnaryOperator ageMs, long needed) {
         Segment[] segments = files.all();
         long begin = segments[0].begin();
-        long limit = Math.min(needed, replayablePosition());
+        long limit = Math.min(needed, checkpoints.replayablePosition());
         long end = files.writtenPosition();
         for (int i = 1; i < segments.length && segments[i].begin() <= limit; i++) {
-            boolean tooLarge = end - begin > retentionPolicy.bytesMax();
+            long from = Math.max(begin, bounds.startPosition());
+            boolean tooLarge = end - begin - bounds.deleted().bytesIn(from, end) > retentionPolicy.bytesMax();
             long firstMs = firstTimeMs(segments[i]);
             if (!tooLarge && firstMs == UNREADABLE) {
                 continue; // this segment's timestamp is unreadable, so use the next segment's
@@ -66,7 +72,10 @@ final class Retention {
         return begin;
     }
 
-    /** Returns the timestamp of the newest segment whose first entry has expired, or {@link Long#MAX_VALUE}. */
+    /**
+     * Returns the timestamp of the newest segment whose first entry has expired, or {@link Long#MAX_VALUE}. A segment
+     * before a freed range does not count, because that range may have had a newer one.
+     */
     long newestExpiredBeginMs(LongPredicate isExpired) {
         Segment[] segments = files.all();
         long foundMs = Long.MAX_VALUE;
@@ -76,7 +85,9 @@ final class Retention {
             int middle = (low + high) >>> 1;
             long firstMs = firstTimeMs(segments[middle]);
             if (firstMs != UNREADABLE && isExpired.test(firstMs)) {
-                foundMs = firstMs;
+                boolean isBeforeGap =
+                        bounds.deleted().end() > Math.max(bounds.startPosition(), segments[middle].begin());
+                foundMs = isBeforeGap ? Long.MAX_VALUE : firstMs;
                 low = middle + 1;
             } else {
                 high = middle;
@@ -99,15 +110,28 @@ final class Retention {
         return position;
     }
 
-    /**
-     * Returns the earliest position that a replay needs if the newest checkpoint is lost. Returns 0 if there are fewer
-     * than two checkpoints.
-     */
-    long replayablePosition() {
-        List<CheckpointSummary> kept = checkpoints.retained();
-        return kept.size() < Checkpoints.RETAINED_COUNT
-                ? 0
-                : Math.min(kept.get(0).replay().position(), kept.get(1).replay().position());
+    /** Returns the segments that are not deleted, oldest first. */
+    List<SegmentExtent> extents() {
+        Segment[] segments = files.all();
+        PositionRanges deleted = bounds.deleted();
+        List<SegmentExtent> extents = new ArrayList<>();
+        for (int i = 0; i < segments.length; i++) {
+            long begin = deleted.skip(segments[i].begin());
+            if (i == segments.length - 1) {
+                extents.add(new SegmentExtent(begin, segments[i].end(), Long.MAX_VALUE));
+            } else if (begin < segments[i].end()) {
+                extents.add(new SegmentExtent(begin, segments[i].end(), sealedMs(segments[i], segments[i + 1])));
+            }
+        }
+        return extents;
+    }
+
+    /** Remembers the first bound that it finds, because the next segment may be freed. */
+    private long sealedMs(Segment segment, Segment next) {
+        if (segment.sealedMs() == Segment.TIME_UNKNOWN) {
+            segment.sealedMs(firstTimeMs(next));
+        }
+        return segment.sealedMs();
     }
 
     /**

@@ -303,7 +303,7 @@ final class SpanReader {
     }
 
     private int indexAfterRepair(int index, long position, int size, int crc) {
-        if (position < bounds.startPosition()) {
+        if (bounds.isDeleted(position)) {
             return GONE;
         }
         int bytes = IndexedSize.storedBytes(size);
@@ -316,7 +316,7 @@ final class SpanReader {
         if (read(spanBegin, requestedBytes) && isValid(index, position, size, crc)) {
             return index;
         }
-        return position < bounds.startPosition() ? GONE : CORRUPT;
+        return bounds.isDeleted(position) ? GONE : CORRUPT;
     }
 
     /** Loads the base of the verified delta. It usually is the last one used, or else earlier in the span. */
@@ -340,7 +340,7 @@ final class SpanReader {
     private int readBase(long position) {
         Segment segment = files.acquire(position);
         if (segment == null) {
-            return position < bounds.startPosition() ? GONE : CORRUPT;
+            return bounds.isDeleted(position) ? GONE : CORRUPT;
         }
         try {
             DeltaExpander deltas = scratch.deltas();

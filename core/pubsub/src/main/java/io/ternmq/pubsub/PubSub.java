@@ -140,7 +140,7 @@ public final class PubSub implements AutoCloseable {
 
     public long storedBytes() {
         ShardStats stats = context.broker().stats();
-        return stats.committedPosition() - stats.startPosition();
+        return stats.logBytes();
     }
 
     public MemoryAccount memory() {

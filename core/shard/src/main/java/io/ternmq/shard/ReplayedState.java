@@ -95,6 +95,11 @@ final class ReplayedState implements LogState, StateEffects {
     }
 
     @Override
+    public void free(long begin, long end, long position) {
+        attachedLog().free(begin, end, position);
+    }
+
+    @Override
     public void trimQueue(int queueNo, long firstOffset) {
         attachedLog().setFirstOffset(queueNo, firstOffset);
     }

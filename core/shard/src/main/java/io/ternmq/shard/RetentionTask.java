@@ -2,6 +2,7 @@ package io.ternmq.shard;
 
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogSettings;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
@@ -11,12 +12,13 @@ import io.ternmq.shard.copy.Relocator;
 import io.ternmq.shard.delay.DelayedDelivery;
 import io.ternmq.shard.record.LogTrimmed;
 import io.ternmq.shard.retention.DiskPressure;
-import io.ternmq.shard.retention.Erasure;
 import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.retention.Expiry;
 import io.ternmq.shard.retention.HeldTopics;
+import io.ternmq.shard.retention.LapErasure;
 import io.ternmq.shard.retention.LogPace;
 import io.ternmq.shard.retention.PeerGroups;
+import io.ternmq.shard.retention.SegmentCleaner;
 import io.ternmq.shard.state.RetentionHold;
 import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.timer.TimedDelivery;
@@ -28,15 +30,16 @@ import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Enforces retention by advancing the start of the log, without losing data that is still needed.
+ * Enforces retention without losing data that is still needed. Normally it advances the start of the log.
  *
  * <p>Messages waiting in a delay level keep their part of the log from being deleted until they are delivered, which
  * takes at most two hours. Timers, pending half messages and the latest message per key of compacted topics are first
  * copied to the end of the log, in small steps. Old data is deleted only after all copies are durable.
  *
- * <p>An open transaction that would hold back the log activates retention per topic, which moves its messages.
+ * <p>An open transaction that would hold back the log activates retention per topic, which moves its messages. From
+ * {@link Feature#FREED_RANGES} on, so does anything else.
  *
- * <p>With retention per topic, {@link Expiry} deletes messages and {@link LogPace} chooses the segments. Shard thread
+ * <p>With retention per topic, {@link Expiry} deletes messages, and {@link SegmentCleaner} frees segments. Shard thread
  * only.
  */
 final class RetentionTask {
@@ -68,6 +71,7 @@ final class RetentionTask {
     private final ExpiredCounts expired;
     private final Expiry expiry;
     private final LogPace pace;
+    private final SegmentCleaner segments;
     private final DiskPressure pressure;
     private final LogCleaner cleaner;
     private boolean isPerTopic;
@@ -95,7 +99,7 @@ final class RetentionTask {
             DelayedDelivery delayed,
             TimedDelivery timed,
             Compaction compaction,
-            List<Relocator> relocators,
+            LongFunction<Relocator> halfMessagesFrom,
             ShardListener listener,
             IntSupplier shardCount,
             long nowMs) {
@@ -105,21 +109,32 @@ final class RetentionTask {
         this.delayed = delayed;
         this.timed = timed;
         this.compaction = compaction;
-        this.relocators = relocators;
+        this.relocators = List.of(timed, halfMessagesFrom.apply(0), compaction);
         this.listener = listener;
         this.expired = new ExpiredCounts(log.queues());
         this.expiry = new Expiry(log, state, settings.segmentBytes(), clockJumps::agesAt, expired, compaction);
         this.pressure = new DiskPressure(log, settings, shardCount, nowMs);
-        var erasure = new Erasure(log, state);
+        var erasure = new LapErasure(log, state);
         this.pace = new LogPace(log, state, settings, pressure, erasure, expiry, compaction, delayed, timed);
-        this.cleaner = new LogCleaner(log, state, clockJumps::agesAt, (topic, queueId) -> {
+        this.segments = new SegmentCleaner(log, state, settings, pressure, expiry, compaction, halfMessagesFrom);
+        this.cleaner = new LogCleaner(log, state, clockJumps::agesAt, (decision, topic, queueId) -> {
             expiry.recount(topic, queueId);
-            erasure.onRemoval(topic);
+            if (freesRanges()) {
+                segments.onRemoval(decision, topic);
+            } else {
+                erasure.onRemoval(topic);
+            }
         });
+        log.addBackgroundWork(segments::work);
         log.addBackgroundWork(expiry::survey);
         log.addBackgroundWork(cleaner::work);
         this.plannedPolicy = log.retention();
         this.nextMs = nowMs + INTERVAL_MS;
+    }
+
+    /** Thread-safe. */
+    private boolean freesRanges() {
+        return state.featureLevel().has(Feature.FREED_RANGES);
     }
 
     /** Call before the first message is appended. */
@@ -147,7 +162,7 @@ final class RetentionTask {
 
     /** Thread-safe. */
     long deadBytes() {
-        return pace.deadBytes();
+        return freesRanges() ? segments.deadBytes() : pace.deadBytes();
     }
 
     /** Returns when the next step is due, in epoch milliseconds. */
@@ -163,7 +178,7 @@ final class RetentionTask {
         if (nowMs < nextMs && nowMs < cleaner.nextMs() && !expiry.isDue(nowMs)) {
             return 0;
         }
-        if (target == NONE && RetentionHold.isActive(state, log, nowMs)) {
+        if (target == NONE && !segments.isBusy() && RetentionHold.isActive(state, log, nowMs)) {
             nextMs = nowMs + INTERVAL_MS;
             expiry.postpone(nextMs);
             cleaner.postpone(nextMs);
@@ -178,7 +193,9 @@ final class RetentionTask {
         restartIfChanged();
         boolean isSurveyed = expiry.decide(nowMs, counting);
         restartIfChanged();
-        if (target == NONE && (isSurveyed || nowMs >= nextMs)) {
+        if (target == NONE && isPerTopic && freesRanges()) {
+            clean(isSurveyed, nowMs, counting);
+        } else if (target == NONE && (isSurveyed || nowMs >= nextMs)) {
             choose(nowMs, counting);
         }
         int stepCount = target != NONE && nowMs >= nextMs ? advance(nowMs, counting) : 0;
@@ -188,6 +205,16 @@ final class RetentionTask {
             cleaner.postpone(expiry.nextMs());
         }
         return stepCount + commandCount;
+    }
+
+    private void clean(boolean isSurveyed, long nowMs, Consumer<Command> executor) {
+        if (isSurveyed) {
+            segments.onSurveyed();
+        }
+        if (nowMs >= nextMs || (isSurveyed && !segments.isBusy())) {
+            nextMs = segments.step(nowMs, executor);
+            reportIfBlocked();
+        }
     }
 
     /**
@@ -204,7 +231,12 @@ final class RetentionTask {
             plannedPolicy = policy;
             plannedVersion = state.topics().retentionVersion();
             target = NONE;
-            compaction.cancel();
+            if (!isActive) {
+                segments.stop();
+            }
+            if (!segments.isBusy()) { // it frees only what stored offsets have deleted, whatever the settings
+                compaction.cancel();
+            }
             pace.reset();
             expiry.surveyNow();
         }
@@ -233,9 +265,8 @@ final class RetentionTask {
         long wanted = log.retentionPosition(
                 ageMs, Math.min(expiredEnd, state.producerTransactions().heldPosition()));
         if (wanted <= log.startPosition()) {
-            if (expiredEnd > wanted && log.hasSpace(Decision.RECORDS_BYTES, true)) {
-                executor.accept(new InternalCommand(Expiry::activate));
-                expiry.surveyNow();
+            if ((freesRanges() ? log.retentionPosition(ageMs, Long.MAX_VALUE) : expiredEnd) > wanted) {
+                activateExpiry(executor);
             }
             return false;
         }
@@ -244,7 +275,9 @@ final class RetentionTask {
             return false;
         }
         if (!timed.isWorthRelocating(log.startPosition(), position)) {
-            if (!paused) {
+            if (freesRanges()) {
+                activateExpiry(executor);
+            } else if (!paused) {
                 paused = true;
                 listener.retentionPaused(position - log.startPosition());
             }
@@ -254,6 +287,13 @@ final class RetentionTask {
         target = position;
         clearedPosition = NONE;
         return true;
+    }
+
+    private void activateExpiry(Consumer<Command> executor) {
+        if (log.hasSpace(Decision.RECORDS_BYTES, true)) {
+            executor.accept(new InternalCommand(Expiry::activate));
+            expiry.surveyNow();
+        }
     }
 
     private int advance(long nowMs, Consumer<Command> executor) {

@@ -12,7 +12,6 @@ import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.compaction.Compaction;
 import io.ternmq.shard.copy.DueDelivery;
-import io.ternmq.shard.copy.Relocator;
 import io.ternmq.shard.dedup.ProducerExpiry;
 import io.ternmq.shard.dedup.ProducerSequences;
 import io.ternmq.shard.dedup.RetriedSends;
@@ -157,7 +156,7 @@ final class ShardLoop {
                 state.table().get(ClockJumps.KEY));
         Compaction compaction = new Compaction(log, state);
         log.addBackgroundWork(compaction::scan);
-        List<Relocator> relocators = List.of(timed, transactions.relocator(), compaction);
+
         this.retentionTask = new RetentionTask(
                 settings.log(),
                 log,
@@ -166,7 +165,7 @@ final class ShardLoop {
                 delayed,
                 timed,
                 compaction,
-                relocators,
+                transactions::relocatorFrom,
                 listener,
                 opened.memory().budget()::shardCount,
                 nowMs);
@@ -422,6 +421,7 @@ final class ShardLoop {
                 batch.appendedMessages(),
                 log.committedPosition(),
                 log.startPosition(),
+                log.sizeBytes(),
                 log.corruptionCount(),
                 waiters.count(),
                 mailbox.count(),

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  * @param appendedMessages messages appended since the shard was opened
  * @param committedPosition end of the readable log, in bytes
  * @param startPosition first retained byte of the log
+ * @param logBytes the size of the log, without the ranges that were freed
  * @param corruptionCount corrupt or unreadable log regions found since the shard was opened
  * @param waitingConsumers consumers in a long poll
  * @param stoppedReason why the shard stopped, or null while it runs
@@ -16,6 +17,7 @@ public record ShardStats(
         long appendedMessages,
         long committedPosition,
         long startPosition,
+        long logBytes,
         long corruptionCount,
         int waitingConsumers,
         int mailboxCount,

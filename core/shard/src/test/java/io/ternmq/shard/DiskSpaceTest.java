@@ -88,7 +88,7 @@ class DiskSpaceTest {
         shard.run(2 * MINUTE_MS);
 
         assertThat(shard.shard().space().isFull()).isFalse();
-        assertThat(shard.shard().space().reclaimableBytes()).isLessThan(3L * SEGMENT_BYTES);
+        assertThat(shard.shard().space().reclaimableBytes()).isLessThan((long) (count - kept) * LARGE.length() / 2);
         assertThat(shard.read("orders").size()).isEqualTo(kept);
         for (int i = 0; i < (count - kept) / 2; i++) {
             assertThat(shard.send("orders", LARGE).stored).isTrue();

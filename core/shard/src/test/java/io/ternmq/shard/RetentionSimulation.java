@@ -450,10 +450,12 @@ final class RetentionSimulation {
 
     /** Returns the size of the segments on the disk, without the zeros ahead of the writer. */
     static long logFileBytes(FaultyDisk disk, CommitLog log) {
-        String first = disk.paths().stream()
-                .filter(path -> path.startsWith("log/") && path.endsWith(".log"))
-                .findFirst()
-                .orElseThrow();
-        return log.endPosition() - Long.parseLong(first.replaceAll("\\D", ""));
+        long bytes = 0;
+        for (String path : disk.paths()) {
+            if (path.startsWith("log/") && path.endsWith(".log")) {
+                bytes += Math.min(disk.size(path), log.endPosition() - Long.parseLong(path.replaceAll("\\D", "")));
+            }
+        }
+        return bytes;
     }
 }

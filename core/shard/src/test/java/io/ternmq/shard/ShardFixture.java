@@ -15,6 +15,7 @@ import io.ternmq.log.fault.LogFailedException;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
@@ -135,8 +136,11 @@ final class ShardFixture implements AutoCloseable {
     }
 
     void finalizeUpgrade() {
-        this.<Boolean>ask(
-                outcome -> StateCommand.write(outcome, decision -> Upgrade.raise(decision, FeatureLevel.V0_2)));
+        finalizeUpgrade(FeatureLevel.NEWEST);
+    }
+
+    void finalizeUpgrade(FeatureLevel level) {
+        this.<Boolean>ask(outcome -> StateCommand.write(outcome, decision -> Upgrade.raise(decision, level)));
     }
 
     /** Lets time pass, waking the shard whenever a task is due, with its background work in between. */
@@ -371,6 +375,20 @@ final class ShardFixture implements AutoCloseable {
                 message(Names.TIMER_TOPIC, 0, body, properties));
         assertThat(shard.submit(sent)).isTrue();
         return sent;
+    }
+
+    Sent sendDelayed(String topic, String body, int level) {
+        Map<String, String> properties = Map.of(PropertyNames.REAL_TOPIC, topic, PropertyNames.REAL_QUEUE_ID, "0");
+        Sent sent = send(Names.SCHEDULE_TOPIC, level - 1, body, properties);
+        work();
+        return sent;
+    }
+
+    /** Returns a message for queue 0 whose key enters the key index. */
+    EncodedMessage indexedMessage(String topic, String body, String key) {
+        EncodedMessage plain = message(topic, 0, body, Map.of(PropertyNames.KEYS, key));
+        return new EncodedMessage(
+                plain.buffer(), plain.index(), plain.length(), 0, new long[] {KeyHash.of(topic, key)});
     }
 
     /** Returns how many timers were cancelled. */

@@ -37,6 +37,10 @@ final class SimulatedFollower {
         return follower.log();
     }
 
+    FaultyDisk disk() {
+        return followerDisk;
+    }
+
     Catalog catalog() {
         return follower.catalog();
     }
@@ -61,7 +65,7 @@ final class SimulatedFollower {
         if (shard.shard().stats().stoppedReason() != null) {
             return;
         }
-        if (follower.log().endPosition() < leader.startPosition()) {
+        if (follower.log().endPosition() < leader.deleted().end()) {
             follower.close();
             followerDisk = new FaultyDisk(seed + ++copyCount);
             copyFiles(leader);
@@ -96,7 +100,9 @@ final class SimulatedFollower {
             target.write(bytes.flip(), 0);
         }
         ByteBuffer bytes = ByteBuffer.allocate(1 << 19);
-        for (long at = leader.startPosition(); leader.copyBytes(at, bytes.clear()) >= 0; at += bytes.limit()) {
+        for (long at = leader.skipDeleted(0);
+                leader.copyBytes(at, bytes.clear()) >= 0;
+                at = leader.skipDeleted(at + bytes.limit())) {
             try (StorageFile target = to.child("log").open("%020d.log".formatted(at), OpenMode.CREATE)) {
                 target.write(bytes.flip(), 0);
             }

@@ -69,6 +69,21 @@ final class StorageModel {
         stable().clear();
     }
 
+    /** Returns whether a message with this body must or may still be read. */
+    boolean has(String body) {
+        return messages.values().stream().anyMatch(message -> message.body().equals(body));
+    }
+
+    /** Returns whether only a purge moves the start of the partition. */
+    boolean keepsStart() {
+        return policy.timeMs() == Long.MAX_VALUE && policy.bytes() == Long.MAX_VALUE;
+    }
+
+    /** Returns the keys that a lookup must find. */
+    List<String> keys() {
+        return stable().values().stream().map(Message::key).distinct().toList();
+    }
+
     /** Returns the messages before the first open one. */
     private NavigableMap<Long, Message> stable() {
         return messages.headMap(

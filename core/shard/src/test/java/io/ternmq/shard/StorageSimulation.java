@@ -1,9 +1,11 @@
 package io.ternmq.shard;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.CommitLog;
+import io.ternmq.log.KeySearch;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
@@ -12,6 +14,8 @@ import io.ternmq.log.TagFilter;
 import io.ternmq.log.TestBatches;
 import io.ternmq.log.TestBatches.Item;
 import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.log.storage.OpenMode;
+import io.ternmq.log.storage.StorageFile;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.RecordSink;
@@ -28,21 +32,30 @@ import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.dedup.ProducerBatchRule;
 import io.ternmq.shard.participant.Participant;
+import io.ternmq.shard.state.ErasureState;
+import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A shard that ages on a small disk, in virtual time. The seed draws its level, its sizes and its operations. After
  * each step, readers must get what the {@link StorageModel} allows. At rest, the log must be within its bound, accept
- * sends, and copy nothing.
+ * sends, and copy nothing. From level 4 on, no start offset may move by itself, no file may keep an erased value, and a
+ * follower must have the leader's files.
  */
 final class StorageSimulation implements AutoCloseable {
     private static final long NEVER = Long.MAX_VALUE;
@@ -51,6 +64,9 @@ final class StorageSimulation implements AutoCloseable {
 
     /** A moved record has up to two more keys and its first position; a delta's row also gets a tail. */
     private static final int MOVED_HEADER_BYTES = 48;
+
+    /** The most that a timed, delayed or half message takes besides its body. */
+    private static final long WAITING_BYTES = 320;
 
     private final Random random;
     private final FaultyDisk disk;
@@ -61,26 +77,50 @@ final class StorageSimulation implements AutoCloseable {
     private final Map<String, StorageModel> models = new TreeMap<>();
     private final List<Request> open = new ArrayList<>();
     private final Map<String, Integer> sequences = new HashMap<>();
-    private final List<String> timers = new ArrayList<>();
+    /** The due times of the timers, by body, in the order of sending. */
+    private final Map<String, Long> timers = new LinkedHashMap<>();
+
+    private final Map<String, ShardFixture.Sent> halfMessages = new LinkedHashMap<>();
+    private final List<String> committed = new ArrayList<>();
+    private final List<String> delayed = new ArrayList<>();
+
+    /** The topics of unique bodies, by body. */
+    private final Map<String, StorageModel> secrets = new HashMap<>();
+
+    private final Set<String> erased = new HashSet<>();
+    private final Map<String, Long> starts = new HashMap<>();
     private final List<String> program = new ArrayList<>();
     private final int keyCount;
     private final long serverLimitBytes;
     private int transactionNumber;
-    private boolean isFinalized;
+    private int serial;
+    private final boolean hadOlderLevel;
+    private FeatureLevel level;
+    private final boolean hasCompactionLag;
 
     StorageSimulation(long seed) throws IOException {
         random = new Random(new SplittableRandom(seed).nextLong());
         disk = new FaultyDisk(seed);
         segmentBytes = 16_384 << random.nextInt(3);
         keyCount = 50 << (2 * random.nextInt(4));
-        isFinalized = random.nextInt(3) > 0;
+        level = List.of(FeatureLevel.V0_1, FeatureLevel.V0_2, FeatureLevel.V0_3).get(Math.min(2, random.nextInt(6)));
+        hadOlderLevel = level != FeatureLevel.V0_3;
+        hasCompactionLag = random.nextInt(3) == 0;
         serverLimitBytes = random.nextBoolean() ? NEVER : 2 * LIMIT_BYTES;
         LogSettings settings = RetentionSimulation.SETTINGS
                 .withSizes(segmentBytes, 4_096, 4_096)
                 .withKeyRunEntries(4_096)
-                .withSpace(new LogSettings.RetentionPolicy(100_000 * MINUTE_MS, serverLimitBytes), 32 << 20);
-        shard = new ShardFixture(disk::root, settings, isFinalized ? FeatureLevel.V0_2 : FeatureLevel.V0_1);
-        follower = new SimulatedFollower(seed, settings, shard, disk);
+                .withSpace(
+                        new LogSettings.RetentionPolicy(
+                                100_000 * MINUTE_MS,
+                                serverLimitBytes,
+                                0,
+                                false,
+                                (random.nextBoolean() ? 10 : 180) * MINUTE_MS),
+                        32 << 20);
+        shard = new ShardFixture(disk::root, settings, level);
+        int followerSegmentBytes = level == FeatureLevel.V0_3 ? 16_384 << random.nextInt(3) : segmentBytes;
+        follower = new SimulatedFollower(seed, settings.withSizes(followerSegmentBytes, 4_096, 4_096), shard, disk);
     }
 
     /** Returns the steps so far. */
@@ -90,8 +130,10 @@ final class StorageSimulation implements AutoCloseable {
 
     void run() throws IOException {
         List.of("archive", "clicks", "sized", "plain").forEach(this::create);
-        shard.ask(ShardFixture.put("timed", 1, Map.of("retention.time", "forever")));
-        if (isFinalized) {
+        for (String topic : List.of("timed", "delayed", "prepared")) {
+            shard.ask(ShardFixture.put(topic, 1, Map.of("retention.time", "forever")));
+        }
+        if (level != FeatureLevel.V0_1) {
             createCompacted();
         }
         for (int steps = 60 + random.nextInt(60); steps > 0; steps--) {
@@ -99,9 +141,28 @@ final class StorageSimulation implements AutoCloseable {
         }
         settle();
         endTransaction();
+        while (!halfMessages.isEmpty()) {
+            decideHalfMessage();
+        }
         shard.run(200 * MINUTE_MS);
         settle();
-        assertThat(shard.read("timed")).containsExactlyInAnyOrderElementsOf(timers);
+        List<String> byDueTime = timers.keySet().stream()
+                .sorted(Comparator.comparing(timers::get))
+                .toList();
+        if (hadOlderLevel) {
+            assertThat(shard.read("timed")).containsExactlyInAnyOrderElementsOf(byDueTime);
+        } else {
+            assertThat(shard.read("timed")).containsExactlyElementsOf(byDueTime);
+        }
+        assertThat(shard.read("delayed")).containsExactlyElementsOf(delayed);
+        assertThat(shard.read("prepared")).containsExactlyElementsOf(committed);
+        shard.run(200 * MINUTE_MS);
+        settle();
+        if (level == FeatureLevel.V0_3) {
+            checkErasure();
+        }
+        restart();
+        shard.run(10 * MINUTE_MS);
         long end = shard.log().endPosition();
         shard.run(60 * MINUTE_MS);
         assertThat(shard.log().endPosition() - end).as("bytes written at rest").isZero();
@@ -120,6 +181,9 @@ final class StorageSimulation implements AutoCloseable {
             attributes.put("cleanup.policy", topic.endsWith("sized") ? "compact,delete" : "compact");
             attributes.putAll(
                     Map.of("min.cleanable.dirty.ratio", "0", "delete.retention.ms", "1000", "segment.ms", "1000"));
+            if (hasCompactionLag) {
+                attributes.put("max.compaction.lag.ms", "120000");
+            }
         } else if (!topic.equals("plain")) {
             attributes.put("retention.time", topic.equals("clicks") ? "1s" : "forever");
         }
@@ -129,6 +193,7 @@ final class StorageSimulation implements AutoCloseable {
         }
         shard.ask(ShardFixture.put(topic, 1, attributes));
         sequences.remove(topic);
+        starts.remove(topic);
         models.put(
                 topic,
                 new StorageModel(
@@ -138,15 +203,21 @@ final class StorageSimulation implements AutoCloseable {
     }
 
     private void step(StorageModel model) throws IOException {
-        switch (random.nextInt(40)) {
+        switch (random.nextInt(48)) {
             case 0 -> purgeOrDelete(model);
             case 1, 2 -> restart();
             case 3 -> finalizeUpgrade();
             case 4 -> endTransaction();
-            case 5 -> sendTimed();
+            case 5, 40 -> sendTimed();
+            case 41 -> cancelTimers();
+            case 42 -> sendDelayed();
+            case 43 -> prepareHalfMessage();
+            case 44 -> decideHalfMessage();
+            case 45, 46 -> sendSecret(model);
+            case 47 -> interruptCopying();
             case 6 -> fillDisk();
             case 7, 8 -> follow();
-            case 9, 10, 11 -> send(model, isFinalized);
+            case 9, 10, 11 -> send(model, level != FeatureLevel.V0_1);
             case 12, 13, 14, 15 -> flood();
             case 16, 17, 18, 19, 20, 21, 22, 23 -> advance();
             default -> send(model, false);
@@ -156,13 +227,71 @@ final class StorageSimulation implements AutoCloseable {
     private void purgeOrDelete(StorageModel model) {
         if (random.nextBoolean()) {
             program.add("purge " + model.topic);
-            assertThat(shard.purge(model.topic).errorCode).isNull();
-            model.purge();
+            purge(model);
+            check(false);
         } else {
             program.add("delete " + model.topic);
             shard.delete(model.topic);
+            secrets.forEach((body, owner) -> {
+                if (owner.equals(model)) {
+                    erased.add(body);
+                }
+            });
             create(model.topic);
         }
+    }
+
+    private void purge(StorageModel model) {
+        check(false);
+        List<String> present = secrets.keySet().stream().filter(model::has).toList();
+        assertThat(shard.purge(model.topic).errorCode).isNull();
+        model.purge();
+        present.stream().filter(body -> !model.has(body)).forEach(erased::add);
+        starts.remove(model.topic);
+    }
+
+    private void sendSecret(StorageModel model) {
+        program.add("secret to " + model.topic);
+        String body = "<secret " + serial++ + ">";
+        assertThat(store(model, List.of(new Item("k" + random.nextInt(keyCount), body, "")), false, false))
+                .isTrue();
+        secrets.put(body, model);
+    }
+
+    private void checkErasure() throws IOException {
+        secrets.forEach((body, model) -> {
+            if (hasCompactionLag && !hadOlderLevel && model.topic.equals("compacted") && !model.has(body)) {
+                erased.add(body);
+            }
+        });
+        for (FaultyDisk each : List.of(disk, follower.disk())) {
+            for (String name : each.root().child("log").list()) {
+                try (StorageFile file = each.root().child("log").open(name, OpenMode.READ)) {
+                    ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
+                    int unused = file.read(bytes, 0);
+                    String text = new String(bytes.array(), ISO_8859_1);
+                    assertThat(erased.stream().filter(text::contains))
+                            .as("erased values in %s of the %s", name, each.equals(disk) ? "leader" : "follower")
+                            .isEmpty();
+                }
+            }
+        }
+    }
+
+    /** Crashes right after the first copies of an evacuation, which leaves their originals in the log. */
+    private void interruptCopying() {
+        program.add("interrupt");
+        shard.advance(70_000);
+        for (int i = 0; i < 200 && !isMoving(); i++) {
+            shard.maintain();
+            shard.advance(10);
+        }
+        restart();
+    }
+
+    private boolean isMoving() {
+        return shard.<Boolean>ask(outcome -> StateCommand.read(
+                outcome, decision -> ErasureState.of(decision.state()).movingPosition() != ErasureState.NOT_MOVING));
     }
 
     private void restart() {
@@ -172,26 +301,79 @@ final class StorageSimulation implements AutoCloseable {
         disk.paths().stream()
                 .filter(path -> losesIndex && path.startsWith("index/"))
                 .forEach(disk::lose);
+        List<String> checkpoints = disk.paths().stream()
+                .filter(path -> path.startsWith("checkpoint-"))
+                .toList();
+        if (checkpoints.size() == 2 && random.nextInt(4) == 0) {
+            program.add("without the newest checkpoint");
+            disk.lose(checkpoints.get(1));
+        }
         shard.reopenAfterCrash();
         shard.work();
         check(false);
+        assertThat(shard.log().corruptionCount()).as("corrupt ranges").isZero();
     }
 
     private void finalizeUpgrade() {
-        if (!isFinalized) {
-            program.add("finalize");
-            isFinalized = true;
-            shard.finalizeUpgrade();
-            createCompacted();
+        if (level != FeatureLevel.V0_3) {
+            boolean hadCleaner = level == FeatureLevel.V0_2;
+            level = hadCleaner || random.nextBoolean() ? FeatureLevel.V0_3 : FeatureLevel.V0_2;
+            program.add("finalize " + level);
+            shard.finalizeUpgrade(level);
+            if (!hadCleaner) {
+                createCompacted();
+            }
         }
     }
 
+    /** Often with the due time of an earlier timer, so that a slot has timers in several segments. */
     private void sendTimed() {
-        program.add("timer");
-        String body = "timer" + timers.size();
-        timers.add(body);
-        shard.sendTimed("timed", 0, body, shard.clock.time() + random.nextLong(2_000, 100 * MINUTE_MS));
-        shard.work();
+        program.add("timers");
+        long nowMs = shard.clock.time();
+        long dueMs = timers.values().stream()
+                .filter(earlier -> earlier > nowMs + 2_000 && random.nextBoolean())
+                .findFirst()
+                .orElse(nowMs + random.nextLong(2_000, 100 * MINUTE_MS));
+        for (int i = random.nextInt(random.nextBoolean() ? 3 : 60); i >= 0; i--) {
+            String body = "timer" + serial++;
+            timers.put(body, dueMs);
+            shard.sendTimed("timed", 0, body, dueMs);
+            shard.work();
+        }
+    }
+
+    private void cancelTimers() {
+        program.add("cancel");
+        for (String body : List.copyOf(timers.keySet())) {
+            if (timers.get(body) > shard.clock.time() + 2_000 && random.nextInt(3) == 0) {
+                assertThat(shard.recall("timed", body, timers.remove(body))).isOne();
+            }
+        }
+    }
+
+    private void sendDelayed() {
+        program.add("delay");
+        String body = "delayed" + serial++;
+        delayed.add(body);
+        shard.sendDelayed("delayed", body, level == FeatureLevel.V0_3 && !hadOlderLevel ? 17 : 5);
+    }
+
+    private void prepareHalfMessage() {
+        program.add("prepare");
+        String body = "half" + serial++ + "h".repeat(random.nextInt(6_000));
+        halfMessages.put(body, shard.prepare("prepared", body));
+    }
+
+    private void decideHalfMessage() {
+        program.add("decide");
+        halfMessages.keySet().stream().findFirst().ifPresent(body -> {
+            boolean commits = random.nextBoolean();
+            assertThat(shard.end(halfMessages.remove(body), commits ? Verdict.COMMIT : Verdict.ROLL_BACK).errorCode)
+                    .isNull();
+            if (commits) {
+                committed.add(body);
+            }
+        });
     }
 
     private void flood() {
@@ -207,7 +389,7 @@ final class StorageSimulation implements AutoCloseable {
 
     /** Fills the disk with the archive and a topic of a sixth of its size, whose deletion must let sends resume. */
     private void fillDisk() {
-        if (program.contains("fill") || shard.log().endPosition() - shard.log().startPosition() > 20L * segmentBytes) {
+        if (program.contains("fill") || shard.log().sizeBytes() > 20L * segmentBytes) {
             return;
         }
         program.add("fill");
@@ -227,12 +409,11 @@ final class StorageSimulation implements AutoCloseable {
         disk.capacity(Long.MAX_VALUE / 2);
         shard.run(MINUTE_MS);
         check(false);
-        shard.purge("archive");
-        models.get("archive").purge();
+        purge(models.get("archive"));
     }
 
     private void send(StorageModel model, boolean isTransactional) {
-        boolean isBatch = isFinalized && random.nextInt(4) > 0;
+        boolean isBatch = level != FeatureLevel.V0_1 && random.nextInt(4) > 0;
         int count = 1 + random.nextInt(random.nextInt(4) == 0 ? 3 : isBatch ? 600 : 150);
         int bodyBytes = random.nextInt(random.nextBoolean() ? 20 : 200);
         int tagRun = random.nextBoolean() ? count : 1 + random.nextInt(50);
@@ -257,7 +438,7 @@ final class StorageSimulation implements AutoCloseable {
             };
         } else {
             records = items.stream()
-                    .map(item -> shard.message(model.topic, 0, item.body(), Map.of("KEYS", item.key())))
+                    .map(item -> shard.indexedMessage(model.topic, item.body(), item.key()))
                     .toArray(EncodedMessage[]::new);
         }
         var sent = new ShardFixture.Sent(
@@ -344,14 +525,38 @@ final class StorageSimulation implements AutoCloseable {
         check(true);
         follow();
         long liveBytes =
-                models.values().stream().mapToLong(StorageModel::liveBytes).sum();
+                models.values().stream().mapToLong(StorageModel::liveBytes).sum()
+                        + WAITING_BYTES * (timers.size() + delayed.size())
+                        + Stream.concat(committed.stream(), halfMessages.keySet().stream())
+                                .mapToLong(body -> body.length() + WAITING_BYTES)
+                                .sum();
         assertThat(RetentionSimulation.logFileBytes(disk, shard.log()))
                 .as("the log, with %d live bytes", liveBytes)
                 .isLessThan(2 * liveBytes + 3L * segmentBytes);
+        checkKeys();
+    }
+
+    private void checkKeys() {
+        var search = new KeySearch(shard.log().keys(), shard.log().reader(), scratch);
+        List<String> keys = models.get("archive").keys();
+        for (int i = 0; i < Math.min(10, keys.size()); i++) {
+            String key = keys.get(random.nextInt(keys.size()));
+            assertThat(search.find("archive", key, 0, Long.MAX_VALUE, 1_000))
+                    .as("positions of key %s", key)
+                    .isNotEmpty();
+        }
     }
 
     private void check(boolean isSettled) {
         models.forEach((topic, model) -> model.check(read(shard.log(), topic), shard.clock.time(), isSettled));
+        models.forEach((topic, model) -> {
+            if (!hadOlderLevel && model.keepsStart()) {
+                long start = shard.log()
+                        .queues()
+                        .minOffset(shard.shard().catalog().topic(topic).queueNo(0));
+                assertThat(start).as("the start of %s", topic).isEqualTo(starts.computeIfAbsent(topic, any -> start));
+            }
+        });
     }
 
     private Map<Long, Read> read(CommitLog log, String topic) {

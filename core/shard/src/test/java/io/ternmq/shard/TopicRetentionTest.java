@@ -208,14 +208,14 @@ class TopicRetentionTest {
         assertThat(shard.events).containsOnlyOnce("retention blocked");
 
         disk.failReads(segment, 0, 0);
-        shard.run(2 * MINUTE_MS);
+        shard.run(12 * MINUTE_MS);
 
         assertThat(shard.log().startPosition()).isGreaterThan(position);
         assertThat(shard.read("archive")).hasSize(3);
     }
 
     @Test
-    void copiesNoMoreThanIsWrittenWhileAShortTopicStreamsPastALongOne() {
+    void anArchiveIsNotCopiedWhileAShortTopicStreamsPastIt() {
         shard.ask(ShardFixture.put("archive", 1, FOREVER));
         shard.ask(ShardFixture.put("short", 1, Map.of("retention.time", "1m")));
         fill("archive", 200);
@@ -229,7 +229,7 @@ class TopicRetentionTest {
             assertThat(logFileBytes()).isLessThanOrEqualTo(2 * archiveBytes + SEGMENT_BYTES);
         }
 
-        assertThat(shard.log().endPosition()).isBetween(sentBytes + archiveBytes, 2 * sentBytes);
+        assertThat(shard.log().endPosition()).isLessThan(sentBytes + archiveBytes / 2);
         assertThat(shard.read("archive")).hasSize(200);
     }
 
@@ -398,7 +398,7 @@ class TopicRetentionTest {
         assertThat(shard.read("plain")).hasSize(20);
         for (int i = 0; i < 4; i++) {
             fill("plain", 100);
-            shard.run(HOUR_MS);
+            shard.run(4 * HOUR_MS);
         }
         assertThat(shard.shard().catalog().table().get(TopicDeletion.RETENTION_UNTIL))
                 .isNull();
@@ -413,7 +413,7 @@ class TopicRetentionTest {
         fill("events", 4);
         fill("flood", 200);
         shard.purge("flood");
-        shard.run(5 * MINUTE_MS);
+        shard.run(13 * HOUR_MS); // the erasure frees the segment that the topics share
         fill("events", 1);
         assertThat(shard.log().startPosition()).isGreaterThan(from);
 

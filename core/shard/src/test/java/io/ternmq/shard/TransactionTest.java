@@ -427,7 +427,7 @@ class TransactionTest {
     void relocationIsRepeatedAfterAFailedCommand() {
         ShardFixture.Sent half = shard.prepare("orders", "paid");
         long before = shard.shard().stats().committedPosition();
-        Relocator relocator = shard.shard().transactions().relocator();
+        Relocator relocator = shard.shard().transactions().relocatorFrom(0);
 
         assertThat(relocator.relocate(before, this::executeAndFail)).isFalse();
         assertThat(relocator.relocate(before, this::execute)).isFalse();

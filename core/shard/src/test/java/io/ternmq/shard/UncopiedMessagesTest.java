@@ -137,7 +137,7 @@ class UncopiedMessagesTest {
     void anUndecidedMessageThatTheDiskDoesNotGiveForAWhileIsCarriedLater() {
         long id = shard.prepare("orders", "paid").message(0).position();
         long before = shard.shard().stats().committedPosition();
-        Relocator relocator = shard.shard().transactions().relocator();
+        Relocator relocator = shard.shard().transactions().relocatorFrom(0);
         disk.failReads(SEGMENT, id, id + 1);
         for (int second = 0; second < 30; second++) {
             assertThat(relocator.relocate(before, this::execute)).isFalse();

@@ -7,7 +7,9 @@ import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.log.recovery.LogDump;
 import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.server.settings.DataDirectory;
+import io.ternmq.shard.FreedRanges;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +53,10 @@ final class LogDumpCommand extends LeafCommand {
                     "DATA_DIR: '" + dataDir + "' (expected: a server's data directory; there is no " + shard + ")");
         }
         var printer = new LogDumpPrinter(context.out(), common.json(), countMax == 0 ? Long.MAX_VALUE : countMax);
-        try (LogDump dump = LogDump.open(DiskDirectory.open(shard))) {
+        LogDirectory directory = DiskDirectory.open(shard);
+        try (LogDump dump = LogDump.open(directory)) {
+            // After the files were listed, so that it covers each one that is missing.
+            dump.addFreed(FreedRanges.of(directory));
             dump.visit(from, printer);
         }
         if (printer.corruptPosition() < 0) {

@@ -98,7 +98,8 @@ public final class EngineSettings {
                 retentionMs,
                 retentionBytes == 0 ? Long.MAX_VALUE : retentionBytes,
                 config.isSet(ServerSetting.BACKUP_GRACE) ? graceMs : Math.min(graceMs, retentionMs),
-                config.get(ServerSetting.BACKUP_INTERVAL) > 0);
+                config.get(ServerSetting.BACKUP_INTERVAL) > 0,
+                config.get(ServerSetting.ERASURE_TIME));
         var checkpoint = new LogSettings.CheckpointInterval(
                 config.get(ServerSetting.CHECKPOINT_SIZE), config.get(ServerSetting.CHECKPOINT_INTERVAL));
         // Zero-filling a segment ahead of the write position speeds up fsync. That is worth the extra writes only with

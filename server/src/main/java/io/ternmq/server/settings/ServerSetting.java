@@ -667,6 +667,12 @@ public final class ServerSetting {
             "64MiB",
             "Reserved free disk space. While less is free, sends are rejected.");
 
+    public static final Setting<Long> ERASURE_TIME = define(
+            "log.erasure-time",
+            Quantity.time(SECOND_MS, TEN_YEARS_MS),
+            "1d",
+            "How soon the segments with purged or deleted messages are rewritten without them. Their files then stay"
+                    + " for backup.grace.");
     public static final Setting<Long> CHECKPOINT_SIZE = define(
             "log.checkpoint-size",
             Quantity.bytes(64 * KIB, TIB),

@@ -411,11 +411,7 @@ public final class Topics implements TopicAdmin {
             }
         }
         ShardStats stats = shard.shard().stats();
-        return StorageUse.of(
-                all,
-                timerBytes,
-                stats.committedPosition() - stats.startPosition(),
-                shard.shard().indexBytes());
+        return StorageUse.of(all, timerBytes, stats.logBytes(), shard.shard().indexBytes());
     }
 
     private TopicView view(Topic topic, Backlog.Snapshot waiting) {

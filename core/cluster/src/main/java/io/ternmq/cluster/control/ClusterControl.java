@@ -151,7 +151,7 @@ public final class ClusterControl implements AutoCloseable {
                 applied.term(),
                 applied.index(),
                 newest - applied.index(),
-                status.end().position() - status.startPosition(),
+                status.logBytes(),
                 null,
                 status.zone().isEmpty() ? null : status.zone());
     }

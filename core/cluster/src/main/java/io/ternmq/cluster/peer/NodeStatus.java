@@ -5,6 +5,7 @@ import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.peer.Observers.Observer;
 import io.ternmq.cluster.storage.AppliedIndex;
 import io.ternmq.log.LogEnd;
+import io.ternmq.log.index.PositionRanges;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -31,6 +32,7 @@ import java.util.List;
  * @param observers the nodes without a replica that have polled it recently
  * @param relayKey see {@link io.ternmq.protocol.net.ProxyProtocol#RELAY_KEY}; 0 if the node runs an older version
  * @param zone empty if the node has none, or runs an older version
+ * @param gaps the ranges that its log has freed after its start
  */
 public record NodeStatus(
         String address,
@@ -48,7 +50,22 @@ public record NodeStatus(
         List<Observer> observers,
         Phase phase,
         long relayKey,
-        String zone) {
+        String zone,
+        Gaps gaps) {
+    /** @param end the end of the last range; 0 if there is none */
+    public record Gaps(long bytes, long end) {
+        public static final Gaps NONE = new Gaps(0, 0);
+
+        public static Gaps of(PositionRanges deleted) {
+            long bytes = deleted.bytes() - deleted.skip(0);
+            return bytes == 0 ? NONE : new Gaps(bytes, deleted.end());
+        }
+    }
+
+    /** Returns the size of its log. */
+    public long logBytes() {
+        return Math.max(0, end.position() - startPosition - gaps.bytes);
+    }
     /** Whether the node is a suitable leader. */
     public enum Phase {
         /** The node runs an older version, which reports no phase and does not serve the inter-node RPC. */
@@ -98,6 +115,8 @@ public record NodeStatus(
             out.writeByte(phase.code);
             out.writeLong(relayKey);
             out.writeUTF(zone);
+            out.writeLong(gaps.bytes);
+            out.writeLong(gaps.end);
         } catch (IOException e) {
             throw new IllegalStateException("bytes in memory", e);
         }
@@ -148,6 +167,7 @@ public record NodeStatus(
                 List.copyOf(observers),
                 phase,
                 relayKey,
-                in.available() > 0 ? in.readUTF() : "");
+                in.available() > 0 ? in.readUTF() : "",
+                in.available() >= 2 * Long.BYTES ? new Gaps(in.readLong(), in.readLong()) : Gaps.NONE);
     }
 }

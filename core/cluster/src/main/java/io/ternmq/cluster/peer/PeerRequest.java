@@ -9,8 +9,8 @@ public enum PeerRequest {
     /** {@link NodeStatus}. */
     STATUS(1),
     /**
-     * Reads log bytes from a position. Response: the segment's base position (8), then the bytes; empty if the log
-     * lacks that position.
+     * Reads log bytes from a position. Response: the segment's base position (8), then the bytes. For a deleted
+     * position, only the next one that the log has (8). Empty if the log lacks the position for another reason.
      */
     LOG(2),
     /**

@@ -87,10 +87,19 @@ public final class PeerService {
     }
 
     private ByteBuffer log(long position) throws IOException {
+        return logBytes(openLog(), position);
+    }
+
+    /** Returns the response to {@link PeerRequest#LOG}. */
+    public static ByteBuffer logBytes(CommitLog log, long position) throws IOException {
         ByteBuffer response =
                 ByteBuffer.allocate(Long.BYTES + PeerRequest.BYTES_MAX).position(Long.BYTES);
-        long begin = openLog().copyBytes(position, response);
-        return begin < 0 ? ByteBuffer.allocate(0) : response.flip().putLong(0, begin);
+        long begin = log.copyBytes(position, response);
+        if (begin >= 0) {
+            return response.flip().putLong(0, begin);
+        }
+        long next = log.skipDeleted(position);
+        return next > position ? ByteBuffer.allocate(Long.BYTES).putLong(0, next) : ByteBuffer.allocate(0);
     }
 
     private ByteBuffer checkpoint(long offset) throws IOException {

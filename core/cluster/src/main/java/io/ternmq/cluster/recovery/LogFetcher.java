@@ -52,7 +52,7 @@ public final class LogFetcher {
     private enum Local {
         /** It now has everything that the source had. */
         COMPLETE,
-        /** It has no entry that the source still has. */
+        /** The source has deleted entries that it lacks. */
         OBSOLETE,
         DAMAGED,
         /** The logs do not fit together. The fault may be the source's. */
@@ -177,7 +177,7 @@ public final class LogFetcher {
             if (log.logId() != source.logId()) {
                 return end == 0 ? Local.OBSOLETE : Local.DIVERGENT;
             }
-            if (end < source.startPosition()) {
+            if (end < Math.max(source.startPosition(), source.gaps().end())) {
                 return Local.OBSOLETE;
             }
             long sourceEnd = source.end().position();
@@ -200,14 +200,13 @@ public final class LogFetcher {
     }
 
     private void replace(LogTransfer transfer, NodeStatus source, Local local) throws IOException {
-        LOG.info(
-                "Copying the log from {}: {} MiB",
-                transfer.name(),
-                (source.end().position() - source.startPosition()) >> 20);
-        if (local == Local.OBSOLETE) {
+        LOG.info("Copying the log from {}: {} MiB", transfer.name(), source.logBytes() >> 20);
+        Path staging = ShardFiles.staging(directory);
+        if (local == Local.OBSOLETE && Files.exists(directory.resolve("log")) && !Files.exists(staging)) {
+            ShardFiles.move(directory, staging); // the copy keeps the segments that the source still has
+        } else if (local == Local.OBSOLETE) {
             ShardFiles.deleteLog(directory); // first, because the disk may be too small for both logs
         }
-        Path staging = ShardFiles.staging(directory);
         try {
             transfer.copyTo(staging);
             if (Files.exists(directory)) {

@@ -36,7 +36,7 @@ public final class LogRepair {
     }
 
     private static boolean attempt(CommitLog log, long position, long bytes, List<RaftPeer> nodes, Peers peers) {
-        if (position < log.startPosition()) {
+        if (log.deleted().contains(position)) {
             return true; // The range was deleted after it was reported.
         }
         if (bytes > BYTES_MAX) {

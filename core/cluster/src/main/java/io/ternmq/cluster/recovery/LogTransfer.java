@@ -3,6 +3,7 @@ package io.ternmq.cluster.recovery;
 import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.peer.PeerRequest;
 import io.ternmq.log.CommitLog;
+import io.ternmq.log.checkpoint.CheckpointLayout;
 import io.ternmq.log.recovery.LogAssembler;
 import io.ternmq.log.storage.DiskDirectory;
 import java.io.IOException;
@@ -67,51 +68,75 @@ final class LogTransfer {
 
     /**
      * Writes the source's latest checkpoint and all its entries into a directory, and returns after fsync. Keeps the
-     * complete segments of an earlier copy of the same log.
+     * segments in that directory that the source has too.
      */
     void copyTo(Path directory) throws IOException {
         var earlier = new PartialCopy(directory);
+        earlier.retain(this::hasSameEnd); // first, because the disk may be too small for both logs
         try (var files = new LogAssembler(DiskDirectory.open(directory), Long.MAX_VALUE)) {
-            copyCheckpoint(files);
+            long replayPosition = copyCheckpoint(files);
             NodeStatus status = status(); // after the checkpoint, so that the copied entries reach the checkpoint
-            long end = status.end().position();
-            long position = resumePosition(earlier, status.startPosition(), end);
-            earlier.deleteOutside(status.startPosition(), position);
-            while (position < end) {
-                ByteBuffer response = logBytes(position);
-                boolean beginsSegment = response.getLong() == position;
-                byte[] bytes = new byte[(int) Math.min(response.remaining(), end - position)];
-                response.get(bytes);
-                boolean unused = files.appendEntries(status.logId(), position, bytes, beginsSegment);
-                position += bytes.length;
+            long position = Math.min(status.startPosition(), replayPosition);
+
+            while (position < status.end().position()) {
+                long keptEnd = earlier.endOf(position);
+                if (keptEnd > position) {
+                    position = keptEnd;
+                    continue;
+                }
+                ByteBuffer response = request(PeerRequest.LOG, position);
+                if (response.remaining() == Long.BYTES) {
+                    position = response.getLong();
+                    if (position > replayPosition) {
+                        throw new UnusableSourceException("it has deleted entries after the copied checkpoint");
+                    }
+                    status = status(); // the copy must reach the record that has deleted the skipped range
+                } else {
+                    long end = Math.min(status.end().position(), earlier.nextBegin(position));
+                    position += append(files, status.logId(), position, end, require(response, position));
+                }
             }
             files.finish(status.logId());
         }
     }
 
-    private long resumePosition(PartialCopy earlier, long start, long end) throws IOException {
-        long position = earlier.completeUntil(start, end);
-        ByteBuffer ours = position == start ? ByteBuffer.allocate(0) : earlier.bytesBefore(position, COMPARED_BYTES);
+    /** Returns the number of bytes appended. */
+    private static int append(LogAssembler files, long logId, long position, long end, ByteBuffer response)
+            throws IOException {
+        boolean beginsSegment = response.getLong() == position;
+        byte[] bytes = new byte[(int) Math.min(response.remaining(), end - position)];
+        response.get(bytes);
+        boolean unused = files.appendEntries(logId, position, bytes, beginsSegment);
+        return bytes.length;
+    }
+
+    private boolean hasSameEnd(PartialCopy.Tail tail) throws IOException {
+        ByteBuffer ours = tail.read(COMPARED_BYTES);
         while (ours.hasRemaining()) {
-            ByteBuffer theirs = logBytes(position - ours.remaining());
+            ByteBuffer theirs = request(PeerRequest.LOG, tail.end() - ours.remaining());
+            if (theirs.remaining() <= Long.BYTES) {
+                return false;
+            }
             long unusedBegin = theirs.getLong();
             while (ours.hasRemaining() && theirs.hasRemaining()) {
                 if (ours.get() != theirs.get()) {
-                    return start;
+                    return false;
                 }
             }
         }
-        return position;
+        return true;
     }
 
-    private void copyCheckpoint(LogAssembler files) throws IOException {
+    /** Returns the position from which the checkpoint needs every entry; 0 if there is none. */
+    private long copyCheckpoint(LogAssembler files) throws IOException {
+        long replayPosition = 0;
         long offset = 0;
         long size;
         String name = null;
         do {
             ByteBuffer response = request(PeerRequest.CHECKPOINT, offset);
             if (!response.hasRemaining() && name == null) {
-                return; // no checkpoint yet: the whole log is replayed
+                return 0; // no checkpoint yet: the whole log is replayed
             }
             if (!response.hasRemaining()) {
                 throw new UnusableSourceException("it no longer has " + name);
@@ -131,9 +156,13 @@ final class LogTransfer {
             }
             byte[] bytes = new byte[response.remaining()];
             response.get(bytes);
+            if (offset == 0 && bytes.length >= CheckpointLayout.HEADER_BYTES) {
+                replayPosition = ByteBuffer.wrap(bytes).getLong(CheckpointLayout.REPLAY_POSITION);
+            }
             files.appendCheckpoint(bytes);
             offset += bytes.length;
         } while (offset < size);
+        return replayPosition;
     }
 
     /** Appends the source's entries until the log reaches the position. */
@@ -166,7 +195,10 @@ final class LogTransfer {
     /** Returns whether the log, which is at least as long as the source's, has the source's last bytes. */
     boolean isContainedIn(CommitLog log, NodeStatus status) throws IOException {
         long end = status.end().position();
-        long position = Math.max(end - COMPARED_BYTES, Math.max(status.startPosition(), log.startPosition()));
+        long deletedEnd = Math.max(
+                Math.max(status.startPosition(), status.gaps().end()),
+                log.deleted().end());
+        long position = Math.max(end - COMPARED_BYTES, deletedEnd);
         while (position < end) {
             ByteBuffer theirs = logBytes(position);
             long unusedBegin = theirs.getLong();
@@ -183,7 +215,10 @@ final class LogTransfer {
     }
 
     private ByteBuffer logBytes(long position) throws IOException {
-        ByteBuffer bytes = request(PeerRequest.LOG, position);
+        return require(request(PeerRequest.LOG, position), position);
+    }
+
+    private static ByteBuffer require(ByteBuffer bytes, long position) throws UnusableSourceException {
         if (bytes.remaining() <= Long.BYTES) {
             throw new UnusableSourceException("its log does not have position " + position);
         }

@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The segments that an interrupted copy of a log has left in its staging directory. */
+/** The segments in the staging directory of a copy: those of an interrupted copy, or of the node's outdated log. */
 final class PartialCopy {
     private final NavigableMap<Long, Path> segments = new TreeMap<>();
 
@@ -45,36 +45,38 @@ final class PartialCopy {
         }
     }
 
-    /**
-     * Returns how far complete segments reach from {@code start} without a gap, staying below {@code end}. A segment is
-     * complete and fsynced once the next one exists.
-     */
-    long completeUntil(long start, long end) throws IOException {
-        long position = start;
-        for (Path file = segments.get(position); file != null; file = segments.get(position)) {
-            Long next = segments.higherKey(position);
-            if (next == null || next >= end || next != position + Files.size(file)) {
-                break;
+    /** The end of a segment's file. */
+    record Tail(Path file, long end) {
+        ByteBuffer read(int bytesMax) throws IOException {
+            try (InputStream in = Files.newInputStream(file)) {
+                in.skipNBytes(Math.max(0, Files.size(file) - bytesMax));
+                return ByteBuffer.wrap(in.readAllBytes());
             }
-            position = next;
-        }
-        return position;
-    }
-
-    /** Returns the last bytes of the segment that ends at the position. */
-    ByteBuffer bytesBefore(long position, int bytesMax) throws IOException {
-        Path segment = Objects.requireNonNull(segments.lowerEntry(position)).getValue();
-        try (InputStream in = Files.newInputStream(segment)) {
-            in.skipNBytes(Math.max(0, Files.size(segment) - bytesMax));
-            return ByteBuffer.wrap(in.readAllBytes());
         }
     }
 
-    void deleteOutside(long start, long end) throws IOException {
-        for (Map.Entry<Long, Path> segment : segments.descendingMap().entrySet()) {
-            if (segment.getKey() < start || segment.getKey() >= end) {
-                Files.delete(segment.getValue());
+    interface TailTest {
+        boolean test(Tail tail) throws IOException;
+    }
+
+    /** Deletes the segments that are empty or fail the test. */
+    void retain(TailTest isWanted) throws IOException {
+        for (long begin : List.copyOf(segments.keySet())) {
+            long end = endOf(begin);
+            if (end == begin || !isWanted.test(new Tail(Objects.requireNonNull(segments.get(begin)), end))) {
+                Files.delete(segments.remove(begin));
             }
         }
+    }
+
+    /** Returns the end of the segment that contains a position, or else the position. */
+    long endOf(long position) throws IOException {
+        Map.Entry<Long, Path> segment = segments.floorEntry(position);
+        return segment == null ? position : Math.max(position, segment.getKey() + Files.size(segment.getValue()));
+    }
+
+    /** Returns the start of the first segment after a position, or {@link Long#MAX_VALUE}. */
+    long nextBegin(long position) {
+        return Objects.requireNonNullElse(segments.higherKey(position), Long.MAX_VALUE);
     }
 }

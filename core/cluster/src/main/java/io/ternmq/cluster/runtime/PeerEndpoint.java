@@ -155,6 +155,7 @@ public final class PeerEndpoint {
                 observers.active(),
                 local.host().isStarted() ? NodeStatus.Phase.STARTED : NodeStatus.Phase.STARTING,
                 ProxyProtocol.RELAY_KEY,
-                settings.zone());
+                settings.zone(),
+                log == null ? NodeStatus.Gaps.NONE : NodeStatus.Gaps.of(log.deleted()));
     }
 }

@@ -39,7 +39,8 @@ class UpgradeTakeoverTest {
                 List.of(),
                 phase,
                 0,
-                "");
+                "",
+                NodeStatus.Gaps.NONE);
     }
 
     @ParameterizedTest

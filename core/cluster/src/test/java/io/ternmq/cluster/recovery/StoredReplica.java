@@ -3,6 +3,7 @@ package io.ternmq.cluster.recovery;
 import io.ternmq.cluster.config.ReplicaPlacement;
 import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.peer.PeerRequest;
+import io.ternmq.cluster.peer.PeerService;
 import io.ternmq.cluster.proxy.LeaderProxy.ServingNode;
 import io.ternmq.cluster.replica.ShardHost;
 import io.ternmq.cluster.storage.AppliedIndex;
@@ -142,7 +143,8 @@ final class StoredReplica implements ShardHost {
                         List.of(),
                         NodeStatus.Phase.STARTED,
                         0,
-                        "");
+                        "",
+                        NodeStatus.Gaps.of(log.deleted()));
             }
 
             @Override
@@ -151,8 +153,7 @@ final class StoredReplica implements ShardHost {
                 ByteBuffer response = ByteBuffer.allocate(PeerRequest.BYTES_MAX);
                 String checkpoint = log.newestCheckpoint();
                 if (request == PeerRequest.LOG) {
-                    long begin = log.copyBytes(position, response.position(Long.BYTES));
-                    response.putLong(0, begin);
+                    return PeerService.logBytes(log, position);
                 } else if (checkpoint != null) {
                     byte[] bytes = Files.readAllBytes(shard().resolve(checkpoint));
                     response.putLong(bytes.length).putInt(checkpoint.length());

@@ -36,6 +36,7 @@ public final class EntryBuilder implements AutoCloseable {
     private final RangeChecksum checksum = new RangeChecksum();
     private final GrowingBuffer batch;
     private final GrowingBuffer table;
+    private final SegmentBoundaries boundaries;
 
     private long beginPosition;
     private long entryIndex;
@@ -66,7 +67,8 @@ public final class EntryBuilder implements AutoCloseable {
      * @param batchBytesMax maximum bytes buffered before {@link #markWritten} is called, including headers and tables
      * @param areReplicasUpgraded whether all replicas read record batches
      */
-    public EntryBuilder(int batchBytesMax, BooleanSupplier areReplicasUpgraded) {
+    public EntryBuilder(int batchBytesMax, BooleanSupplier areReplicasUpgraded, SegmentBoundaries boundaries) {
+        this.boundaries = boundaries;
         this.recordBatch = new RecordBatchBuilder(areReplicasUpgraded);
         this.batch = new GrowingBuffer(INITIAL_BYTES, Math.max(INITIAL_BYTES, batchBytesMax));
         this.table = new GrowingBuffer(INITIAL_TABLE_BYTES, Math.max(INITIAL_BYTES, batchBytesMax));
@@ -98,6 +100,11 @@ public final class EntryBuilder implements AutoCloseable {
     /** Returns the number of buffered bytes, including the table of the open entry. */
     public int pendingBytes() {
         return length + tableLength;
+    }
+
+    /** Returns the log position of the open entry. */
+    public long entryPosition() {
+        return beginPosition + entryBegin;
     }
 
     public int entryBytes() {
@@ -215,7 +222,7 @@ public final class EntryBuilder implements AutoCloseable {
                 aliases,
                 table.bytes().duplicate().limit(rowEnd).position(tableLength));
         tableLength = rowEnd;
-        featureLevel = EntryLayout.FEATURE_LEVEL_VALUE;
+        featureLevel = EntryLayout.FEATURE_LEVEL_BATCHES;
         recordBatch.end();
     }
 
@@ -294,6 +301,10 @@ public final class EntryBuilder implements AutoCloseable {
         buffer.putBytes(tableBegin, table.buffer(), 0, tableLength);
         length = tableBegin + tableLength;
         int at = entryBegin;
+        if (boundaries.isEnabled()) {
+            boolean beginsSegment = boundaries.beginsSegment(beginPosition + at, length - at);
+            featureLevel = EntryLayout.FEATURE_LEVEL_VALUE | (beginsSegment ? EntryLayout.BEGINS_SEGMENT : 0);
+        }
         buffer.putInt(at + EntryLayout.MAGIC, EntryLayout.MAGIC_VALUE, BIG_ENDIAN);
         buffer.putShort(at + EntryLayout.FORMAT, (short) EntryLayout.FORMAT_VALUE, BIG_ENDIAN);
         buffer.putShort(at + EntryLayout.FEATURE_LEVEL, (short) featureLevel, BIG_ENDIAN);
@@ -333,6 +344,16 @@ public final class EntryBuilder implements AutoCloseable {
 
     public int totalBytes(int at) {
         return batch.buffer().getInt(at + EntryLayout.TOTAL_BYTES, BIG_ENDIAN);
+    }
+
+    /**
+     * Returns whether a closed entry begins a segment.
+     *
+     * @param otherwise the result if the entry's level leaves that to each replica
+     */
+    public boolean beginsSegment(int at, boolean otherwise) {
+        int level = Short.toUnsignedInt(batch.buffer().getShort(at + EntryLayout.FEATURE_LEVEL, BIG_ENDIAN));
+        return level < EntryLayout.FEATURE_LEVEL_VALUE ? otherwise : (level & EntryLayout.BEGINS_SEGMENT) != 0;
     }
 
     public ByteBuffer range(int begin, int end) {

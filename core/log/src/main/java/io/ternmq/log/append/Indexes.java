@@ -20,10 +20,12 @@ public final class Indexes implements AutoCloseable {
     private final LogBounds bounds;
     private final KeyIndex keys;
     private final long[] keyHashes = new long[EntryLayout.KEYS_MAX];
+    private final RemovalPositions removals;
     private QueueIndex queues;
     private boolean mayHoldDeltas;
 
-    public Indexes(LogDirectory directory, LogBounds bounds, int keyRunEntries) throws IOException {
+    public Indexes(LogDirectory directory, LogBounds bounds, int keyRunEntries, int segmentBytes) throws IOException {
+        this.removals = new RemovalPositions(segmentBytes);
         this.directory = directory;
         this.bounds = bounds;
         this.queues = QueueIndex.open(directory, bounds);
@@ -36,6 +38,10 @@ public final class Indexes implements AutoCloseable {
 
     public KeyIndex keys() {
         return keys;
+    }
+
+    public RemovalPositions removals() {
+        return removals;
     }
 
     /** Returns whether an index entry may point to a delta, which older versions would misread. */

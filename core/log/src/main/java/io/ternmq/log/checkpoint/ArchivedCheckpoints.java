@@ -1,6 +1,8 @@
 package io.ternmq.log.checkpoint;
 
+import io.ternmq.log.index.PositionRanges;
 import io.ternmq.log.storage.LogDirectory;
+import io.ternmq.log.storage.OpenMode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checkpoints that recovery no longer needs, kept so that a first backup can restore the times within the grace period
  * of {@code DeferredDeletion}. A file is named {@code archived-checkpoint-POSITION-START_POSITION-TIME_MS}, so that
- * opening the log reads none of them. Only the thread that writes checkpoints changes the files; reads are thread-safe.
+ * opening the log reads only their first slices. Only the thread that writes checkpoints changes the files; reads are thread-safe.
  */
 final class ArchivedCheckpoints {
     private static final String PREFIX = "archived-checkpoint-";
@@ -30,23 +32,23 @@ final class ArchivedCheckpoints {
     /** Null until the writer has first applied its policy. */
     private volatile @Nullable Needs needs;
 
-    private record Archived(long position, long startPosition, long timeMs) {
+    private record Archived(long position, PositionRanges deleted, long timeMs) {
         static Archived of(CheckpointSummary checkpoint) {
             return new Archived(
                     checkpoint.position(),
-                    checkpoint.startPosition(),
+                    checkpoint.deleted(),
                     checkpoint.replay().timeMs());
         }
 
         String name() {
-            return PREFIX + position + "-" + startPosition + "-" + timeMs;
+            return PREFIX + position + "-" + deleted.skip(0) + "-" + timeMs;
         }
     }
 
-    /** @param logStart where the first segment file begins */
-    private record Needs(long position, long logStart, long periodMs) {
+    /** @param gone the ranges whose files are deleted */
+    private record Needs(long position, PositionRanges gone, long periodMs) {
         boolean includes(Archived archived) {
-            return periodMs > 0 && archived.position >= position && archived.startPosition >= logStart;
+            return periodMs > 0 && archived.position >= position && archived.deleted.covers(gone);
         }
     }
 
@@ -59,15 +61,28 @@ final class ArchivedCheckpoints {
                 .map(NAME::matcher)
                 .filter(Matcher::matches)
                 .map(name -> new Archived(
-                        Long.parseLong(name.group(1)), Long.parseLong(name.group(2)), Long.parseLong(name.group(3))))
+                        Long.parseLong(name.group(1)),
+                        deletedIn(name.group(), Long.parseLong(name.group(2))),
+                        Long.parseLong(name.group(3))))
                 .sorted(Comparator.comparingLong(Archived::position))
                 .toList();
     }
 
-    /** Returns the names of the files whose log is whole from {@code logStart} on, oldest first. */
-    List<String> names(long logStart) {
+    /** A corrupt file goes by its name, so that it is deleted in its turn. */
+    private PositionRanges deletedIn(String name, long startPosition) {
+        PositionRanges named = PositionRanges.of(0, startPosition);
+        try (var input = new CheckpointInput(name, directory.open(name, OpenMode.READ))) {
+            FreedSpace space = input.readSpace();
+            return space != null && space.deleted().skip(0) == startPosition ? space.deleted() : named;
+        } catch (IOException e) {
+            return named;
+        }
+    }
+
+    /** Returns the names of the files that need none of these ranges, oldest first. */
+    List<String> names(PositionRanges gone) {
         return all.stream()
-                .filter(archived -> archived.startPosition >= logStart)
+                .filter(archived -> archived.deleted.covers(gone))
                 .map(Archived::name)
                 .toList();
     }
@@ -75,15 +90,15 @@ final class ArchivedCheckpoints {
     /**
      * Keeps the newest checkpoint that is not later than the time, and lets the older ones go.
      *
-     * @return the position from which that checkpoint needs the log; 0 if there is no such checkpoint
+     * @return the ranges that that checkpoint does not need; none if there is no such checkpoint
      */
-    long keepStateOf(long timeMs, long periodMs, long logStart, List<CheckpointSummary> retained) {
+    PositionRanges keepStateOf(long timeMs, long periodMs, PositionRanges gone, List<CheckpointSummary> retained) {
         Archived base = Stream.concat(all.stream(), retained.stream().map(Archived::of))
                 .filter(archived -> archived.timeMs <= timeMs)
                 .max(Comparator.comparingLong(Archived::position))
-                .orElse(new Archived(0, 0, 0));
-        needs = new Needs(base.position, logStart, periodMs);
-        return base.startPosition;
+                .orElse(new Archived(0, PositionRanges.EMPTY, 0));
+        needs = new Needs(base.position, gone, periodMs);
+        return base.deleted;
     }
 
     /** Deletes the files that are no longer needed, and takes over the obsolete checkpoint's file if one is due. */

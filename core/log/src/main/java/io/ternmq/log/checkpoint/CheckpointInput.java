@@ -26,6 +26,10 @@ public final class CheckpointInput implements AutoCloseable {
     private final CRC32C slicesChecksum = new CRC32C();
     private long at;
     private int sliceCount;
+    private int format;
+    private long logId;
+    private ChainLink replay = ChainLink.FIRST;
+    private FreedSpace space = FreedSpace.ofStart(0, 0);
 
     public CheckpointInput(String name, StorageFile file) {
         this.name = name;
@@ -39,29 +43,43 @@ public final class CheckpointInput implements AutoCloseable {
      * @return null if the checkpoint is corrupt
      */
     public @Nullable CheckpointSummary read(SliceSink sink) throws IOException {
+        if (readSpace() == null) {
+            return null;
+        }
+        while (readSlice(sink)) {
+            sliceCount++;
+        }
+        long position = readEnd();
+        return position < 0 ? null : new CheckpointSummary(name, logId, replay, position, space, at, format);
+    }
+
+    /** Reads only the beginning of the file. Returns null if that is corrupt. */
+    @Nullable
+    FreedSpace readSpace() throws IOException {
         UnsafeBuffer in = buffer.buffer();
         if (!load(CheckpointLayout.HEADER_BYTES)
                 || in.getInt(CheckpointLayout.MAGIC, BIG_ENDIAN) != CheckpointLayout.MAGIC_VALUE
                 || !matches(0, CheckpointLayout.HEADER_CHECKSUM, CheckpointLayout.HEADER_CHECKSUM)) {
             return null;
         }
-        int format = in.getInt(CheckpointLayout.FORMAT, BIG_ENDIAN);
+        format = in.getInt(CheckpointLayout.FORMAT, BIG_ENDIAN);
         if (format > CheckpointLayout.FORMAT_VALUE) {
             throw new LogOpenException(name + ": format " + format + " (expected: at most "
                     + CheckpointLayout.FORMAT_VALUE + "; it was written by a newer TernMQ)");
         }
-        long logId = in.getLong(CheckpointLayout.LOG_ID, BIG_ENDIAN);
+        logId = in.getLong(CheckpointLayout.LOG_ID, BIG_ENDIAN);
         long startPosition = in.getLong(CheckpointLayout.START_POSITION, BIG_ENDIAN);
-        ChainLink replay = new ChainLink(
+        replay = new ChainLink(
                 in.getLong(CheckpointLayout.REPLAY_POSITION, BIG_ENDIAN),
                 in.getLong(CheckpointLayout.ENTRY_INDEX, BIG_ENDIAN),
                 in.getInt(CheckpointLayout.PREVIOUS_CHECKSUM, BIG_ENDIAN),
                 in.getLong(CheckpointLayout.TIME, BIG_ENDIAN));
-        while (readSlice(sink)) {
-            sliceCount++;
+        space = FreedSpace.ofStart(startPosition, replay.position());
+        if (format < CheckpointLayout.FORMAT_VALUE) {
+            return space;
         }
-        long position = readEnd();
-        return position < 0 ? null : new CheckpointSummary(name, logId, replay, position, startPosition, at, format);
+        sliceCount++;
+        return readSlice((owner, number, stamp, slice) -> space = FreedSpace.read(slice)) ? space : null;
     }
 
     /** Returns false, without consuming input, if no valid slice follows. */

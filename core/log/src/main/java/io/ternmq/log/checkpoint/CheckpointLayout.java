@@ -19,12 +19,15 @@ public final class CheckpointLayout {
     /** The same layout, for a log with record batches. Older versions refuse it, and so never misread the index. */
     static final int FORMAT_DELTAS = 2;
     /** The same layout, with the state of feature level 3. */
-    static final int FORMAT_VALUE = 3;
+    static final int FORMAT_STORED_LEVEL = 3;
+
+    /** The same layout, whose first slice is the {@link FreedSpace}. */
+    static final int FORMAT_VALUE = 4;
 
     static final int MAGIC = 0;
     public static final int FORMAT = 4;
     static final int LOG_ID = 8;
-    static final int REPLAY_POSITION = 16;
+    public static final int REPLAY_POSITION = 16;
     static final int ENTRY_INDEX = 24;
     static final int PREVIOUS_CHECKSUM = 32;
     static final int TIME = 36;
@@ -51,6 +54,7 @@ public final class CheckpointLayout {
     static final int OWNER_QUEUES = 1;
     static final int OWNER_KEYS = 2;
     static final int OWNER_STATE = 3;
+    static final int OWNER_LOG = 4;
 
     static final int SLICE_BYTES_MAX = 64 * 1024 * 1024;
 

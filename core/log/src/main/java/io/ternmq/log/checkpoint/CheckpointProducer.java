@@ -60,7 +60,7 @@ public final class CheckpointProducer {
         return endPosition == lastPosition;
     }
 
-    public void start(long nowMs, ChainLink next, long startPosition) {
+    public void start(long nowMs, ChainLink next, FreedSpace space) {
         lastMs = nowMs;
         lastPosition = next.position();
         indexes.queues().checkpointBegun(next.position());
@@ -70,12 +70,19 @@ public final class CheckpointProducer {
         queueSlices = indexes.queues().sliceCount();
         stateSlices = state.sliceCount();
         written = 0;
-        task = new CheckpointTask(next, startPosition, format());
+        var begun = new CheckpointTask(next, space.deleted().skip(0), format());
+        if (begun.format() == CheckpointLayout.FORMAT_VALUE) {
+            begun.put(new CheckpointSlice(CheckpointLayout.OWNER_LOG, 0, next.position(), space.encode()));
+        }
+        task = begun;
     }
 
     private int format() {
-        if (state.featureLevel().has(Feature.STORED_LEVEL)) {
+        if (state.featureLevel().has(Feature.FREED_RANGES)) {
             return CheckpointLayout.FORMAT_VALUE;
+        }
+        if (state.featureLevel().has(Feature.STORED_LEVEL)) {
+            return CheckpointLayout.FORMAT_STORED_LEVEL;
         }
         return indexes.mayHoldDeltas() ? CheckpointLayout.FORMAT_DELTAS : CheckpointLayout.FORMAT_PLAIN;
     }

@@ -1,5 +1,6 @@
 package io.ternmq.log.checkpoint;
 
+import io.ternmq.log.index.PositionRanges;
 import io.ternmq.log.storage.FileNames;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;
@@ -7,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The checkpoint files in the shard's directory. The newest two are retained. Thread-safe. */
@@ -46,6 +48,18 @@ public final class Checkpoints {
     }
 
     /**
+     * Returns the earliest position that a replay needs if the newest checkpoint is lost. Returns 0 if there are fewer
+     * than two checkpoints.
+     */
+    public synchronized long replayablePosition() {
+        return retained.size() < RETAINED_COUNT
+                ? 0
+                : Math.min(
+                        retained.get(0).replay().position(),
+                        retained.get(1).replay().position());
+    }
+
+    /**
      * Verifies all checkpoint files and retains the newest valid ones.
      *
      * @return the number of invalid checkpoints
@@ -72,14 +86,24 @@ public final class Checkpoints {
         return invalidCount;
     }
 
+    /** Returns the newest valid checkpoint file, or null. Safe while another process uses the log. */
+    public @Nullable CheckpointSummary findNewest() throws IOException {
+        return directory.list().stream()
+                .filter(name -> name.startsWith(PREFIX))
+                .sorted(Comparator.reverseOrder())
+                .flatMap(name -> Stream.ofNullable(verify(name)))
+                .findFirst()
+                .orElse(null);
+    }
+
     /** See {@link ArchivedCheckpoints#keepStateOf}. */
-    public long keepStateOf(long timeMs, long periodMs, long logStart) {
-        return archive.keepStateOf(timeMs, periodMs, logStart, retained());
+    public PositionRanges keepStateOf(long timeMs, long periodMs, PositionRanges gone) {
+        return archive.keepStateOf(timeMs, periodMs, gone, retained());
     }
 
     /** Returns the oldest valid archived checkpoint for which the log is whole, or null. */
-    public @Nullable CheckpointSummary oldestArchived(long logId, long logStart) {
-        for (String name : archive.names(logStart)) {
+    public @Nullable CheckpointSummary oldestArchived(long logId, PositionRanges gone) {
+        for (String name : archive.names(gone)) {
             CheckpointSummary summary = verify(name);
             if (summary != null && summary.logId() == logId) {
                 return summary;

@@ -40,8 +40,13 @@ public final class EntryLayout {
     public static final int FEATURE_LEVEL_PLAIN = 1;
     public static final int FEATURE_LEVEL_DELTAS = 2;
 
-    /** The level of an entry with stored batches, which is the highest one. */
-    public static final int FEATURE_LEVEL_VALUE = 3;
+    public static final int FEATURE_LEVEL_BATCHES = 3;
+
+    /** The highest level, at which an entry begins a segment exactly if it has {@link #BEGINS_SEGMENT}. */
+    public static final int FEATURE_LEVEL_VALUE = 4;
+
+    /** A flag in the field of the feature level. */
+    public static final int BEGINS_SEGMENT = 0x8000;
 
     public static final int MAGIC = 0;
     public static final int FORMAT = 4;

@@ -51,7 +51,7 @@ public final class EntryView {
     }
 
     int featureLevel() {
-        return buffer.getShort(at + EntryLayout.FEATURE_LEVEL, BIG_ENDIAN) & 0xFFFF;
+        return buffer.getShort(at + EntryLayout.FEATURE_LEVEL, BIG_ENDIAN) & (EntryLayout.BEGINS_SEGMENT - 1);
     }
 
     public int totalBytes() {

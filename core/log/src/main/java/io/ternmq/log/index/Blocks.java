@@ -220,7 +220,7 @@ final class Blocks implements AutoCloseable {
 
     /**
      * Copies index entries of one block. Stops at the first entry whose log position is at or after the end of the
-     * range. Entries whose position is before the start of the range are copied as holes.
+     * range. Entries whose position is deleted are copied as holes.
      *
      * @return the number copied
      */

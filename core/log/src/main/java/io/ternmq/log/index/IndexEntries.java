@@ -17,8 +17,34 @@ public final class IndexEntries {
     private int skippedCount;
     private int count;
 
-    /** Positions from {@code start} (inclusive) to {@code end} (exclusive). */
-    record Range(long start, long end) {}
+    /** The positions before an end, except the deleted ones. Not thread-safe. */
+    static final class Range {
+        private final PositionRanges deleted;
+        private final long end;
+
+        // Positions that are known not to be deleted. Most entries follow their predecessor closely.
+        private long keptBegin;
+        private long keptEnd = Long.MAX_VALUE;
+
+        Range(PositionRanges deleted, long end) {
+            this.deleted = deleted;
+            this.end = end;
+            this.keptBegin = deleted.end();
+        }
+
+        long end() {
+            return end;
+        }
+
+        boolean isDeleted(long position) {
+            if (position >= keptBegin && position < keptEnd) {
+                return false;
+            }
+            keptBegin = position;
+            keptEnd = deleted.ceiling(position);
+            return keptEnd == position;
+        }
+    }
 
     public IndexEntries(int capacity) {
         if (capacity < 1) {
@@ -139,7 +165,7 @@ public final class IndexEntries {
 
     /**
      * Appends index entries from a block. Stops at the first entry whose log position is at or after the end of the
-     * range. Entries whose position is before the start of the range become holes.
+     * range. Entries whose position is deleted become holes.
      *
      * @param index buffer index of the first entry
      * @param wantedCount maximum number to copy; must fit into the remaining capacity
@@ -155,7 +181,7 @@ public final class IndexEntries {
                 return i - begin;
             }
             positions[i] = position;
-            sizes[i] = position < range.start() ? 0 : block.getInt(at + BlockLayout.SIZE, ByteOrder.BIG_ENDIAN);
+            sizes[i] = range.isDeleted(position) ? 0 : block.getInt(at + BlockLayout.SIZE, ByteOrder.BIG_ENDIAN);
             crcs[i] = block.getInt(at + BlockLayout.CRC, ByteOrder.BIG_ENDIAN);
             tagHashes[i] = block.getInt(at + BlockLayout.TAG_HASH, ByteOrder.BIG_ENDIAN);
             at += BlockLayout.ENTRY_BYTES;

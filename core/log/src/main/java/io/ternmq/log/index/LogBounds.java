@@ -8,6 +8,19 @@ public interface LogBounds {
     /** Returns the first retained position. Entries before it are deleted. Never decreases. */
     long startPosition();
 
+    /** Returns the positions before the start, and those of the ranges that were freed after it. Only grows. */
+    default PositionRanges deleted() {
+        return PositionRanges.of(0, startPosition());
+    }
+
+    /**
+     * Returns whether each queue starts at its {@link #firstOffset}, whatever is left of it in the log. Otherwise it
+     * starts no earlier than its first message after the {@link #startPosition}.
+     */
+    default boolean hasStoredStarts() {
+        return false;
+    }
+
     /**
      * Returns the offset below which a queue's messages count as deleted, even if the log still has them; 0 for most
      * queues.

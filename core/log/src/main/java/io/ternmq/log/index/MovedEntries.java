@@ -158,7 +158,8 @@ final class MovedEntries {
         }
         int copy = emptyBlock(queueNo, ordinal);
         var entries = new IndexEntries(BlockSize.LARGE.entryCount());
-        int count = blocks.copy(block, 0, entries.capacity(), new IndexEntries.Range(0, Long.MAX_VALUE), entries);
+        int count = blocks.copy(
+                block, 0, entries.capacity(), new IndexEntries.Range(PositionRanges.EMPTY, Long.MAX_VALUE), entries);
         for (int i = 0; i < count; i++) {
             blocks.putEntry(copy, i, entries.position(i), entries.indexedSize(i), entries.crc(i), entries.tagHash(i));
         }

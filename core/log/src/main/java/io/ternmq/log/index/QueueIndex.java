@@ -6,6 +6,7 @@ import io.ternmq.log.storage.SliceOutput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * its row, plus 392 bytes of a shared file once the queue has a message.
  *
  * <p>The shard thread writes and sees its own entries immediately ({@link #nextOffset}). Any thread may call
- * {@link #minOffset}, {@link #maxOffset} and {@link #copy}, which see the entries between the log start and the
- * committed position. {@link #fsyncFiles} and {@link #preallocate} run on the maintenance thread.
+ * {@link #minOffset}, {@link #maxOffset} and {@link #copy}, which see the committed entries whose records are not
+ * deleted. {@link #fsyncFiles} and {@link #preallocate} run on the maintenance thread.
  *
  * <p><b>Recovery.</b> Call {@link #open}, then {@link #restoreSlice} for each slice (section) of the checkpoint.
  * Replay the log through {@link #appendReplayed} and {@link #drop}, from the lowest position at which a slice was
@@ -193,6 +194,21 @@ public final class QueueIndex implements AutoCloseable {
         }
     }
 
+    /**
+     * Turns the offsets up to the given one into holes that take no space, because their segments were freed. Recovery
+     * only.
+     */
+    public void skipFreed(int queueNo, long offset) {
+        RowChunk chunk = rows.chunkOf(queueNo);
+        int row = queueNo & RowChunk.ROW_MASK;
+        if (chunk != null
+                && chunk.blockCount(row) > 0
+                && chunk.end(row) < offset
+                && offset <= BlockOrdinals.OFFSET_MAX) {
+            moved.fill(chunk, queueNo, offset);
+        }
+    }
+
     /** Appends a marker, live or replayed, under the rules of {@link #appendReplayed}. */
     public void appendMarker(Marker marker, long position) {
         appendReplayed(marker.queueNo(), marker.offset(), position, 0, BlockLayout.MARKER, 0);
@@ -333,6 +349,11 @@ public final class QueueIndex implements AutoCloseable {
     /** Applies a replayed removal. Applying it twice does no harm, because a removed message never returns. */
     public void removeReplayed(Removal removal) {
         moved.remove(rows, removal);
+    }
+
+    /** Returns the offsets of a removal whose records are still in the log before a position. Thread-safe. */
+    public BitSet stillStored(Removal removal, long beforePosition) {
+        return views.stillStored(removal, beforePosition);
     }
 
     /** Returns whether a removal waits for {@link #applyMoves}. Shard thread only. */
@@ -477,10 +498,10 @@ public final class QueueIndex implements AutoCloseable {
     }
 
     /**
-     * Frees blocks whose entries all precede the log start. Shard thread only.
+     * Frees blocks whose records are all deleted. Shard thread only.
      *
      * @param rowCountMax maximum number of queues to examine
-     * @return the number examined; 0 if there is nothing to do until the log start advances
+     * @return the number examined; 0 if there is nothing to do until more is deleted
      */
     public int sweep(int rowCountMax) {
         return sweep.sweep(rowCountMax);
@@ -599,6 +620,9 @@ public final class QueueIndex implements AutoCloseable {
      */
     private void raiseEnd(int queueNo, long end) {
         RowChunk chunk = rows.chunkToWrite(queueNo);
+        if (bounds.deleted().end() > bounds.startPosition()) {
+            skipFreed(queueNo, end);
+        }
         if (chunk.end(queueNo & RowChunk.ROW_MASK) < end) {
             fillUpTo(chunk, queueNo, end, newestPosition);
         }

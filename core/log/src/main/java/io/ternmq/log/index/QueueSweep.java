@@ -1,7 +1,9 @@
 package io.ternmq.log.index;
 
+import java.util.stream.IntStream;
+
 /**
- * Applies retention to the queue index incrementally: frees blocks whose entries all precede the log start, and
+ * Applies retention to the queue index incrementally: frees blocks whose records are all deleted, and
  * records each row's first retained offset. Shard thread only.
  */
 final class QueueSweep {
@@ -12,8 +14,13 @@ final class QueueSweep {
     private final QueueViews views;
     private final BlockAllocator allocator;
     private final LogBounds bounds;
-    private long sweptPosition;
-    private long passPosition;
+    private PositionRanges swept = PositionRanges.EMPTY;
+    private PositionRanges pass = PositionRanges.EMPTY;
+    private boolean isPassing;
+
+    /** The ranges of the current pass that have appeared or grown since the last one. */
+    private int[] changedRanges = {};
+
     private long nextQueueNo;
     /**
      * The next block to examine in the current queue; 0 at the start of a queue. Used only if compaction has relocated
@@ -30,13 +37,10 @@ final class QueueSweep {
         this.bounds = bounds;
     }
 
-    /** Returns the number of rows examined, or 0 if all were swept since the log start last advanced. */
+    /** Returns the number of rows examined, or 0 if all were swept since the last deletion. */
     int sweep(int rowCountMax) {
-        if (nextQueueNo == 0) {
-            passPosition = bounds.startPosition();
-            if (passPosition == sweptPosition) {
-                return 0;
-            }
+        if (!isPassing && !beginPass()) {
+            return 0;
         }
         long end = rows.endQueueNo();
         int sweptCount = 0;
@@ -47,7 +51,7 @@ final class QueueSweep {
                 int missing = rows.groupOf((int) nextQueueNo) == null ? RowGroup.ROW_MASK : RowChunk.ROW_MASK;
                 nextQueueNo = (nextQueueNo | missing) + 1;
                 nextOrdinal = 0; // the chunk may have been released while one of its queues was partly swept
-            } else if (chunk.ascendingFrom(row) > 0 && sweepBlock(chunk, row)) {
+            } else if (sweepBlock(chunk, row)) {
                 sweptCount += ROWS_PER_BLOCK;
             } else {
                 sweepRow(chunk, row);
@@ -57,10 +61,45 @@ final class QueueSweep {
             sweptCount++;
         }
         if (nextQueueNo >= end) {
-            sweptPosition = passPosition;
+            swept = pass;
+            isPassing = false;
             nextQueueNo = 0;
         }
         return sweptCount;
+    }
+
+    private boolean beginPass() {
+        pass = bounds.deleted();
+        isPassing = !pass.equals(swept);
+        if (isPassing) {
+            changedRanges = IntStream.range(0, pass.count())
+                    .filter(range -> pass.begin(range) > 0 && !swept.covers(pass.begin(range), pass.end(range)))
+                    .toArray();
+        }
+        return isPassing;
+    }
+
+    /**
+     * Extends the queue's unordered part over the whole blocks that a freed range has emptied behind a retained message,
+     * because only that part may lack blocks.
+     */
+    private void includeEmptiedBlocks(RowChunk chunk, int row) {
+        long end = chunk.end(row);
+        long from = Math.max(views.firstRetained(chunk, row), chunk.ascendingFrom(row));
+        long unorderedEnd = 0;
+        for (int i = 0; i < changedRanges.length && from < end; i++) {
+            long first = views.firstAtOrAfter(chunk, row, from, end, pass.begin(changedRanges[i]));
+            from = views.firstAtOrAfter(chunk, row, first, end, pass.end(changedRanges[i]));
+            long ordinal = BlockOrdinals.ordinalOf(from);
+            if (ordinal > 0 && BlockOrdinals.firstOffset(ordinal - 1) >= first) {
+                unorderedEnd = BlockOrdinals.firstOffset(ordinal);
+            }
+        }
+        if (unorderedEnd > 0) {
+            chunk.beginChange(row);
+            chunk.ascendingFrom(row, unorderedEnd);
+            chunk.endChange(row);
+        }
     }
 
     /**
@@ -70,6 +109,12 @@ final class QueueSweep {
      * @return false if there are no more such blocks
      */
     private boolean sweepBlock(RowChunk chunk, int row) {
+        if (nextOrdinal == 0 && changedRanges.length > 0 && chunk.blockCount(row) > 1) {
+            includeEmptiedBlocks(chunk, row);
+        }
+        if (chunk.ascendingFrom(row) == 0) {
+            return false;
+        }
         long ordinal = Math.max(nextOrdinal, chunk.firstOrdinal(row));
         long end = chunk.firstOrdinal(row) + chunk.blockCount(row);
         while (ordinal < end && chunk.block(row, ordinal) == Blocks.NONE) {

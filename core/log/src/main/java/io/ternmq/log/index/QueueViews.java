@@ -1,7 +1,9 @@
 package io.ternmq.log.index;
 
+import java.util.BitSet;
+
 /**
- * The readers' view of the queues: entries from the log start to the committed position. Thread-safe; {@link RowChunk}
+ * The readers' view of the queues: the committed entries whose records are not deleted. Thread-safe; {@link RowChunk}
  * describes the lock-free protocol.
  *
  * <p>Log positions never decrease within a queue, including those of holes, so the min and max offsets are found by
@@ -37,7 +39,8 @@ final class QueueViews {
         int row = queueNo & RowChunk.ROW_MASK;
         while (true) {
             int version = chunk.stableVersion(row);
-            long retained = Math.max(minOffset(chunk, row, chunk.end(row)), bounds.firstOffset(queueNo));
+            long left = bounds.hasStoredStarts() ? 0 : minOffset(chunk, row, chunk.end(row));
+            long retained = Math.max(left, bounds.firstOffset(queueNo));
             long min = Math.min(retained, maxOffset(chunk, row, chunk.end(row)));
             if (chunk.validate(row, version)) {
                 return min;
@@ -89,7 +92,7 @@ final class QueueViews {
 
     private void copy(RowChunk chunk, int row, long fromOffset, int countMax, IndexEntries dst) {
         long end = chunk.end(row);
-        IndexEntries.Range range = new IndexEntries.Range(bounds.startPosition(), bounds.committedPosition());
+        IndexEntries.Range range = new IndexEntries.Range(bounds.deleted(), bounds.committedPosition());
         long offset = firstPresent(chunk, row, fromOffset, end, dst);
         while (offset < end && dst.count() < countMax) {
             long ordinal = BlockOrdinals.ordinalOf(offset);
@@ -159,11 +162,11 @@ final class QueueViews {
     private long firstRetained(RowChunk chunk, int row, long fromOffset, long end, IndexEntries dst) {
         long offset = Math.max(fromOffset, chunk.minHint(row));
         dst.begin(offset);
-        if (offset >= end || positionAt(chunk, row, offset) >= bounds.startPosition()) {
+        if (offset >= end) {
             return offset;
         }
         if (offset >= chunk.ascendingFrom(row)) {
-            dst.begin(firstAtOrAfter(chunk, row, offset, end, bounds.startPosition()));
+            dst.begin(skipAscending(chunk, row, offset, end));
         } else {
             skipDeleted(chunk, row, offset, dst);
         }
@@ -177,7 +180,7 @@ final class QueueViews {
     private void skipDeleted(RowChunk chunk, int row, long fromOffset, IndexEntries dst) {
         long end = chunk.end(row);
         long movedEnd = Math.min(chunk.ascendingFrom(row), end);
-        long start = bounds.startPosition();
+        PositionRanges deleted = bounds.deleted();
         long offset = fromOffset;
         int skippedCount = 0;
         while (offset < movedEnd) {
@@ -186,20 +189,62 @@ final class QueueViews {
             if (block == Blocks.NONE) {
                 offset = BlockOrdinals.firstOffset(ordinal + 1);
             } else if (skippedCount == SKIPPED_MAX
-                    || blocks.position(block, (int) (offset - BlockOrdinals.firstOffset(ordinal))) >= start) {
+                    || !isDeleted(
+                            deleted, blocks.position(block, (int) (offset - BlockOrdinals.firstOffset(ordinal))))) {
                 break;
             } else {
                 offset++;
                 skippedCount++;
             }
         }
-        dst.begin(offset < movedEnd ? offset : firstAtOrAfter(chunk, row, movedEnd, end, start));
+        dst.begin(offset < movedEnd ? offset : skipAscending(chunk, row, movedEnd, end));
         dst.skipped(skippedCount);
+    }
+
+    /** Among moved messages, a hole has position 0, which stays in the log if only later segments are freed. */
+    private static boolean isDeleted(PositionRanges deleted, long position) {
+        return position == 0 ? deleted.count() > 0 : deleted.contains(position);
+    }
+
+    /** Returns the first offset in a range with ascending positions whose record is not deleted, or else its end. */
+    private long skipAscending(RowChunk chunk, int row, long from, long end) {
+        PositionRanges deleted = bounds.deleted();
+        long offset = from;
+        while (offset < end && deleted.count() > 0) {
+            long position = positionAt(chunk, row, offset);
+            if (!deleted.contains(position)) {
+                break;
+            }
+            offset = firstAtOrAfter(chunk, row, offset + 1, end, deleted.skip(position));
+        }
+        return offset;
+    }
+
+    /** Returns the removed offsets whose records are still in the log before a position. */
+    BitSet stillStored(Removal removal, long beforePosition) {
+        RowChunk chunk = rows.chunkOf(removal.queueNo());
+        int row = removal.queueNo() & RowChunk.ROW_MASK;
+        BitSet offsets = removal.offsets();
+        while (chunk != null) {
+            int version = chunk.stableVersion(row);
+            PositionRanges deleted = bounds.deleted();
+            var stored = new BitSet();
+            for (int i = offsets.nextSetBit(0); i >= 0; i = offsets.nextSetBit(i + 1)) {
+                long offset = removal.firstOffset() + i;
+                long position =
+                        offset >= chunk.minHint(row) && offset < chunk.end(row) ? positionAt(chunk, row, offset) : 0;
+                stored.set(i, position > 0 && position < beforePosition && !deleted.contains(position));
+            }
+            if (chunk.validate(row, version)) {
+                return stored;
+            }
+        }
+        return new BitSet();
     }
 
     private long minOffset(RowChunk chunk, int row, long end) {
         long min = chunk.minHint(row);
-        return min < chunk.ascendingFrom(row) ? min : firstAtOrAfter(chunk, row, min, end, bounds.startPosition());
+        return min < chunk.ascendingFrom(row) ? min : skipAscending(chunk, row, min, end);
     }
 
     /**
@@ -241,7 +286,7 @@ final class QueueViews {
     }
 
     /** Returns the first offset in [low, high) whose entry is at or after {@code position}, or {@code high}. */
-    private long firstAtOrAfter(RowChunk chunk, int row, long low, long high, long position) {
+    long firstAtOrAfter(RowChunk chunk, int row, long low, long high, long position) {
         long first = low;
         long last = high;
         if (first < last && positionAt(chunk, row, first) >= position) {
@@ -289,7 +334,8 @@ final class QueueViews {
     boolean isDeleted(RowChunk chunk, int row, long ordinal) {
         long offset = Math.max(chunk.minHint(row), BlockOrdinals.firstOffset(ordinal));
         long end = BlockOrdinals.firstOffset(ordinal + 1);
-        while (offset < end && positionAt(chunk, row, offset) < bounds.startPosition()) {
+        PositionRanges deleted = bounds.deleted();
+        while (offset < end && isDeleted(deleted, positionAt(chunk, row, offset))) {
             offset++;
         }
         return offset >= end;

@@ -106,7 +106,7 @@ final class RunBlocks {
             if (run.position() >= range.end()) {
                 break;
             }
-            int size = run.position() < range.start() ? 0 : run.size();
+            int size = range.isDeleted(run.position()) ? 0 : run.size();
             int i = at == NO_RUN ? 0 : slot - firstSlot(buffer, at);
             do {
                 if (isRemoved(buffer, block, slot++)) {

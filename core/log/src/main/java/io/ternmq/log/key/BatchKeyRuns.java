@@ -1,6 +1,7 @@
 package io.ternmq.log.key;
 
 import io.ternmq.log.index.LogBounds;
+import io.ternmq.log.index.PositionRanges;
 import io.ternmq.log.storage.LogDirectory;
 import java.io.IOException;
 import java.util.List;
@@ -40,7 +41,7 @@ final class BatchKeyRuns extends KeyRunSet<BatchKeyBuffer> {
     }
 
     @Override
-    KeyMerge beginMerge(List<KeyRun> parts) throws IOException {
-        return new BatchKeyMerge(directory, parts);
+    KeyMerge beginMerge(List<KeyRun> parts, PositionRanges deleted) {
+        return new BatchKeyMerge(directory, parts, deleted);
     }
 }

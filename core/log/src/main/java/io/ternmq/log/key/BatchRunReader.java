@@ -58,8 +58,8 @@ final class BatchRunReader {
             }
         }
     }
-    /** Returns the next sort key, with {@code firstBatch} added to its batch number, or {@link #END}. */
-    long next(int firstBatch) throws IOException {
+    /** Returns the next sort key, or {@link #END}. */
+    long next() throws IOException {
         if (nextEntry == layout.count()) {
             return END;
         }
@@ -67,7 +67,7 @@ final class BatchRunReader {
             currentBucket++;
             bucketEnd = bucketStart(currentBucket + 1);
         }
-        return sortKey(currentBucket, nextEntry++) + firstBatch;
+        return sortKey(currentBucket, nextEntry++);
     }
     /** Computes the CRC-32C of everything after the header. */
     int crc() throws IOException {

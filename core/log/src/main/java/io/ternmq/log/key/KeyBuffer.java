@@ -1,6 +1,7 @@
 package io.ternmq.log.key;
 
 import io.ternmq.log.index.LogBounds;
+import io.ternmq.log.index.PositionRanges;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -120,12 +121,12 @@ final class KeyBuffer implements UnsortedKeys, AutoCloseable {
     }
 
     void findNewest(KeyBatch batch, LogBounds bounds) {
-        long start = bounds.startPosition();
+        PositionRanges deleted = bounds.deleted();
         long end = bounds.committedPosition();
         int entryCount = count();
         for (int i = 0; i < entryCount; i++) {
             long position = position(i);
-            if (position >= start && position < end) {
+            if (position < end && !deleted.contains(position)) {
                 batch.offer(hash(i), position);
             }
         }

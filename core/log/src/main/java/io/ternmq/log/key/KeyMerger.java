@@ -1,6 +1,7 @@
 package io.ternmq.log.key;
 
 import io.ternmq.log.index.CorruptIndexException;
+import io.ternmq.log.index.PositionRanges;
 import io.ternmq.log.storage.LogDirectory;
 import java.io.IOException;
 import java.util.List;
@@ -40,21 +41,21 @@ final class KeyMerger {
         return List.of();
     }
 
-    /** Begins a merge that drops the entries before {@code startPosition}. */
-    Merge begin(List<KeyRun> runs, long startPosition) throws IOException {
-        return new Merge(runs, startPosition);
+    /** Begins a merge that drops the entries of deleted records. */
+    Merge begin(List<KeyRun> runs, PositionRanges deleted) throws IOException {
+        return new Merge(runs, deleted);
     }
 
     /** A merge in progress. It is written in steps, because a large one takes seconds. */
     final class Merge implements KeyMerge {
         private final List<KeyRun> runs;
-        private final long startPosition;
+        private final PositionRanges deleted;
         private final Source[] sources;
         private final KeyRunWriter writer;
 
-        private Merge(List<KeyRun> runs, long startPosition) throws IOException {
+        private Merge(List<KeyRun> runs, PositionRanges deleted) throws IOException {
             this.runs = runs;
-            this.startPosition = startPosition;
+            this.deleted = deleted;
             sources = new Source[runs.size()];
             for (int i = 0; i < sources.length; i++) {
                 sources[i] = new Source(runs.get(i));
@@ -80,7 +81,7 @@ final class KeyMerger {
             }
             KeyRunSpan first = runs.get(0).span();
             return writer.finish(
-                    levelOf(first.level(), writer.count()),
+                    levelOf(writer.count()),
                     first.firstPosition(),
                     runs.get(runs.size() - 1).span().lastPosition(),
                     first.positionBefore());
@@ -93,7 +94,7 @@ final class KeyMerger {
                 if (next == null) {
                     return false;
                 }
-                next.copyTo(writer, startPosition);
+                next.copyTo(writer, deleted);
             }
             return true;
         }
@@ -104,13 +105,13 @@ final class KeyMerger {
         }
     }
 
-    /**
-     * Returns the level of a merged run. A small result stays at the level of its inputs, so that levels reflect
-     * sizes.
-     */
-    private int levelOf(int mergedLevel, long count) {
-        long halfOfNextLevel = ((long) bufferEntryCount << (3 * mergedLevel)) * FAN_IN / 2;
-        return count >= halfOfNextLevel ? mergedLevel + 1 : mergedLevel;
+    /** Returns the level of a merged run. It reflects the size, which is small if most entries were dropped. */
+    private int levelOf(long count) {
+        int level = 0;
+        while (level < LEVEL_MAX && count >= ((long) bufferEntryCount << (3 * level)) * FAN_IN / 2) {
+            level++;
+        }
+        return level;
     }
 
     /**
@@ -144,8 +145,8 @@ final class KeyMerger {
             }
         }
 
-        void copyTo(KeyRunWriter writer, long startPosition) throws IOException {
-            if (cursor.position() >= startPosition) {
+        void copyTo(KeyRunWriter writer, PositionRanges deleted) throws IOException {
+            if (!deleted.contains(cursor.position())) {
                 writer.append(cursor.hash(), cursor.position(), cursor.timeMs());
             }
             left--;

@@ -50,7 +50,7 @@ final class KeyQuery {
                 && timeMs >= fromTimeMs
                 && timeMs <= toTimeMs
                 && position < bounds.committedPosition()
-                && position >= bounds.startPosition();
+                && !bounds.deleted().contains(position);
         boolean isRepeated = !found.isEmpty() && found.getLong(found.size() - 1) == position;
         if (matches && !isRepeated) {
             found.addLong(position);

@@ -2,6 +2,7 @@ package io.ternmq.log.key;
 
 import io.ternmq.log.index.CorruptIndexException;
 import io.ternmq.log.index.LogBounds;
+import io.ternmq.log.index.PositionRanges;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;
 import io.ternmq.log.storage.StorageFile;
@@ -12,6 +13,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** An open, reference-counted run file. Any thread may read it between {@link #tryAcquire} and {@link #release}. */
 final class KeyRun {
+    private static final int SAMPLE_COUNT = 32;
+
     private final LogDirectory directory;
     private final StorageFile file;
     private final KeyRunSpan span;
@@ -65,6 +68,28 @@ final class KeyRun {
 
     boolean isMergeable(int level, long endPosition) {
         return !corrupt && span.level() == level && span.lastPosition() < endPosition;
+    }
+
+    /** Returns whether the run can be merged with a neighbour of any level. */
+    boolean isMergeable(long endPosition) {
+        return isMergeable(span.level(), endPosition);
+    }
+
+    /** Estimates from a sample whether most entries point to deleted records. */
+    boolean isMostlyDeleted(PositionRanges deleted) throws IOException {
+        long count = span.hasBatches() ? span.batchCount() - 1 : span.count(); // a merge keeps the last batch
+        int sampleCount = (int) Math.min(count, SAMPLE_COUNT);
+        BatchRunReader batches = span.hasBatches() ? batchReader(BatchRunReader.LOOKUP_PAGE_BYTES) : null;
+        KeyRunCursor cursor = cursor(SAMPLE_COUNT);
+        int deletedCount = 0;
+        for (int i = 0; i < sampleCount; i++) {
+            if (batches == null) {
+                cursor.moveTo(i * count / sampleCount);
+            }
+            long position = batches == null ? cursor.position() : batches.position((int) (i * count / sampleCount));
+            deletedCount += deleted.contains(position) ? 1 : 0;
+        }
+        return deletedCount > sampleCount / 2;
     }
 
     /** Returns a cursor that is valid while the caller holds a reference. */
@@ -145,7 +170,9 @@ final class KeyRun {
             if (isOlder) {
                 return;
             }
-            if (cursor.hash() == hash && cursor.position() < bounds.committedPosition()) {
+            if (cursor.hash() == hash
+                    && cursor.position() < bounds.committedPosition()
+                    && !bounds.deleted().contains(cursor.position())) {
                 batch.offer(hash, cursor.position());
                 return;
             }

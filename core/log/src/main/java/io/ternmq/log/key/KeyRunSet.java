@@ -3,14 +3,19 @@ package io.ternmq.log.key;
 import io.ternmq.log.index.CorruptIndexException;
 import io.ternmq.log.index.IndexMismatchException;
 import io.ternmq.log.index.LogBounds;
+import io.ternmq.log.index.PositionRanges;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +31,9 @@ abstract class KeyRunSet<B extends UnsortedKeys> {
      */
     private static final long DELETED_KEYS_MAX = 256 * 1024;
 
+    /** A run shrinks only together with a neighbour that is at most this much larger, which bounds the work. */
+    private static final int NEIGHBOUR_RATIO_MAX = 4;
+
     static final long NO_POSITION = -1;
 
     private final LogBounds bounds;
@@ -39,6 +47,10 @@ abstract class KeyRunSet<B extends UnsortedKeys> {
     private final Queue<KeyRun> replaced = new ArrayDeque<>();
 
     private @Nullable KeyMerge merge;
+
+    /** For each run that need not shrink, how much of its range was deleted when that was found. */
+    private final Map<KeyRun, Long> examined = new WeakHashMap<>();
+
     private volatile KeyView<B> view;
     private @Nullable B active;
     private long lastPosition = NO_POSITION;
@@ -60,7 +72,8 @@ abstract class KeyRunSet<B extends UnsortedKeys> {
     /** Returns adjacent runs before {@code endPosition} that should be merged, or an empty list. */
     abstract List<KeyRun> chooseMerge(List<KeyRun> runs, long endPosition);
 
-    abstract KeyMerge beginMerge(List<KeyRun> parts) throws IOException;
+    /** Begins a merge that drops the entries of deleted records. */
+    abstract KeyMerge beginMerge(List<KeyRun> parts, PositionRanges deleted) throws IOException;
 
     KeyView<B> view() {
         return view;
@@ -197,15 +210,51 @@ abstract class KeyRunSet<B extends UnsortedKeys> {
             KeyMerge current = merge;
             if (current == null) {
                 List<KeyRun> parts = chooseMerge(view.runs(), endPosition);
+                parts = parts.isEmpty() ? chooseShrink(view.runs(), endPosition) : parts;
                 if (parts.isEmpty()) {
                     return false;
                 }
-                current = beginMerge(parts);
+                current = beginMerge(parts, bounds.deleted());
                 merge = current;
             }
             step(current);
             return true;
         }
+    }
+
+    /**
+     * Returns a run that freed ranges have mostly emptied, with its smaller neighbour, or an empty list. Deleting the
+     * run instead would leave a gap, which a restart could not tell from a lost file.
+     */
+    private List<KeyRun> chooseShrink(List<KeyRun> runs, long endPosition) throws IOException {
+        PositionRanges deleted = bounds.deleted();
+        for (int i = 0; i < runs.size() && deleted.end() > bounds.startPosition(); i++) {
+            KeyRun run = runs.get(i);
+            long deletedBytes =
+                    deleted.bytesIn(run.span().firstPosition(), run.span().lastPosition() + 1);
+            if (deletedBytes > examined.getOrDefault(run, 0L) && run.isMergeable(endPosition)) {
+                List<KeyRun> pair = withSmallerNeighbour(runs, i, endPosition);
+                if (!pair.isEmpty()) {
+                    if (run.isMostlyDeleted(deleted)) {
+                        return pair;
+                    }
+                    examined.put(run, deletedBytes);
+                }
+            }
+        }
+        return List.of();
+    }
+
+    private static List<KeyRun> withSmallerNeighbour(List<KeyRun> runs, int i, long endPosition) {
+        return IntStream.of(i - 1, i + 1)
+                .filter(other ->
+                        other >= 0 && other < runs.size() && runs.get(other).isMergeable(endPosition))
+                .boxed()
+                .min(Comparator.comparingLong(other -> runs.get(other).span().count()))
+                .filter(other -> runs.get(other).span().count()
+                        <= NEIGHBOUR_RATIO_MAX * runs.get(i).span().count())
+                .map(other -> List.copyOf(runs.subList(Math.min(i, other), Math.max(i, other) + 1)))
+                .orElse(List.of());
     }
 
     private void step(KeyMerge current) throws IOException {

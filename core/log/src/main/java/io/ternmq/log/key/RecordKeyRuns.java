@@ -1,6 +1,7 @@
 package io.ternmq.log.key;
 
 import io.ternmq.log.index.LogBounds;
+import io.ternmq.log.index.PositionRanges;
 import io.ternmq.log.storage.LogDirectory;
 import java.io.IOException;
 import java.util.List;
@@ -47,8 +48,8 @@ final class RecordKeyRuns extends KeyRunSet<KeyBuffer> {
     }
 
     @Override
-    KeyMerge beginMerge(List<KeyRun> parts) throws IOException {
-        return merger.begin(parts, bounds.startPosition());
+    KeyMerge beginMerge(List<KeyRun> parts, PositionRanges deleted) throws IOException {
+        return merger.begin(parts, deleted);
     }
 
     void findNewest(KeyBatch batch) throws IOException {

@@ -1,5 +1,6 @@
 package io.ternmq.log.recovery;
 
+import io.ternmq.log.index.PositionRanges;
 import io.ternmq.log.segment.EntryScan;
 import io.ternmq.log.segment.Segment;
 import io.ternmq.log.storage.LogDirectory;
@@ -8,6 +9,7 @@ import io.ternmq.log.storage.StorageFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The segment files found in the directory, oldest first, before recovery has determined where the log ends. */
@@ -65,13 +67,22 @@ final class FoundSegments implements AutoCloseable {
         return segments.isEmpty() ? 0 : last().end();
     }
 
-    /** Returns the total size of the gaps between the segments. */
-    long gapBytes() {
-        long bytes = 0;
-        for (int i = 1; i < segments.size(); i++) {
-            bytes += segments.get(i).begin() - segments.get(i - 1).end();
+    boolean hasGaps() {
+        return IntStream.range(1, segments.size())
+                .anyMatch(i -> segments.get(i).begin() > segments.get(i - 1).end());
+    }
+
+    /** Cuts off the preallocated zeros that a crash has left at the end of a file whose successor was freed. */
+    void endBefore(PositionRanges deleted) {
+        for (int i = 0; i < segments.size() - 1; i++) {
+            Segment segment = segments.get(i);
+            long end = PositionRanges.of(segment.begin(), segment.end())
+                    .without(deleted)
+                    .end();
+            if (end > segment.begin() && end < segment.end()) {
+                segments.set(i, new Segment(segment.begin(), segment.file(), end, end));
+            }
         }
-        return bytes;
     }
 
     /** Returns the segment that contains the position, or null. */

@@ -7,6 +7,7 @@ import io.ternmq.log.entry.EntryView;
 import io.ternmq.log.entry.RecordKind;
 import io.ternmq.log.entry.TableRows;
 import io.ternmq.log.index.IndexMismatchException;
+import io.ternmq.log.index.LogBounds;
 import io.ternmq.log.index.Marker;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.log.segment.EntryScan;
@@ -20,9 +21,14 @@ final class IndexReplay {
     private final Indexes indexes;
     private final RecoveryProgress progress;
     private final long[] keyHashes = new long[EntryLayout.KEYS_MAX];
+    private final LogBounds bounds;
+    private final boolean hasFreedFiles;
     private boolean mismatched;
 
-    IndexReplay(Indexes indexes, RecoveryProgress progress) {
+    /** @param hasFreedFiles whether gaps between offsets are expected even if no freed range is known yet */
+    IndexReplay(Indexes indexes, RecoveryProgress progress, LogBounds bounds, boolean hasFreedFiles) {
+        this.bounds = bounds;
+        this.hasFreedFiles = hasFreedFiles;
         this.indexes = indexes;
         this.progress = progress;
     }
@@ -74,6 +80,7 @@ final class IndexReplay {
 
     void removal(EntryView entry) {
         indexes.queues().removeReplayed(entry.removal());
+        indexes.removals().add(entry.position());
     }
 
     void marker(EntryView entry) {
@@ -130,10 +137,13 @@ final class IndexReplay {
 
     /**
      * Fills a large gap between offsets with holes, in several steps. The index would treat a single large jump as a
-     * mismatch with the log, but here the gap is known to be caused by corruption.
+     * mismatch with the log, but here the gap is known to be caused by corruption or by a freed segment.
      */
     private void fillLongGap(int queueNo, long offset, long position) {
         QueueIndex queues = indexes.queues();
+        if (hasFreedFiles || bounds.deleted().end() > bounds.startPosition()) {
+            queues.skipFreed(queueNo, offset);
+        }
         long next = queues.nextOffset(queueNo);
         while (next > 0 && offset - next > QueueIndex.HOLES_MAX) {
             next += QueueIndex.HOLES_MAX;
@@ -142,11 +152,11 @@ final class IndexReplay {
     }
 
     /**
-     * Indexes the valid entries between two positions. Control records are skipped; the restored state already
-     * includes them.
+     * Indexes the valid entries between two positions, except the deleted ones. Control records are skipped; the
+     * restored state already includes them.
      */
     void run(FoundSegments segments, EntryScan scan, long from, long end) throws IOException {
-        long position = segments.resync(scan, from);
+        long position = next(segments, scan, from);
         while (position != EntryScan.NOT_FOUND && position < end && !mismatched) {
             EntryView entry = scan.entry();
             entry.beginRows();
@@ -160,7 +170,15 @@ final class IndexReplay {
                 }
             }
             progress.at(position);
-            position = segments.resync(scan, entry.next().position());
+            position = next(segments, scan, entry.next().position());
         }
+    }
+
+    private long next(FoundSegments segments, EntryScan scan, long from) throws IOException {
+        long position = segments.resync(scan, bounds.deleted().skip(from));
+        while (position != EntryScan.NOT_FOUND && bounds.deleted().contains(position)) {
+            position = segments.resync(scan, bounds.deleted().skip(position));
+        }
+        return position;
     }
 }

@@ -19,11 +19,16 @@ import org.jspecify.annotations.Nullable;
  * left out. Opening the log rebuilds its indexes. Not thread-safe.
  */
 public final class LogAssembler implements AutoCloseable {
+    private static final String UNFINISHED = "unfinished";
+
     private final LogDirectory directory;
     private final LogDirectory segments;
     private final long untilMs;
     private final long requiredEnd;
     private @Nullable StorageFile file;
+    /** The name that the open segment gets once it is fsynced; null for a checkpoint. */
+    private @Nullable String segmentName;
+
     private long fileBytes;
     private long endPosition = -1;
 
@@ -65,7 +70,8 @@ public final class LogAssembler implements AutoCloseable {
                         logId, position, bytes, entry -> entry.timeMs() <= untilMs || entry.position() < requiredEnd);
         if (length > 0) {
             if (beginsSegment || position != endPosition) {
-                begin(segments, Segment.name(position));
+                begin(segments, UNFINISHED);
+                segmentName = Segment.name(position);
             }
             append(bytes, length);
             endPosition = position + length;
@@ -110,6 +116,10 @@ public final class LogAssembler implements AutoCloseable {
         if (file != null) {
             file.fsync();
             close();
+        }
+        if (segmentName != null) {
+            segments.rename(UNFINISHED, segmentName);
+            segmentName = null;
         }
     }
 

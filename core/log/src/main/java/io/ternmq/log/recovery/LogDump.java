@@ -1,10 +1,13 @@
 package io.ternmq.log.recovery;
 
+import io.ternmq.log.checkpoint.CheckpointSummary;
+import io.ternmq.log.checkpoint.Checkpoints;
 import io.ternmq.log.entry.BatchRow;
 import io.ternmq.log.entry.ChainLink;
 import io.ternmq.log.entry.ControlRecordLayout;
 import io.ternmq.log.entry.EntryView;
 import io.ternmq.log.entry.RecordKind;
+import io.ternmq.log.index.PositionRanges;
 import io.ternmq.log.segment.EntryScan;
 import io.ternmq.log.segment.Segment;
 import io.ternmq.log.segment.UnreadablePages;
@@ -16,6 +19,7 @@ import io.ternmq.protocol.message.MessageRecord;
 import java.io.IOException;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Read-only iteration over a log's entries and records as stored on disk, including corrupt ones. Takes no lock, so
@@ -87,6 +91,7 @@ public final class LogDump implements AutoCloseable {
 
     private final FoundSegments segments;
     private final EntryScan scan;
+    private PositionRanges freed = PositionRanges.EMPTY;
 
     private LogDump(FoundSegments segments, EntryScan scan) {
         this.segments = segments;
@@ -98,6 +103,16 @@ public final class LogDump implements AutoCloseable {
         FoundSegments segments = FoundSegments.open(directory.child(Segment.DIRECTORY), OpenMode.READ);
         UnreadablePages unread = new UnreadablePages(UnreadablePages.COUNT_MAX);
         return new LogDump(segments, new EntryScan(LogIdProbe.of(segments, 0), unread));
+    }
+
+    /** Returns the newest valid checkpoint of a shard's directory, or null. Changes no file. */
+    public static @Nullable CheckpointSummary newestCheckpoint(LogDirectory directory) throws IOException {
+        return new Checkpoints(directory).findNewest();
+    }
+
+    /** Names ranges whose missing files are no corruption. */
+    public void addFreed(PositionRanges ranges) {
+        freed = freed.with(ranges);
     }
 
     /** Like {@link #open(LogDirectory)}, for a log whose id is known. */
@@ -115,7 +130,9 @@ public final class LogDump implements AutoCloseable {
         for (Segment segment : segments.all()) {
             long position = Math.max(fromPosition, segment.begin());
             if (more && position > Math.max(fromPosition, reached)) {
-                more = visitor.corrupt(reached, position - reached, FoundSegments.MISSING);
+                boolean isFreed = freed.covers(reached, position);
+                more = isFreed || visitor.corrupt(reached, position - reached, FoundSegments.MISSING);
+                first |= isFreed;
             }
             reached = segment.end();
             scan.select(segment);

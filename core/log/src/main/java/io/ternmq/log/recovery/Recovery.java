@@ -9,6 +9,7 @@ import io.ternmq.log.entry.EntryLayout;
 import io.ternmq.log.fault.CorruptionTracker;
 import io.ternmq.log.fault.LogOpenException;
 import io.ternmq.log.index.IndexMismatchException;
+import io.ternmq.log.index.PositionRanges;
 import io.ternmq.log.segment.EntryScan;
 import io.ternmq.log.segment.FlushedPositionFile;
 import io.ternmq.log.segment.PublishedBounds;
@@ -157,7 +158,8 @@ public final class Recovery {
         boolean positionKnown = durable.isKnown() && durable.logId() == logId;
         long durablePosition = positionKnown ? durable.position() : 0;
         ChainLink from = ChainLink.FIRST;
-        IndexReplay index = new IndexReplay(indexes, progress);
+        boolean hasFreedFiles = checkpoint != null && checkpoint.listsFreedRanges() && found.hasGaps();
+        IndexReplay index = new IndexReplay(indexes, progress, bounds, hasFreedFiles);
         boolean rebuilt = false;
         if (checkpoint == null) {
             progress.begin(0, found.endPosition());
@@ -166,13 +168,20 @@ public final class Recovery {
             durablePosition = Math.max(durablePosition, checkpoint.position());
             from = checkpoint.replay();
             progress.begin(from.position(), found.endPosition());
-            bounds.start(Math.max(bounds.startPosition(), checkpoint.startPosition()));
+            bounds.deleted(checkpoint.deleted());
+            bounds.hasStoredStarts(checkpoint.space().hasStoredStarts());
+            indexes.removals().set(checkpoint.space().removals());
             rebuilt = restore(found, scan, checkpoint, index);
         }
         Replay replay = new Replay(index, state);
         ReplayScan replayScan =
                 new ReplayScan(found, scan, replay, progress, corruptionTracker, durablePosition, positionKnown);
         ChainLink next = replayScan.run(from);
+        if (checkpoint == null && found.hasGaps() && bounds.deleted().end() > bounds.startPosition()) {
+            throw new LogOpenException("log: segments were freed, and it has no valid checkpoint (" + invalidCheckpoints
+                    + " corrupt); restore the checkpoint files of this directory");
+        }
+        found.endBefore(bounds.deleted());
         List<UnreadablePages.Range> unread = scan.unread().within(from.position(), next.position());
         if (index.mismatched()) {
             rebuilt = true;
@@ -185,7 +194,11 @@ public final class Recovery {
         durable.record(logId, next.position());
         durable.fsync();
         files.resume(found.all());
-        reportMissingFiles(found);
+        PositionRanges missing = files.missing().without(bounds.deleted());
+        for (int i = 0; i < missing.count(); i++) {
+            // once here, instead of once per message on reads
+            corruptionTracker.report(missing.begin(i), missing.end(i) - missing.begin(i), FoundSegments.MISSING);
+        }
         return new Outcome(
                 logId,
                 next,
@@ -195,7 +208,7 @@ public final class Recovery {
                         tornBytes,
                         replay.corruptRecordCount(),
                         replay.corruptEntryCount(),
-                        found.gapBytes(),
+                        missing.bytesIn(found.begin(), Long.MAX_VALUE),
                         invalidCheckpoints,
                         rebuilt,
                         beginsWithOlderEntries(found, scan),
@@ -207,17 +220,6 @@ public final class Recovery {
         Segment first = found.all().get(0);
         scan.select(first);
         return scan.read(first.begin()) && scan.entry().format() < EntryLayout.FORMAT_VALUE;
-    }
-
-    /** Reports missing or truncated files once here, instead of once per message on reads. */
-    private void reportMissingFiles(FoundSegments found) {
-        long position = bounds.startPosition();
-        for (Segment segment : found.all()) {
-            if (segment.begin() > position) {
-                corruptionTracker.report(position, segment.begin() - position, FoundSegments.MISSING);
-            }
-            position = Math.max(position, segment.end());
-        }
     }
 
     /** Returns whether the indexes had to be rebuilt. */

@@ -1,6 +1,7 @@
 package io.ternmq.log.segment;
 
 import io.ternmq.log.index.LogBounds;
+import io.ternmq.log.index.PositionRanges;
 import io.ternmq.log.index.QueueTransactions;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,6 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class PublishedBounds implements LogBounds {
     private volatile long committedPosition;
     private volatile long startPosition;
+    private volatile PositionRanges deleted = PositionRanges.EMPTY;
+    private volatile boolean hasStoredStarts;
     private final Map<Integer, Long> firstOffsets = new ConcurrentHashMap<>();
     private final Map<Integer, QueueTransactions> transactions = new ConcurrentHashMap<>();
 
@@ -29,8 +32,28 @@ public final class PublishedBounds implements LogBounds {
         committedPosition = position;
     }
 
-    public void start(long position) {
-        startPosition = position;
+    @Override
+    public PositionRanges deleted() {
+        return deleted;
+    }
+
+    public boolean isDeleted(long position) {
+        return deleted.contains(position);
+    }
+
+    /** @param ranges include all that were deleted before */
+    public void deleted(PositionRanges ranges) {
+        deleted = ranges;
+        startPosition = ranges.skip(0);
+    }
+
+    @Override
+    public boolean hasStoredStarts() {
+        return hasStoredStarts;
+    }
+
+    public void hasStoredStarts(boolean has) {
+        hasStoredStarts = has;
     }
 
     @Override

@@ -30,6 +30,7 @@ public final class Segment {
     private volatile long filledEnd;
     private volatile boolean sealed;
     private long firstTimeMs = TIME_UNKNOWN;
+    private long sealedMs = TIME_UNKNOWN;
 
     /**
      * @param end position after the last entry
@@ -79,6 +80,15 @@ public final class Segment {
 
     public void firstTimeMs(long timeMs) {
         firstTimeMs = timeMs;
+    }
+
+    /** Returns the cached time by which the segment was full, or {@link #TIME_UNKNOWN}. Writer thread only. */
+    public long sealedMs() {
+        return sealedMs;
+    }
+
+    public void sealedMs(long timeMs) {
+        sealedMs = timeMs;
     }
 
     public StorageFile file() {

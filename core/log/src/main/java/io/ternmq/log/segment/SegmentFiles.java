@@ -1,6 +1,7 @@
 package io.ternmq.log.segment;
 
 import io.ternmq.log.append.EntryBuilder;
+import io.ternmq.log.index.PositionRanges;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;
 import io.ternmq.log.storage.StorageFile;
@@ -8,6 +9,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,7 +81,8 @@ public final class SegmentFiles implements AutoCloseable {
         int end = begin;
         while (end < bytes) {
             int entryEnd = end + entries.totalBytes(end);
-            if (isFull(active(), end - begin, entryEnd - begin)) {
+            long usedBytes = active().end() - active().begin() + end - begin;
+            if (usedBytes > 0 && entries.beginsSegment(end, usedBytes + entryEnd - end > segmentBytes)) {
                 appendRun(entries, begin, end);
                 roll();
                 begin = end;
@@ -86,11 +90,6 @@ public final class SegmentFiles implements AutoCloseable {
             end = entryEnd;
         }
         appendRun(entries, begin, end);
-    }
-
-    private boolean isFull(Segment active, int runBytes, int runBytesWithNext) {
-        long used = active.end() - active.begin();
-        return used + runBytes > 0 && used + runBytesWithNext > segmentBytes;
     }
 
     private void appendRun(EntryBuilder entries, int begin, int end) throws IOException {
@@ -177,22 +176,47 @@ public final class SegmentFiles implements AutoCloseable {
         }
     }
 
-    /** Retires every segment that ends at or before the position, except the active one. Writer thread only. */
-    public void trim(long position) {
-        Segment[] current = segments;
-        int count = 0;
-        while (count < current.length - 1 && current[count].end() <= position) {
-            count++;
+    /** Returns the positions before the end of the log that no file has. */
+    public PositionRanges missing() {
+        var bounds = new LongArrayList();
+        long position = 0;
+        for (Segment segment : segments) {
+            if (segment.begin() > position) {
+                if (!bounds.isEmpty() && bounds.getLong(bounds.size() - 1) == position) { // after an empty file
+                    bounds.popLong();
+                } else {
+                    bounds.addLong(position);
+                }
+                bounds.addLong(segment.begin());
+            }
+            position = segment.end();
         }
-        if (count == 0) {
+        return PositionRanges.ofBounds(bounds.toLongArray());
+    }
+
+    /** Returns the segments that lie wholly within the ranges, oldest first, except the active one. */
+    public List<Segment> coveredBy(PositionRanges ranges) {
+        Segment[] current = segments;
+        List<Segment> covered = new ArrayList<>();
+        for (int i = 0; i < current.length - 1 && current[i].begin() < ranges.end(); i++) {
+            if (ranges.covers(current[i].begin(), current[i].end())) {
+                covered.add(current[i]);
+            }
+        }
+        return covered;
+    }
+
+    /** Removes segments from the log. Their files are deleted once they have no readers. Writer thread only. */
+    public void retire(List<Segment> due) {
+        if (due.isEmpty()) {
             return;
         }
-        segments = Arrays.copyOfRange(current, count, current.length);
+        Set<Segment> removed = Set.copyOf(due);
+        segments =
+                Arrays.stream(segments).filter(each -> !removed.contains(each)).toArray(Segment[]::new);
         synchronized (retired) {
-            for (int i = 0; i < count; i++) {
-                current[i].release();
-                retired.add(current[i]);
-            }
+            due.forEach(Segment::release);
+            retired.addAll(due);
         }
     }
 
@@ -202,11 +226,10 @@ public final class SegmentFiles implements AutoCloseable {
         }
     }
 
-    /** Returns the oldest retired segment if it has no readers, otherwise null. Maintenance thread only. */
+    /** Returns the first retired segment that has no readers, or null. Maintenance thread only. */
     public @Nullable Segment firstRetired() {
         synchronized (retired) {
-            boolean free = !retired.isEmpty() && retired.get(0).isUnreferenced();
-            return free ? retired.get(0) : null;
+            return retired.stream().filter(Segment::isUnreferenced).findFirst().orElse(null);
         }
     }
 

@@ -34,6 +34,7 @@ public enum StateKind {
     TOPIC_DELETED_AT(28),
 
     CLEANER_CHECKPOINT(120),
+    ERASURE(121),
 
     LAST_BACKUP(30),
     LAST_OWN_BACKUP(31),

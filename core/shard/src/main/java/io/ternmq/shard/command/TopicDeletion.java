@@ -68,6 +68,7 @@ public final class TopicDeletion {
         }
         if (mayHaveMessages) {
             decision.put(RETENTION_UNTIL, OPEN);
+            ErasureRequests.onDeletion(decision);
         }
         return position;
     }

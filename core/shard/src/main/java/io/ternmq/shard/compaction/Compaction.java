@@ -19,7 +19,6 @@ import io.ternmq.shard.state.ShardState;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.IntToLongFunction;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.MutableInteger;
 import org.jspecify.annotations.Nullable;
@@ -93,6 +92,7 @@ public final class Compaction implements Relocator {
 
     private long retryDeadlineMs;
     private long blockedPosition = -1;
+    private boolean isBlocked;
     /**
      * The number of transactional messages that the current command has moved. Moving one may require reading a whole
      * log entry.
@@ -158,25 +158,25 @@ public final class Compaction implements Relocator {
 
     private void begin(int[] queueNos, long before) {
         movesAll = false;
-        begin(new CompactionScan(log, queueNos, before, queueNo -> Long.MAX_VALUE, retainedListBytesMax, chunks));
+        Liveness liveness = Liveness.of(queueNos, queueNo -> Long.MAX_VALUE);
+        begin(new CompactionScan(log, liveness, 0, before, retainedListBytesMax, chunks));
     }
 
     private void begin(CompactionScan next) {
+        if (!log.movesSettled()) {
+            next.distrustChunks();
+        }
         scan = next;
         finishedBatchPosition = -1;
         moving = false;
+        isBlocked = false;
         log.wakeBackground();
     }
 
-    /**
-     * Begins a scan after which {@link #relocate} moves every readable message of the queues.
-     *
-     * @param keepFrom for a queue, the offset before which only the latest message per key is moved; called on the
-     *     log's background thread
-     */
-    public void scanRetained(int[] queueNos, long before, IntToLongFunction keepFrom) {
+    /** Begins a scan after which {@link #relocate} moves every live, readable message of a range, except half messages. */
+    public void scanRetained(Liveness liveness, long begin, long end) {
         movesAll = true;
-        begin(new CompactionScan(log, queueNos, before, keepFrom, retainedListBytesMax, chunks));
+        begin(new CompactionScan(log, liveness, begin, end, retainedListBytesMax, chunks));
     }
 
     /**
@@ -204,6 +204,17 @@ public final class Compaction implements Relocator {
         return blockedPosition;
     }
 
+    /** Returns whether a message of the current scan has stayed unreadable beyond the retry timeout. */
+    public boolean isBlocked() {
+        return isBlocked;
+    }
+
+    /** Returns whether {@link #relocate} may move a message. */
+    public boolean hasMoves() {
+        CompactionScan current = scan;
+        return current != null && (!current.isDone() || current.hasRetained());
+    }
+
     /**
      * Returns, by queue number, how many messages moves may have resized since the last call. They are reported again
      * until the index has their new sizes.
@@ -227,7 +238,7 @@ public final class Compaction implements Relocator {
         if (current == null || current.before() != before) {
             return true;
         }
-        if (!current.isDone() || !log.acceptsMoves()) {
+        if (!current.isDone() || (current.hasRetained() && !log.acceptsMoves())) {
             return false;
         }
         if (!moving) {
@@ -245,7 +256,7 @@ public final class Compaction implements Relocator {
             }
             return false;
         }
-        if (!log.movesSettled()) {
+        if (current.hasRetained() && !log.movesSettled()) {
             return false;
         }
         if (!current.isComplete()) {
@@ -269,7 +280,7 @@ public final class Compaction implements Relocator {
         for (int i = 0;
                 i < countMax && committedCount < COUNT_MAX && hasCurrent && bytes + splitBytes < BYTES_MAX;
                 i++) {
-            long movedBytes = move(decision, retained.queueNo(), retained.offset(), current.before());
+            long movedBytes = move(decision, retained.queueNo(), retained.offset(), current);
             if (movedBytes < 0) {
                 return;
             }
@@ -328,11 +339,11 @@ public final class Compaction implements Relocator {
      * Returns the bytes moved; 0 if the message need not or cannot be moved; -1 to retry later (disk full or read
      * error).
      */
-    private long move(Decision decision, int queueNo, long offset, long before) {
+    private long move(Decision decision, int queueNo, long offset, CompactionScan current) {
         boolean exists =
                 (movesAll ? state.topics().isLive(queueNo) : state.topics().isCompacted(queueNo))
                         && findLive(queueNo, offset)
-                        && entry.position(0) < before;
+                        && current.contains(entry.position(0));
         if (!exists) {
             return 0;
         }
@@ -363,6 +374,7 @@ public final class Compaction implements Relocator {
         }
         if (movesAll && status == ReadStatus.UNREADABLE && log.hasHeadroom(copyBytes)) {
             blockedPosition = entry.position(0);
+            isBlocked = true;
             nextRetryMs = decision.nowMs() + RETRY_TIMEOUT_MS;
             return -1;
         }

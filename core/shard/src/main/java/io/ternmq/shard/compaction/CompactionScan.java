@@ -12,13 +12,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.IntToLongFunction;
 import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the messages of compacted queues that lie before a given log position and must be retained. A version is a
- * message with the same key in the same queue, and a message is retained if the log has no newer version.
+ * Finds the messages in a log range that must be retained. Some queues are compacted while their segments are deleted.
+ * There a version is a message with the same key, and a message is retained if the log has no newer version.
  *
  * <p>The scan reads each message in the range once and looks up its key in the key index, so the work is proportional
  * to the range being deleted. A newer version counts only after it was read and its key compared, so hash collisions
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A message without a body is a tombstone, unless it is marked as an empty value. A tombstone is normally dropped.
  * It is retained if compaction has copied an older version to a later log position, because that version would reappear
- * without the tombstone.
+ * without the tombstone. It is also retained if earlier segments stay.
  *
  * <p>A message with a read error is retained. So is every later tombstone in its queue, because the tombstone may have
  * the same key. A message that fails validation is dropped. Read errors and validation failures are both counted and
@@ -47,9 +46,11 @@ final class CompactionScan {
     private static final long UNREADABLE = -2;
 
     private final CommitLog log;
+    private final Liveness liveness;
     private final int[] queueNos;
+    private final long begin;
     private final long before;
-    private final IntToLongFunction keepFrom;
+    private final boolean dropsTombstones;
     private final int retainedListBytesMax;
     private final SkippableChunks chunks;
     private final RetainedOffsets retained;
@@ -67,6 +68,14 @@ final class CompactionScan {
 
     private long nextOffset;
     private long endOffset;
+
+    /** Between these offsets, the queue's positions ascend and precede the range. */
+    private long unorderedEnd;
+
+    private long ascendingBegin;
+
+    private boolean remembersChunks = true;
+    private boolean hasRetained;
     private long liveBytes;
     private long keptBytes;
     private long cost;
@@ -91,38 +100,73 @@ final class CompactionScan {
     }
 
     /**
-     * @param queueNos the queues to scan
-     * @param before the future start of the log
-     * @param keepFrom for a queue, the offset from which all messages are retained; earlier ones are compacted
+     * @param before the end of the range
      * @param retainedListBytesMax the size limit of the list of retained messages. If the list overflows, the listed
      *     messages are copied to the end of the log first, and another scan then finds the rest
      * @param chunks shared by the log's scans, which run one after the other
      */
     CompactionScan(
             CommitLog log,
-            int[] queueNos,
+            Liveness liveness,
+            long begin,
             long before,
-            IntToLongFunction keepFrom,
             int retainedListBytesMax,
             SkippableChunks chunks) {
         this.chunks = chunks;
-        this.keepFrom = keepFrom;
+        this.liveness = liveness;
+        this.begin = begin;
+        this.dropsTombstones = begin <= log.startPosition();
         this.retainedListBytesMax = retainedListBytesMax;
         this.log = log;
-        this.queueNos = queueNos;
+        this.queueNos = liveness.queueNos();
         this.before = before;
         this.retained = new RetainedOffsets(retainedListBytesMax);
-        beginQueue();
+    }
+
+    /** Returns the queue at {@link #nextQueue}. The half messages come last, and are only counted. */
+    private int queueNo() {
+        return nextQueue < queueNos.length ? queueNos[nextQueue] : liveness.halfQueueNo();
+    }
+
+    private boolean hasQueue() {
+        return nextQueue <= queueNos.length && queueNo() >= 0;
     }
 
     private void beginQueue() {
-        nextOffset = 0;
-        endOffset = nextQueue < queueNos.length ? log.queues().endBefore(queueNos[nextQueue], before) : 0;
+        if (hasQueue()) {
+            int queueNo = queueNo();
+            nextOffset = Math.max(
+                    log.queues().minOffset(queueNo), liveness.firstOffsets().applyAsLong(queueNo));
+            // In this order, because a sweep may extend the unordered part meanwhile.
+            ascendingBegin = log.queues().endBefore(queueNo, begin);
+            endOffset = log.queues().endBefore(queueNo, before);
+            unorderedEnd = log.queues().movedEnd(queueNo);
+            chunks.beginQueue(queueNo, nextOffset);
+            skipAscending();
+        }
+    }
+
+    private void skipAscending() {
+        nextOffset = nextOffset >= unorderedEnd ? Math.max(nextOffset, ascendingBegin) : nextOffset;
     }
 
     /** Returns a new scan of the same range. */
     CompactionScan again() {
-        return new CompactionScan(log, queueNos, before, keepFrom, retainedListBytesMax, chunks);
+        return new CompactionScan(log, liveness, begin, before, retainedListBytesMax, chunks);
+    }
+
+    /** Call before the first step if moves are pending, which would make what the scan remembers wrong. */
+    void distrustChunks() {
+        remembersChunks = false;
+    }
+
+    boolean contains(long position) {
+        return position >= begin && position < before;
+    }
+
+    /** Returns whether any message is to be moved. */
+    boolean hasRetained() {
+        return hasRetained;
     }
 
     /** Returns whether this scan is for the same queues and ends within the given range. */
@@ -166,18 +210,19 @@ final class CompactionScan {
     void work(MessageSizes sizes, ReadScratch scratch, ReadScratch versionScratch) {
         if (!isStarted) {
             isStarted = true;
-            chunks.beginScan(before, log.committedPosition());
+            chunks.beginScan(queueNos, begin, before);
+            beginQueue();
         }
         for (int i = 0; i < STEP_COUNT && isQueueOutOfRange(); i++) {
             nextQueue++;
             beginQueue();
         }
-        if (nextQueue == queueNos.length) {
+        if (!hasQueue()) {
             retained.rewind();
             done = true;
             return;
         }
-        collect(queueNos[nextQueue], sizes, scratch);
+        collect(queueNo(), sizes, scratch);
         boolean known = candidates.stream().anyMatch(candidate -> candidate.key() != null) && findNewest();
         for (Candidate candidate : candidates) {
             if (candidate.key() == null
@@ -185,28 +230,33 @@ final class CompactionScan {
                             ? isRetained(candidate, versionScratch)
                             : isRetainedByAllVersions(candidate, versionScratch))) {
                 liveBytes += candidate.size();
-                complete &= retained.add(candidate.queueNo(), candidate.offset());
+                if (candidate.queueNo() != liveness.halfQueueNo()) {
+                    hasRetained = true;
+                    complete &= retained.add(candidate.queueNo(), candidate.offset());
+                }
             }
         }
     }
 
     private boolean isQueueOutOfRange() {
-        return nextQueue < queueNos.length && endOffset <= log.queues().minOffset(queueNos[nextQueue]);
+        return hasQueue() && endOffset <= nextOffset;
     }
 
     private void collect(int queueNo, MessageSizes sizes, ReadScratch scratch) {
         candidates.clear();
         newest.clear();
-        if (nextOffset == 0) {
-            chunks.beginQueue(queueNo, log.queues().minOffset(queueNo));
-        }
         int count = log.queues().copyLive(queueNo, chunks.skip(nextOffset), STEP_COUNT, entries);
-        long keptOffset = keepFrom.applyAsLong(queueNo);
+        long keptOffset = liveness.compactBefore().applyAsLong(queueNo);
         cost += count;
         for (int i = 0; i < count && entries.offset(i) < endOffset; i++) {
-            long position = entries.isHole(i) ? Long.MAX_VALUE : entries.position(i);
-            chunks.observe(entries.offset(i), position);
-            if (position >= before) {
+            if (!liveness.isLive(queueNo, entries, i)) {
+                continue;
+            }
+            long position = entries.position(i);
+            if (remembersChunks && entries.offset(i) < unorderedEnd) {
+                chunks.observe(entries.offset(i), position);
+            }
+            if (!contains(position)) {
                 continue;
             }
             if (entries.offset(i) >= keptOffset) {
@@ -222,6 +272,7 @@ final class CompactionScan {
             }
         }
         nextOffset = entries.firstOffset() + count;
+        skipAscending();
         if (count == 0 || nextOffset >= endOffset) {
             nextQueue++;
             beginQueue();
@@ -283,7 +334,7 @@ final class CompactionScan {
                                         position,
                                         length,
                                         key,
-                                        CompactionKey.isTombstone(record));
+                                        dropsTombstones && CompactionKey.isTombstone(record));
                             }
                             return true;
                         },

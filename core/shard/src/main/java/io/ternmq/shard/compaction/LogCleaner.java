@@ -17,7 +17,6 @@ import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
-import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,19 +36,21 @@ public final class LogCleaner {
     private final CommitLog log;
     private final ShardState state;
     private final LongFunction<LongUnaryOperator> agesAt;
-    private final ObjIntConsumer<String> onRemoval;
+    private final RemovalListener onRemoval;
     private final ReadScratch scratch = new ReadScratch();
     private Map<Integer, DirtyRange> ranges = new HashMap<>();
     private volatile @Nullable CleanerRound round;
     private boolean isContinued;
     private long nextMs;
 
-    /**
-     * @param agesAt given the current time, returns a thread-safe function that maps a store time to its age
-     * @param onRemoval receives the topic and queue id of each removal
-     */
+    /** Called within the command that stores a removal. */
+    public interface RemovalListener {
+        void accept(Decision decision, String topic, int queueId);
+    }
+
+    /** @param agesAt given the current time, returns a thread-safe function that maps a store time to its age */
     public LogCleaner(
-            CommitLog log, ShardState state, LongFunction<LongUnaryOperator> agesAt, ObjIntConsumer<String> onRemoval) {
+            CommitLog log, ShardState state, LongFunction<LongUnaryOperator> agesAt, RemovalListener onRemoval) {
         this.log = log;
         this.state = state;
         this.agesAt = agesAt;
@@ -179,7 +180,7 @@ public final class LogCleaner {
         Command command = new InternalCommand(decision -> {
             if (result instanceof CleanerRound.Removed removed) {
                 decision.remove(removed.removal());
-                onRemoval.accept(range.topic, range.queueId);
+                onRemoval.accept(decision, range.topic, range.queueId);
             } else if (result instanceof CleanerRound.Passed passed) {
                 CleanerCheckpoint next = passed.checkpoint().apply(decision.nowMs());
                 decision.put(CleanerCheckpoint.key(range.queueNo), next);

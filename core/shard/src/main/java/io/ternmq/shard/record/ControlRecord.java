@@ -16,6 +16,7 @@ public sealed interface ControlRecord
                 DelayCursorMoved,
                 FeatureLevelRaised,
                 LogTrimmed,
+                LogFreed,
                 QueuesTrimmed,
                 SettingPut,
                 SettingDeleted,
@@ -50,6 +51,7 @@ public sealed interface ControlRecord
             case DelayCursorMoved.KIND -> new DelayCursorMoved(in.intValue(), in.longValue());
             case FeatureLevelRaised.KIND -> FeatureLevelRaised.decode(in);
             case LogTrimmed.KIND -> new LogTrimmed(in.longValue());
+            case LogFreed.KIND -> new LogFreed(in.longValue(), in.longValue());
             case QueuesTrimmed.KIND -> QueuesTrimmed.decode(in);
             case SettingPut.KIND -> new SettingPut(SettingPut.decodeKey(in), in.string());
             case SettingDeleted.KIND -> new SettingDeleted(SettingPut.decodeKey(in));

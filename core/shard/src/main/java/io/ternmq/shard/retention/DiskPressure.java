@@ -88,13 +88,14 @@ public final class DiskPressure {
     }
 
     /**
-     * Returns whether the free space may run out before all retained data could be copied.
+     * Returns whether the free space may run out before copying returns any.
      *
-     * @param growthBytes by how much that data grows when it is copied
+     * @param growthBytes by how much the retained data grows when it is copied
+     * @param copyBytes what may have to be copied first
      */
-    boolean isShort(long deadBytes, long growthBytes) {
+    boolean isShort(long deadBytes, long growthBytes, long copyBytes) {
         long slackBytes = headroomBytes() - growthBytes - withMargin(segmentCopyBytes);
-        long lapMs = LEAD_MS + retainedBytes / COPIED_BYTES_PER_MS;
+        long lapMs = LEAD_MS + copyBytes / COPIED_BYTES_PER_MS;
         return slackBytes < Math.min(deadBytes, withMargin(segmentCopyBytes) + (long) (sentBytesPerMs * lapMs));
     }
 
@@ -108,7 +109,7 @@ public final class DiskPressure {
     }
 
     private void reserve() {
-        long logBytes = log.endPosition() - log.startPosition();
+        long logBytes = log.endPosition() - log.deleted().bytes();
         log.reserveForCopies(
                 logBytes >= LARGE_LOG_SEGMENTS * segmentBytes && !isLimitWithinDisk(logBytes)
                         ? shardCount.getAsInt() * withMargin(segmentCopyBytes)

@@ -1,54 +1,144 @@
 package io.ternmq.shard.retention;
 
 import io.ternmq.log.CommitLog;
+import io.ternmq.log.SegmentExtent;
 import io.ternmq.protocol.attribute.CompactionSettings;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.ErasureRequests;
+import io.ternmq.shard.command.InternalCommand;
+import io.ternmq.shard.compaction.DeadMessageScan;
+import io.ternmq.shard.compaction.Liveness;
+import io.ternmq.shard.state.ErasureState;
 import io.ternmq.shard.state.ShardState;
-import java.util.stream.IntStream;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Tells when a segment must be freed, however much of it is live, because it may hold removed values of a topic with
- * {@code max.compaction.lag.ms}. Deadlines go by the age of segments, so no restart postpones them. Shard thread only.
+ * Finds the segments that must be freed, however much of them is live, because they hold purged, deleted or compacted
+ * messages whose deadline is near. Its state is in the log, so no restart postpones a deadline. Shard thread only,
+ * except {@link #work}.
  */
-public final class Erasure {
-    /** Erasure copies all retained data, so it is slowed down to this mean rate. */
-    private static final long COPIED_BYTES_PER_MS_MAX = 1_024;
+final class Erasure {
+    /** A pass may copy the whole log, so those for compaction are slowed down to this mean rate. */
+    private static final long BYTES_PER_MS_MAX = 1_024;
 
-    private static final long NEVER = Long.MAX_VALUE;
+    private static final long NONE = -1;
 
     private final CommitLog log;
     private final ShardState state;
+    private final CheckpointPrompt prompt;
 
-    /** Such values may be stored before this position. */
-    private long end;
+    private volatile @Nullable DeadMessageScan scan;
+    private long scannedBegin = NONE;
+    private long scannedEnd;
+    private long passMs = Long.MIN_VALUE;
 
-    private long lagMs = NEVER;
-
-    /** A new leader does not know what its predecessor has removed. */
-    public Erasure(CommitLog log, ShardState state) {
+    Erasure(CommitLog log, ShardState state, CheckpointPrompt prompt) {
         this.log = log;
         this.state = state;
-        state.topics().forEach(topic -> {
-            if (topic.isCompacted()
-                    && IntStream.of(topic.queueNos()).anyMatch(queueNo -> log.nextOffset(queueNo) > 0)) {
-                onRemoval(topic.name());
-            }
-        });
+        this.prompt = prompt;
     }
 
-    /** Call when compaction removes messages of a topic. */
-    public void onRemoval(String name) {
+    /** Call in the command that removes messages of a compacted topic. */
+    void onRemoval(Decision decision, String name) {
         Topic topic = state.topics().get(name);
         CompactionSettings settings = topic == null ? null : topic.compaction();
-        if (settings != null && settings.maxLagMs() != NEVER) {
-            lagMs = Math.min(log.startPosition() < end ? lagMs : NEVER, settings.maxLagMs());
-            end = log.endPosition();
+        if (settings != null && settings.maxLagMs() != Long.MAX_VALUE) {
+            long delayMs = Math.min(delayMsMax(), Math.max(settings.maxLagMs(), log.sizeBytes() / BYTES_PER_MS_MAX));
+            long dueMs = Math.max(decision.nowMs(), passMs + delayMs);
+            ErasureRequests.store(decision, ErasureState.of(state).dueBy(dueMs));
         }
     }
 
-    /** Returns whether the oldest segment is due. */
-    boolean isDue(long retainedBytes, long nowMs) {
-        long ageMs = Math.max(lagMs, retainedBytes / COPIED_BYTES_PER_MS_MAX);
-        return log.startPosition() < end && log.sealedPosition(1, Long.MAX_VALUE, nowMs - ageMs) > log.startPosition();
+    /** Leaves half of the time to the pass, and to one that is still running. */
+    private long delayMsMax() {
+        return log.retention().erasureMs() / 2;
+    }
+
+    /** Runs one step on the log's background thread, and returns whether there was one. */
+    boolean work() {
+        DeadMessageScan current = scan;
+        if (current == null || current.isDone()) {
+            return false;
+        }
+        current.work();
+        return true;
+    }
+
+    /** Returns whether the next step is due soon. */
+    boolean isBusy() {
+        return isScanning() || (scannedBegin == NONE && ErasureState.of(state).end() > 0);
+    }
+
+    private boolean isScanning() {
+        DeadMessageScan current = scan;
+        return current != null && !current.isDone();
+    }
+
+    /** Advances the pass, and returns the segment that it needs freed, or null. */
+    @Nullable
+    SegmentExtent advance(Supplier<Liveness> liveness, long nowMs, Consumer<Command> executor) {
+        ErasureState erasure = ErasureState.of(state);
+        if (erasure.end() == 0) {
+            scannedBegin = NONE;
+            boolean isDue = nowMs >= erasure.dueMs() || nowMs - delayMsMax() >= erasure.deletedMs();
+            // The scans see only what is committed and in the index, so they begin with a later step.
+            if (isDue && !log.queues().hasPendingRemovals()) {
+                passMs = nowMs;
+                store(due -> due.passingTo(log.endPosition()), executor);
+            }
+            return null;
+        }
+        while (ErasureState.of(state).end() > 0 && !isScanning()) {
+            erasure = ErasureState.of(state);
+            SegmentExtent next = segmentAt(log.deleted().skip(erasure.position()));
+            DeadMessageScan finished = scan;
+            if (next.begin() >= erasure.end() || erasure.position() >= erasure.end()) {
+                store(passed -> passed.at(passed.end()), executor);
+                return null;
+            } else if (finished == null || scannedBegin != next.begin()) {
+                scannedBegin = next.begin();
+                scannedEnd = next.isActive() ? erasure.end() : Math.min(next.end(), erasure.end());
+                scan = new DeadMessageScan(log, liveness.get(), scannedBegin, scannedEnd);
+                log.wakeBackground();
+            } else if (finished.hasDead()) {
+                return sealed(next, executor);
+            } else if (!store(passed -> passed.at(scannedEnd), executor)) {
+                return null;
+            }
+        }
+        return null;
+    }
+
+    private SegmentExtent segmentAt(long position) {
+        return log.segments().stream()
+                .filter(segment -> segment.isActive() || segment.end() > position)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private @Nullable SegmentExtent sealed(SegmentExtent segment, Consumer<Command> executor) {
+        if (!segment.isActive()) {
+            return segment;
+        }
+        if (log.hasSpace(Decision.RECORDS_BYTES, true)) {
+            log.requestRoll();
+            prompt.append(executor);
+        }
+        return null;
+    }
+
+    private boolean store(UnaryOperator<ErasureState> change, Consumer<Command> executor) {
+        if (!log.hasSpace(Decision.RECORDS_BYTES, true)) {
+            return false;
+        }
+        Command command =
+                new InternalCommand(decision -> ErasureRequests.store(decision, change.apply(ErasureState.of(state))));
+        executor.accept(command);
+        return !command.isRejected();
     }
 }

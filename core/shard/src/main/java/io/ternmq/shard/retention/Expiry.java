@@ -6,6 +6,7 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
@@ -15,6 +16,7 @@ import io.ternmq.shard.compaction.Compaction;
 import io.ternmq.shard.compaction.MessageSizes;
 import io.ternmq.shard.record.QueuesTrimmed;
 import io.ternmq.shard.retention.TopicTally.Kind;
+import io.ternmq.shard.state.ErasureState;
 import io.ternmq.shard.state.ShardState;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,10 +28,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntToLongFunction;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
+import org.agrona.collections.MutableBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,7 +109,14 @@ public final class Expiry {
             long retainedBytes,
             long ownBytes,
             long growthBytes,
-            Map<Integer, Long> compactBefore) {}
+            Map<Integer, Long> compactBefore) {
+        /** Returns a thread-safe view of the offsets, for the queues that are still compacted with their segments. */
+        IntToLongFunction compactBefore(ShardState state) {
+            Map<Integer, Long> current = new HashMap<>(compactBefore);
+            current.keySet().removeIf(queueNo -> !state.isCompactedOnTrim(queueNo));
+            return queueNo -> current.getOrDefault(queueNo, 0L);
+        }
+    }
 
     /**
      * A pending query for the consumer groups of the other shards. The local offsets are read before the query is sent.
@@ -463,12 +474,17 @@ public final class Expiry {
     }
 
     private List<QueuesTrimmed.First> advanced(TopicTally tally) {
+        // A start that only follows from a trim must be stored before a range is freed. Compaction moves no start.
+        boolean storesDerived =
+                state.featureLevel().has(Feature.FREED_RANGES) && !tally.topic().isCompacted();
         List<QueuesTrimmed.First> firsts = new ArrayList<>();
         for (int queueId = 0; queueId < tally.topic().queueCount(); queueId++) {
             QueueTally queue = tally.find(queueId);
             if (queue != null
                     && queue.first() > state.firstOffsets().get(tally.topic().name(), queueId)
-                    && queue.first() > log.queues().minOffset(tally.topic().queueNo(queueId))) {
+                    && (storesDerived
+                            || queue.first()
+                                    > log.queues().minOffset(tally.topic().queueNo(queueId)))) {
                 firsts.add(new QueuesTrimmed.First(queueId, queue.first()));
             }
         }
@@ -488,8 +504,16 @@ public final class Expiry {
             activate(decision);
         } else if (until != null && until == OPEN) {
             decision.put(UNTIL, log.endPosition());
-        } else if (until != null && log.startPosition() >= until) {
+        } else if (until != null && log.startPosition() >= until && mayTrimByAge()) {
             decision.delete(UNTIL);
         }
+    }
+
+    /** Trimming by age erases nothing, and expects the messages that wait for their delivery in the order of the log. */
+    private boolean mayTrimByAge() {
+        var hasMoved = new MutableBoolean();
+        WaitingTopics.forEachCursor(
+                state, (queueNo, offset) -> hasMoved.value |= log.queues().movedEnd(queueNo) > offset);
+        return !hasMoved.value && !state.table().contains(ErasureState.KEY);
     }
 }

@@ -6,24 +6,21 @@ import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.compaction.Compaction;
+import io.ternmq.shard.compaction.Liveness;
 import io.ternmq.shard.delay.DelayedDelivery;
-import io.ternmq.shard.record.LogTrimmed;
 import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.timer.TimedDelivery;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Chooses the segments to delete while {@link Expiry} is active. The oldest segments are deleted if they hold little
+ * Takes the place of {@link SegmentCleaner} at the feature levels that can only trim the start of the log. The oldest segments are deleted if they hold little
  * retained data, or if the log is larger than twice the retained data plus one segment. At that size, one pass through
  * the whole log (a lap) frees at least as many bytes as it copies. Copying therefore writes no more than clients
- * did, unless the disk is {@linkplain DiskPressure short of space} or {@link Erasure} is due. Shard thread only.
+ * did, unless the disk is {@linkplain DiskPressure short of space} or {@link LapErasure} is due. Shard thread only.
  */
 public final class LogPace {
     /** No trim is due. */
@@ -66,8 +63,6 @@ public final class LogPace {
      */
     private static final long SCAN_COST_PER_PAUSE_MS = 200;
 
-    private static final long FOLLOWER_CHECKPOINT_MS = 10_000;
-
     private final CommitLog log;
     private final ShardState state;
     private final Expiry expiry;
@@ -76,7 +71,8 @@ public final class LogPace {
     private final TimedDelivery timed;
     private final long segmentBytes;
     private final DiskPressure pressure;
-    private final Erasure erasure;
+    private final LapErasure erasure;
+    private final CheckpointPrompt prompt;
 
     /** The end of a lap that began for lack of space. It outlasts the pressure, or it would begin again. */
     private long urgentEnd = NONE;
@@ -90,7 +86,6 @@ public final class LogPace {
     private int segmentCount = 1;
     private long nextScanMs;
     private long scannedLogBytes = NONE;
-    private long followerRecordMs = Long.MAX_VALUE;
 
     /**
      * The bytes that the last pass through the log copied in addition to the counted retained data. They come from half
@@ -110,7 +105,7 @@ public final class LogPace {
             ShardState state,
             LogSettings settings,
             DiskPressure pressure,
-            Erasure erasure,
+            LapErasure erasure,
             Expiry expiry,
             Compaction compaction,
             DelayedDelivery delayed,
@@ -124,6 +119,7 @@ public final class LogPace {
         this.segmentBytes = settings.segmentBytes();
         this.pressure = pressure;
         this.erasure = erasure;
+        this.prompt = new CheckpointPrompt(log);
     }
 
     /**
@@ -166,7 +162,7 @@ public final class LogPace {
         long retainedBytes = totals.retainedBytes() + uncountedBytes;
         pressure.setRetained(retainedBytes);
         deadBytes = Math.max(0, totals.logBytes() - retainedBytes);
-        double growth = allowedGrowth(totals);
+        double growth = allowedGrowth(totals, retainedBytes);
         mustFree = totals.logBytes() - segmentBytes > growth * retainedBytes;
         urgentEnd = mustFree ? urgentEnd : NONE;
         mustFree |= erasure.isDue(retainedBytes, nowMs);
@@ -174,10 +170,7 @@ public final class LogPace {
         long needed = delayed.firstWaitingPosition();
         long position = log.sealedPosition(segmentCount, Math.min(needed, log.checkpointedPosition()), sealedBeforeMs);
         boolean isBlocked = position == log.startPosition();
-        if (nowMs >= followerRecordMs
-                || (isBlocked && mustFree && log.sealedPosition(1, needed, sealedBeforeMs) > position)) {
-            promptCheckpoint(isBlocked && mustFree, executor);
-        }
+        prompt.run(isBlocked && mustFree && log.sealedPosition(1, needed, sealedBeforeMs) > position, nowMs, executor);
         if (isBlocked || (!mustFree && (nowMs < nextScanMs || totals.logBytes() == scannedLogBytes))) {
             return NONE;
         }
@@ -186,9 +179,9 @@ public final class LogPace {
         return PENDING;
     }
 
-    private double allowedGrowth(Expiry.Totals totals) {
+    private double allowedGrowth(Expiry.Totals totals, long retainedBytes) {
         boolean isFull = log.isDiskFull();
-        isShort = isFull || pressure.isShort(deadBytes, totals.growthBytes());
+        isShort = isFull || pressure.isShort(deadBytes, totals.growthBytes(), retainedBytes);
         if (isFull || isUrgent()) {
             return GROWTH_ON_FULL_DISK;
         }
@@ -209,20 +202,6 @@ public final class LogPace {
     }
 
     /**
-     * Appends a no-op record, so that an idle log gets another checkpoint. On the leader and on followers, a segment is
-     * deleted only after two checkpoints at different positions.
-     */
-    private void promptCheckpoint(boolean isNeededHere, Consumer<Command> executor) {
-        if (log.hasSpace(Expiry.SPARE_BYTES, true)) {
-            followerRecordMs = Long.MAX_VALUE;
-            executor.accept(new InternalCommand(decision -> decision.append(new LogTrimmed(log.startPosition()))));
-            if (isNeededHere) {
-                log.requestCheckpoint();
-            }
-        }
-    }
-
-    /**
      * Starts a scan for the messages to copy before a trim. The scan skips timers and half messages, which are copied
      * separately. It also skips delay-level messages, which block the trim while they are pending.
      */
@@ -236,9 +215,7 @@ public final class LogPace {
         int[] queueNos = IntStream.of(state.topics().liveQueues())
                 .filter(queueNo -> Arrays.binarySearch(waiting, queueNo) < 0)
                 .toArray();
-        Map<Integer, Long> compactBefore = new HashMap<>(totals.compactBefore());
-        compactBefore.keySet().removeIf(queueNo -> !state.isCompactedOnTrim(queueNo));
-        compaction.scanRetained(queueNos, position, queueNo -> compactBefore.getOrDefault(queueNo, 0L));
+        compaction.scanRetained(Liveness.of(queueNos, totals.compactBefore(state)), 0, position);
         candidate = position;
     }
 
@@ -251,7 +228,7 @@ public final class LogPace {
             pressure.onSegmentScanned(bytes);
         }
         boolean isCheap = bytes <= CHEAP_SHARE * (position - log.startPosition())
-                && state.halfMessages().idsBefore(position).isEmpty();
+                && state.halfMessages().idsIn(0, position).isEmpty();
         boolean fits = bytes == 0 || log.diskSpace().usableBytes() >= bytes + bytes / 8 + Decision.RECORDS_BYTES;
         if (segmentCount > 1 && (!isCheap || bytes > segmentBytes || !fits)) {
             segmentCount = 1;
@@ -291,7 +268,7 @@ public final class LogPace {
         }
         scannedLogBytes = NONE;
         trimmedMs = nowMs;
-        followerRecordMs = nowMs + FOLLOWER_CHECKPOINT_MS;
+        prompt.onDeleted(nowMs);
         expiry.surveyNow();
     }
 }

@@ -7,6 +7,7 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.ErasureRequests;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.record.QueuesTrimmed;
@@ -103,6 +104,7 @@ public final class Purge {
     private static void append(Decision decision, QueuesTrimmed trimmed) {
         decision.requireSpace(Expiry.SPARE_BYTES + trimmed.bytes());
         Expiry.activate(decision);
+        ErasureRequests.onDeletion(decision);
         decision.append(trimmed);
     }
 }

@@ -3,6 +3,9 @@ package io.ternmq.shard.state;
 import io.ternmq.shard.record.RecordInput;
 import io.ternmq.shard.record.RecordOutput;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongPredicate;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,18 @@ final class CancelledTimers {
     boolean contains(int slot, long offset) {
         Slot known = slots.get(slot);
         return known != null && offset >= known.base && known.bits.get((int) (offset - known.base));
+    }
+
+    /** Returns, by slot, thread-safe tests of offsets. */
+    Map<Integer, LongPredicate> copy() {
+        Map<Integer, LongPredicate> copies = new HashMap<>();
+        slots.forEach((slot, known) -> {
+            long base = known.base;
+            BitSet bits = (BitSet) known.bits.clone();
+            copies.put(
+                    slot, offset -> offset >= base && offset - base < bits.length() && bits.get((int) (offset - base)));
+        });
+        return copies;
     }
 
     void add(int slot, long firstPending, long offset) {

@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongArrayList;
+import org.agrona.collections.LongHashSet;
 import org.jspecify.annotations.Nullable;
 
 /** The pending half messages, by id and by next check time, plus recent transaction outcomes. Shard thread only. */
@@ -73,12 +74,18 @@ public final class HalfMessages {
         return due;
     }
 
-    /** Returns the ids of half messages stored before the position. Scans all of them. */
-    public LongArrayList idsBefore(long position) {
-        return ids(half -> half.position() < position);
+    /** Returns the ids of the half messages in a range of the log. Scans all of them. */
+    public LongArrayList idsIn(long begin, long end) {
+        return ids(half -> half.position() >= begin && half.position() < end);
     }
 
-    /** Like {@link #idsBefore}, but includes the half messages that retention has moved since. */
+    public LongHashSet positions() {
+        var positions = new LongHashSet();
+        byNextCheck.forEach(half -> positions.add(half.position()));
+        return positions;
+    }
+
+    /** Returns the ids of the half messages that were stored before a position, even if they were moved since. */
     public LongArrayList idsFirstStoredBefore(long position) {
         return ids(half -> half.id() < position);
     }

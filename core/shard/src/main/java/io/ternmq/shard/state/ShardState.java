@@ -21,6 +21,7 @@ import io.ternmq.shard.record.GroupDeleted;
 import io.ternmq.shard.record.GroupPut;
 import io.ternmq.shard.record.HalfMessageChange;
 import io.ternmq.shard.record.LeaseRecord;
+import io.ternmq.shard.record.LogFreed;
 import io.ternmq.shard.record.LogTrimmed;
 import io.ternmq.shard.record.OffsetsCommitted;
 import io.ternmq.shard.record.OffsetsDeleted;
@@ -446,6 +447,9 @@ public final class ShardState {
         if (record instanceof LogTrimmed trimmed) {
             effects.trim(trimmed.position());
             producerTransactions.onLogTrimmed();
+        } else if (record instanceof LogFreed freed) {
+            effects.free(freed.begin(), freed.end(), position);
+            producerTransactions.onLogTrimmed();
         } else if (record instanceof FeatureLevelRaised raised) {
             apply(raised);
         } else if (record instanceof DelayCursorMoved moved) {
@@ -472,6 +476,7 @@ public final class ShardState {
     private void markChanged(StateId id) {
         if (id.kind() != StateKind.OFFSET_METADATA
                 && id.kind() != StateKind.CLEANER_CHECKPOINT
+                && id.kind() != StateKind.ERASURE
                 && id.kind() != StateKind.TRANSACTIONAL_ID
                 && id.kind() != StateKind.PENDING_OFFSET) {
             changedRows.add(id);

@@ -10,6 +10,9 @@ public interface StateEffects {
 
     void trim(long position);
 
+    /** Deletes a range of the log, by the record at the given position. */
+    default void free(long begin, long end, long position) {}
+
     /** Deletes the messages of a queue before an offset. */
     default void trimQueue(int queueNo, long firstOffset) {}
 

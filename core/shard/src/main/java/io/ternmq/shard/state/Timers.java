@@ -11,6 +11,7 @@ import io.ternmq.shard.record.TimersMoved;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 
 /**
  * The timing wheel's cursors and counts. The pending timers are not stored here: they are the messages in each slot's
@@ -62,6 +63,11 @@ public final class Timers {
      */
     public boolean isCancelled(int slot, long offset) {
         return cancelled.contains(slot, offset);
+    }
+
+    /** Returns a thread-safe copy of what {@link #isCancelled} knows, for the slots that have cancelled timers. */
+    public Map<Integer, LongPredicate> copyCancelled() {
+        return cancelled.copy();
     }
 
     /** Returns whether a timer of the current second, given by its due time and offset, has fired. */

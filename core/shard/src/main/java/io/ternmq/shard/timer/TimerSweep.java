@@ -3,6 +3,7 @@ package io.ternmq.shard.timer;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.DeletedTopics;
+import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.record.TimerCancelled;
 import io.ternmq.shard.record.TimersAdded;
 import io.ternmq.shard.record.TimersMoved;
@@ -45,7 +46,7 @@ public final class TimerSweep {
         long[] head = {!isHand && from == timers.cursor(inSlot) ? from : -1};
         Map<String, Integer> skipped = new TreeMap<>();
         long to = delivery.messages().readSome(delivery.queueNo(inSlot), from, (buffer, index, length, at) -> {
-            if (record.wrap(buffer, index, length).position() >= beforePosition) {
+            if (FormerPosition.first(record.wrap(buffer, index, length)) >= beforePosition) {
                 return false;
             }
             boolean isPending =

@@ -31,6 +31,7 @@ final class HalfMessageRelocator implements Relocator {
     private final ShardState state;
     private final HalfMessageCopier copier;
     private final LostHalfMessageListener lost;
+    private final long begin;
     /**
      * The ids of the half messages that the last scan found before {@link #scannedBefore}. Some of their transactions
      * may have ended since the scan, but no new half message can appear before that position.
@@ -44,7 +45,9 @@ final class HalfMessageRelocator implements Relocator {
 
     private long retryDeadlineMs;
 
-    HalfMessageRelocator(ShardState state, HalfMessageCopier copier, LostHalfMessageListener lost) {
+    /** @param begin earlier half messages stay where they are */
+    HalfMessageRelocator(ShardState state, HalfMessageCopier copier, LostHalfMessageListener lost, long begin) {
+        this.begin = begin;
         this.state = state;
         this.copier = copier;
         this.lost = lost;
@@ -53,7 +56,7 @@ final class HalfMessageRelocator implements Relocator {
     @Override
     public boolean relocate(long before, Consumer<Command> executor) {
         if (before != scannedBefore) {
-            waiting = state.halfMessages().idsBefore(before);
+            waiting = state.halfMessages().idsIn(begin, before);
             next = 0;
             scannedBefore = before;
         }

@@ -19,6 +19,7 @@ import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.shard.state.ShardState;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,7 @@ public final class Transactions {
     private final TransactionSettings settings;
     private final HalfMessageCopier copier;
     private final TransactionCheckScheduler scheduler;
-    private final Relocator relocator;
+    private final LongFunction<Relocator> relocators;
     private volatile int undecidedMax;
     private volatile TransactionCheckHook checker = TransactionCheckHook.NO_OP;
 
@@ -43,7 +44,7 @@ public final class Transactions {
         this.copier = new HalfMessageCopier(log.reader(), () -> queueNo(state), new ReadScratch());
         this.scheduler = new TransactionCheckScheduler(
                 settings, state, new HalfMessageDiscarder(log, copier), half -> checker.send(half), startedMs);
-        this.relocator = new HalfMessageRelocator(state, copier, lost);
+        this.relocators = begin -> new HalfMessageRelocator(state, copier, lost, begin);
     }
 
     private static int queueNo(ShardState state) {
@@ -121,7 +122,8 @@ public final class Transactions {
         }
     }
 
-    public Relocator relocator() {
-        return relocator;
+    /** Returns a new relocator for the pending half messages from a log position on. */
+    public Relocator relocatorFrom(long begin) {
+        return relocators.apply(begin);
     }
 }

@@ -5,8 +5,11 @@ import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
+import io.ternmq.shard.command.TopicDeletion;
 import io.ternmq.shard.legacy.CompactionLags;
 import io.ternmq.shard.record.FeatureLevelRaised;
+import io.ternmq.shard.record.StateChanged;
+import io.ternmq.shard.state.ErasureState;
 import io.ternmq.shard.state.ShardState;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -33,7 +36,17 @@ public final class Upgrade {
             CompactionLags.preserve(decision);
         }
         decision.append(new FeatureLevelRaised(level));
+        if (level.has(Feature.FREED_RANGES) && decision.state().table().contains(TopicDeletion.RETENTION_UNTIL)) {
+            inheritErasure(decision, level);
+        }
         return true;
+    }
+
+    /** A lower level stores neither its deletions nor its unfinished moves, so one pass looks for what they have left. */
+    private static void inheritErasure(Decision decision, FeatureLevel level) {
+        ErasureState erasure = ErasureState.IDLE.withStaleCopies(decision.lastRecordPosition(), decision.nowMs());
+        decision.append(
+                new StateChanged(ErasureState.KEY.id(), ErasureState.KEY.type().encode(erasure, level)));
     }
 
     /** Submits the next step if one is due, and returns the number of commands. */

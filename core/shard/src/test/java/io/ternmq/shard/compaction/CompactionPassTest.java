@@ -186,7 +186,7 @@ class CompactionPassTest {
     }
 
     private Compaction.Found scanRetained(long before) {
-        compaction.scanRetained(new int[] {COMPACTED}, before, queueNo -> 0);
+        compaction.scanRetained(Liveness.of(new int[] {COMPACTED}, queueNo -> 0), 0, before);
         survey();
         return Objects.requireNonNull(compaction.found());
     }

@@ -106,6 +106,7 @@ export default {
   'log.retention-time': '早于该时长的消息会被删除，每次删除一个完整的日志段。自行设置了保留时长的主题除外。',
   'log.retention-size': '日志超过该大小时，删除最早的消息，每次删除一个完整的日志段。自行设置了保留策略的主题不计入。',
   'log.segment-size': '每个日志段文件的大小。',
+  'log.erasure-time': '含有已清空或已删除消息的段在多长时间内被重写。之后其文件再保留 backup.grace 的时长。',
   'log.reserve-size': '预留的磁盘空间。剩余空间低于该值时拒绝发送。',
   'log.checkpoint-size': '每追加这么多字节写一次检查点；重启时最多重放大约这么多数据。',
   'log.checkpoint-interval': '如果有新的写入，每隔该时长写一次检查点。',

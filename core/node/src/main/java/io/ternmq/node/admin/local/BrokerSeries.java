@@ -281,12 +281,7 @@ record BrokerSeries(Broker broker) {
     private void storage(MetricFamilies metrics, ShardStats stats) {
         ShardSpace space = broker.space();
         metrics.gauge("rocketmq_storage_size_bytes", "Size of the log")
-                .value(
-                        stats.committedPosition() - stats.startPosition(),
-                        "storage_type",
-                        "local",
-                        "storage_medium",
-                        "disk");
+                .value(stats.logBytes(), "storage_type", "local", "storage_medium", "disk");
         metrics.counter("ternmq_log_damages", "Corrupt or unreadable ranges found in the log")
                 .value(stats.corruptionCount());
         metrics.gauge("ternmq_waiting_consumers", "Consumer long polls waiting for a message")

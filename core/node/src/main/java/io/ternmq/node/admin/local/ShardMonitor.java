@@ -93,7 +93,7 @@ final class ShardMonitor implements MonitorAdmin {
                         .sum(),
                 waiting.timed().values().stream().mapToLong(Long::longValue).sum(),
                 waiting.undecided(),
-                shardStats.committedPosition() - shardStats.startPosition());
+                shardStats.logBytes());
     }
 
     @Override

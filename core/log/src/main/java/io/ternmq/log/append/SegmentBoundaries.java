@@ -1,0 +1,47 @@
+package io.ternmq.log.append;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * Decides which entries begin a segment. The entries carry that decision, so that all replicas have the same files, and
+ * can delete those that the leader frees. Writer thread only.
+ */
+public final class SegmentBoundaries {
+    private final int segmentBytes;
+    private final BooleanSupplier isEnabled;
+    private final LongSupplier activeBegin;
+
+    /** The last boundary, whose file may not exist yet. */
+    private long decidedBegin;
+
+    private boolean isRollRequested;
+
+    /**
+     * @param isEnabled whether the feature level allows it; if not, each replica goes by its own segment size
+     * @param activeBegin the position of the last file
+     */
+    public SegmentBoundaries(int segmentBytes, BooleanSupplier isEnabled, LongSupplier activeBegin) {
+        this.segmentBytes = segmentBytes;
+        this.isEnabled = isEnabled;
+        this.activeBegin = activeBegin;
+    }
+
+    /** Makes the next entry begin a segment. */
+    public void requestRoll() {
+        isRollRequested = true;
+    }
+
+    boolean isEnabled() {
+        return isEnabled.getAsBoolean();
+    }
+
+    /** Call once for each entry, in their order. */
+    boolean beginsSegment(long position, int entryBytes) {
+        long usedBytes = position - Math.max(decidedBegin, activeBegin.getAsLong());
+        boolean begins = usedBytes > 0 && (isRollRequested || usedBytes + entryBytes > segmentBytes);
+        isRollRequested = false;
+        decidedBegin = begins ? position : decidedBegin;
+        return begins;
+    }
+}

@@ -1,0 +1,24 @@
+package io.ternmq.shard.command;
+
+import io.ternmq.protocol.upgrade.Feature;
+import io.ternmq.shard.state.ErasureState;
+
+/** Stores the {@link ErasureState}. A command may do so once, since it does not see its own change. */
+public final class ErasureRequests {
+    private ErasureRequests() {}
+
+    /** Call with a purge or the deletion of a topic. */
+    public static void onDeletion(Decision decision) {
+        if (decision.featureLevel().has(Feature.FREED_RANGES)) {
+            store(decision, ErasureState.of(decision.state()).afterDeletion(decision.nowMs()));
+        }
+    }
+
+    public static void store(Decision decision, ErasureState erasure) {
+        if (erasure.equals(ErasureState.IDLE)) {
+            decision.delete(ErasureState.KEY);
+        } else {
+            decision.put(ErasureState.KEY, erasure);
+        }
+    }
+}
