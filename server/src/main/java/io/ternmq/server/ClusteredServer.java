@@ -254,20 +254,6 @@ public final class ClusteredServer implements AutoCloseable {
     }
 
     /**
-     * Like {@link #inspectForRescue} or {@link #rescueAll}, for the directory of one shard.
-     *
-     * @param detach whether to detach the log from the old cluster
-     */
-    public static NodeRescue rescue(ServerConfig serverConfig, Path data, boolean detach) throws IOException {
-        return NodeRescue.run(EngineSettings.shard(serverConfig), data, detach, SystemEpochClock.INSTANCE);
-    }
-
-    /** Returns the directory of each shard in a node's data directory, indexed by shard number. */
-    public static List<Path> shardDirectories(Path data) {
-        return DataDirectory.shards(data);
-    }
-
-    /**
      * Inspects the shards of a stopped node for forced recovery after a permanent loss of quorum.
      *
      * @throws IOException if the directory is not a cluster node's, is in use, or an I/O error occurs

@@ -295,7 +295,8 @@ class ArchitectureTest {
     }
 
     private static String topLevelName(JavaClass type) {
-        return type.getBaseComponentType().getName().replaceAll("\\$.*", "");
+        String name = type.getBaseComponentType().getName();
+        return name.contains("$") ? name.substring(0, name.indexOf('$')) : name;
     }
 
     @ArchTest

@@ -75,7 +75,7 @@ public record NodeRescue(
     }
 
     /** Inspects one shard's directory, or detaches it from its cluster. */
-    public static NodeRescue run(ShardSettings storage, Path data, boolean detach, EpochClock clock)
+    private static NodeRescue run(ShardSettings storage, Path data, boolean detach, EpochClock clock)
             throws IOException {
         DataFormat.checkForRescue(data);
         Path cluster = DataDirectory.cluster(data);
