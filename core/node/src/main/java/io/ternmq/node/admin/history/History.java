@@ -87,7 +87,7 @@ public final class History {
 
     public synchronized void sample(Broker broker, AdminService adminService) {
         if (lags.size() <= LAGS_EACH_TIME_MAX || round % ROUNDS_BETWEEN_LAGS == 0) {
-            lags = adminService.backlog().recent().lags();
+            lags = adminService.backlog().sample();
         }
         round++;
         long nowMs = clock.time();

@@ -47,7 +47,7 @@ record AlertSampler(String shard, Broker broker, Path dataDirectory) {
     /** Returns null if the lag is unknown because the server has stopped. */
     private static @Nullable Map<String, GroupLag> lags(AdminService adminService) {
         try {
-            return byGroup(adminService, adminService.backlog().lags());
+            return byGroup(adminService, adminService.backlog().sample());
         } catch (RejectedException unknown) {
             return null;
         }
