@@ -90,6 +90,7 @@ public interface DeadLetterAdmin {
      *
      * @param onlyLeft whether to skip those that were redriven; a page may then be empty and still have a next page
      */
+    @Requires(Role.APPLICATION)
     Page<DeadLetter> read(
             @Name(Name.Of.GROUP) String group, long offset, boolean onlyLeft, int countMax, int bodyBytesMax);
 

@@ -77,8 +77,8 @@ final class RequestTable {
         add(new ReplyHandler(context, names), RequestCode.SEND_REPLY_MESSAGE, RequestCode.SEND_REPLY_MESSAGE_V2);
         add(new RemotingPullHandler(context.members(), names), RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE);
         MessageRequests messages = new MessageRequests(context, admin);
-        add(Principal::requireRead, messages::byKey, RequestCode.QUERY_MESSAGE);
-        add(Principal::requireRead, messages::byPosition, RequestCode.VIEW_MESSAGE_BY_ID);
+        add(messages::byKey, RequestCode.QUERY_MESSAGE);
+        add(messages::byPosition, RequestCode.VIEW_MESSAGE_BY_ID);
         add(Principal::requireRead, messages::peek, RequestCode.PEEK_MESSAGE);
         add(messages::resumeCheck, RequestCode.RESUME_CHECK_HALF_MESSAGE);
         add(Principal::requireRead, messages::timers, RequestCode.TERN_LIST_TIMERS);

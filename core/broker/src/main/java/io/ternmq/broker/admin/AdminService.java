@@ -1,10 +1,12 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.admin.MessageAdmin;
+import io.ternmq.admin.MessageKeyQuery;
 import io.ternmq.admin.common.Jobs;
 import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.SettingStore;
+import io.ternmq.protocol.message.RecordSink;
 import java.util.Map;
 import java.util.concurrent.locks.Lock;
 
@@ -87,6 +89,18 @@ public final class AdminService {
     }
 
     /** Returns the message operations, including raw reads of any topic. Requires the reader role. */
+    /** See {@link Messages#find}. Needs the right to browse the topic. */
+    public void findRecords(MessageKeyQuery query, RecordSink sink) {
+        shard.principal().requireBrowse(query.topic());
+        new Messages(shard).find(query, sink);
+    }
+
+    /** See {@link Messages#read}. The sink gets no record that the caller may not read. */
+    public boolean readRecord(long position, RecordSink sink) {
+        shard.principal().requireList();
+        return new Messages(shard).read(position, sink);
+    }
+
     public Messages messages() {
         return new Messages(readAccess());
     }

@@ -28,15 +28,15 @@ public final class Backlog {
     private static final long AGE_MS_MAX = 1_000;
 
     private static final int AGE_COST_FACTOR = 20;
-private static final long NEVER = -1;
+    private static final long NEVER = -1;
 
     private final ShardAccess shard;
     private final PeerGroupTopics peers;
     private final StoreTimeCache storeTimeCache;
     private final IndexEntries entry = new IndexEntries(1);
     private @Nullable Snapshot snapshot;
-private List<Lag> sampled = List.of();
-private long caughtUpAt = NEVER;
+    private List<Lag> sampled = List.of();
+    private long caughtUpAt = NEVER;
 
     Backlog(ShardAccess shard) {
         this.shard = shard;
@@ -111,19 +111,19 @@ private long caughtUpAt = NEVER;
     }
 
     /**
- * Returns the lags for a periodic sample. Once no group lags, none can until the log grows, so an idle shard is not
- * woken. An offset that has moved back reaches the log within a second.
- */
-public synchronized List<Lag> sample() {
-long end = shard.reader().endPosition();
-if (end != caughtUpAt || !shard.broker().peerShards().isEmpty()) {
-sampled = lags();
-caughtUpAt = sampled.stream().allMatch(lag -> lag.messages() == 0) ? end : NEVER;
-}
-return sampled;
-}
+     * Returns the lags for a periodic sample. Once no group lags, none can until the log grows, so an idle shard is not
+     * woken. An offset that has moved back reaches the log within a second.
+     */
+    public synchronized List<Lag> sample() {
+        long end = shard.reader().endPosition();
+        if (end != caughtUpAt || !shard.broker().peerShards().isEmpty()) {
+            sampled = lags();
+            caughtUpAt = sampled.stream().allMatch(lag -> lag.messages() == 0) ? end : NEVER;
+        }
+        return sampled;
+    }
 
-/** Returns one row per group and topic with committed offsets in any shard, in no particular order. */
+    /** Returns one row per group and topic with committed offsets in any shard, in no particular order. */
     public List<Lag> lags() {
         return lags(peers.ofAllGroups());
     }

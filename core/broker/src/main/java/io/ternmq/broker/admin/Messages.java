@@ -155,7 +155,7 @@ public final class Messages implements MessageAdmin {
     }
 
     private long[] positionsByTag(MessageKeyQuery query) {
-        Topic topic = shard.catalog().topic(query.topic());
+        Topic topic = shard.find(query.topic());
         return topic == null
                 ? new long[0]
                 : new TagSearch(shard.queues(), shard.reader(), shard.scratch()).find(topic, query);

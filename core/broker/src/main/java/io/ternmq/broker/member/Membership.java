@@ -7,8 +7,6 @@ import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.member.ConsumerKind;
 import io.ternmq.protocol.member.Member;
 import io.ternmq.protocol.member.TopicSubscription;
-import io.ternmq.protocol.request.ErrorCode;
-import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -158,12 +156,7 @@ public final class Membership {
             ConsumerGroup present = consumers.get(group);
             topics = present == null ? List.of() : present.ordinaryTopics();
         }
-        if (!topics.isEmpty() && topics.stream().noneMatch(user::mayReceiveWithoutGroup)) {
-            throw new RejectedException(
-                    ErrorCode.NOT_PERMITTED,
-                    "the user '" + user.name() + "' may not consume as a member of the group '" + group
-                            + "', whose members consume other topics (expected: the right to receive from one of them, or a grant that names the group)");
-        }
+        user.requireSharedTopic(group, topics);
     }
 
     /** Adds a consumer to a group or records its heartbeat. A guest's subscriptions need the right on their topics. */

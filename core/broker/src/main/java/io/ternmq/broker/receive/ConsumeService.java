@@ -131,7 +131,7 @@ public final class ConsumeService {
             callback.onRejected(rejection);
             return;
         }
-        job.start();
+        guard.beforeLeasing(client, request.group(), request.topic(), callback, job::start);
     }
 
     /**

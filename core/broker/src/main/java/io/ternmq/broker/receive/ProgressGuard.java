@@ -20,10 +20,12 @@ import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.CommittedOffset;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 
 /**
- * Keeps a {@linkplain Principal#isGuestOf guest} of a group from committing or settling the retries and dead letters of
+ * Keeps a {@linkplain Principal#isGuestOf guest} from leasing in another team's group, and from committing or settling the retries and dead letters of
  * topics that it may not receive. Only a message tells its original topic, so the guard reads them. For all other
  * callers and topics, it continues at once. Thread-safe; {@code next} runs on the client's event loop.
  */
@@ -31,7 +33,13 @@ public final class ProgressGuard {
     /** One task's share of a long range, so that other reads get their turn. */
     private static final ReadLimits SLICE = new ReadLimits(1_024, 4 << 20, 1_024);
 
+    private static final int ADMITTED_MAX = 4_096;
+
     private final Broker broker;
+    /** Spares a guest's later leases the call to the shard. */
+    private final Set<Guest> admitted = ConcurrentHashMap.newKeySet();
+
+    private record Guest(String identity, String group) {}
 
     public ProgressGuard(Broker broker) {
         this.broker = broker;
@@ -68,6 +76,39 @@ public final class ProgressGuard {
             }
         }
         checks.run();
+    }
+
+    /**
+     * Runs {@code next} unless the client is a guest that shares no topic with the group. The messages that it leases
+     * there would become retries in the other team's way.
+     */
+    void beforeLeasing(Client client, String group, String topic, Callback<?> callback, Runnable next) {
+        Principal caller = client.principal();
+        if (caller.mayUseAll() || Names.isGroupTopic(topic) || !caller.isGuestOf(group)) {
+            next.run();
+            return;
+        }
+        var guest = new Guest(caller.identity(), group);
+        if (admitted.contains(guest)) {
+            next.run();
+            return;
+        }
+        Callback<Set<String>> found = callback.after(topics -> {
+            broker.membership().requireJoin(caller, group);
+            List<String> consumed =
+                    topics.stream().filter(name -> !Names.isGroupTopic(name)).toList();
+            caller.requireSharedTopic(group, consumed);
+            if (!consumed.isEmpty()) {
+                if (admitted.size() >= ADMITTED_MAX) {
+                    admitted.clear();
+                }
+                admitted.add(guest);
+            }
+            next.run();
+        });
+        client.submit(
+                StateCommands.readProgress(progress -> progress.topics(group), new LoopCallback<>(client, found)),
+                callback);
     }
 
     /** Runs {@code next} if the client may receive each of the leased messages. */

@@ -31,7 +31,8 @@ public record OpenTransactionAdmin(LocalShard metadata, Principal principal) imp
         if (!topic.isEmpty()) {
             principal.requireViewTopic(topic);
         }
-        if (metadata.broker().catalog().table().count(TransactionalId.STORED) == 0) { return List.of(); // spares the alerts of most servers a call through three threads
+        if (metadata.broker().catalog().table().count(TransactionalId.STORED) == 0) {
+            return List.of(); // spares the alerts of most servers a call through three threads
         }
         return value(ShardAccess.await(call(new TransactionRequest.ListIds(true, "")))).values().stream()
                 .filter(state ->

@@ -29,8 +29,8 @@ final class TransactionSweeper {
     private static final long ORPHAN_PERIOD_MS = 5_000;
     private static final long EXPIRY_PERIOD_MS_MAX = 60_000;
     private static final int FIRST_ROUNDS = 3;
-private static final int ROUNDS_WITHOUT_IDS = 24;
-private static final int DELETIONS_PER_COMMAND = 32;
+    private static final int ROUNDS_WITHOUT_IDS = 24;
+    private static final int DELETIONS_PER_COMMAND = 32;
 
     /** Leaves room in the shard's mailbox for clients. */
     private static final int COMMANDS_MAX = 500;
@@ -41,7 +41,7 @@ private static final int DELETIONS_PER_COMMAND = 32;
     private final IdRetention retention;
     private final AtomicBoolean isWatching = new AtomicBoolean();
     private volatile boolean isStopped;
-private long orphanRounds; // the node's event loop only
+    private long orphanRounds; // the node's event loop only
 
     TransactionSweeper(LocalShard shard, TransactionStore store, IdRetention retention) {
         this.shard = shard;
@@ -121,17 +121,17 @@ private long orphanRounds; // the node's event loop only
     }
 
     /** Without any transactional id, orphans are rare: a restore can leave some, which the first rounds find. */
-private CompletableFuture<Boolean> abortOrphans() {
-boolean isDue = orphanRounds < FIRST_ROUNDS || orphanRounds % ROUNDS_WITHOUT_IDS == 0 || hasIds();
-orphanRounds++;
-return all(isDue ? node.router().shards().stream().map(this::abortOrphans) : Stream.empty());
-}
+    private CompletableFuture<Boolean> abortOrphans() {
+        boolean isDue = orphanRounds < FIRST_ROUNDS || orphanRounds % ROUNDS_WITHOUT_IDS == 0 || hasIds();
+        orphanRounds++;
+        return all(isDue ? node.router().shards().stream().map(this::abortOrphans) : Stream.empty());
+    }
 
-private boolean hasIds() {
-return shard.broker().catalog().table().count(TransactionalId.STORED) > 0;
-}
+    private boolean hasIds() {
+        return shard.broker().catalog().table().count(TransactionalId.STORED) > 0;
+    }
 
-/** An orphan is open in a shard, but not at the coordinator, because its begin arrived after its end. */
+    /** An orphan is open in a shard, but not at the coordinator, because its begin arrived after its end. */
     private CompletableFuture<Boolean> abortOrphans(ShardHandle participant) {
         Caller caller = node.internalCaller();
         return node.callAsync(

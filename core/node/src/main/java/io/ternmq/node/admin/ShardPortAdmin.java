@@ -5,6 +5,7 @@ import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardIdentity;
+import io.ternmq.node.admin.local.RecordSearch;
 import io.ternmq.node.admin.local.ShardDiagnostics;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.MemoryLimit;
@@ -122,6 +123,11 @@ public final class ShardPortAdmin {
 
     public <T> CompletableFuture<T> submit(Principal principal, HostAddress from, Function<ServerAdmin, T> request) {
         return admin.submit(caller(principal, from, ""), request);
+    }
+
+    public <T> CompletableFuture<T> search(Principal principal, Function<RecordSearch, T> request) {
+        return threads.submit(() ->
+                shard.adminExecutor().callAs(principal, service -> request.apply(new RecordSearch(shard, service))));
     }
 
     public <T> CompletableFuture<T> diagnose(Principal principal, Function<ShardDiagnostics, T> request) {

@@ -313,6 +313,16 @@ public final class Principal {
         return !mayRead() && !group.equals(Names.TOOLS_GROUP) && !mayReceiveEveryTopic() && !isNamedMemberOf(group);
     }
 
+    /** Requires the right to receive one of the topics that a group consumes, unless there are none. */
+    public void requireSharedTopic(String group, List<String> topics) {
+        if (!topics.isEmpty() && topics.stream().noneMatch(this::mayReceiveWithoutGroup)) {
+            throw denied(
+                    "consume as a member of the group '" + group
+                            + "', which consumes other topics (expected: the right to receive from one of them, or a grant that names the group)",
+                    null);
+        }
+    }
+
     private boolean isNamedMemberOf(String group) {
         return grantsOn(Grant.Kind.GROUP, group)
                 .anyMatch(grant -> grant.rights().contains(Right.RECEIVE)

@@ -4,6 +4,7 @@ import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.node.admin.ShardPortAdmin;
+import io.ternmq.node.admin.local.RecordSearch;
 import io.ternmq.node.admin.local.ShardDiagnostics;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
@@ -53,6 +54,10 @@ public final class AdminExchanges {
 
     void queryServer(Exchange exchange, Function<ServerAdmin, JsonBody> request) {
         onServer(exchange, server -> request.apply(server).toBytes(), exchange::succeed);
+    }
+
+    <T> void search(Exchange exchange, Function<RecordSearch, T> request, Consumer<T> next) {
+        then(exchange, admin.search(exchange.connection().principal(), request), next);
     }
 
     void queryDiagnostics(Exchange exchange, Function<ShardDiagnostics, JsonBody> request) {

@@ -3,6 +3,7 @@ package io.ternmq.remoting.admin;
 import io.netty.buffer.ByteBuf;
 import io.ternmq.admin.MessageKeyQuery;
 import io.ternmq.admin.TimerAdmin;
+import io.ternmq.node.admin.local.RecordSearch;
 import io.ternmq.node.admin.local.ShardDiagnostics;
 import io.ternmq.protocol.remoting.BadFieldException;
 import io.ternmq.protocol.remoting.RemotingFrame;
@@ -49,7 +50,7 @@ public final class MessageRequests {
                 request.getLong("beginTimestamp"),
                 request.getLong("endTimestamp"),
                 unique ? FOUND_MAX : Math.max(1, Math.min(request.getInt("maxNum"), FOUND_MAX)));
-        readRecords(exchange, (shard, records) -> shard.find(query, records), (records, position) -> {
+        search(exchange, (shard, records) -> shard.find(query, records), (records, position) -> {
             if (!records.isReadable()) {
                 records.release();
                 exchange.respond(ResponseCode.QUERY_NOT_FOUND, "no message with that key or tag in the time range");
@@ -79,8 +80,8 @@ public final class MessageRequests {
      * passes an error message to {@code missing}.
      */
     void byPosition(Exchange exchange, long position, Consumer<ByteBuf> next, Consumer<String> missing) {
-        readRecords(exchange, (shard, records) -> shard.read(position, records) ? 1L : 0L, (record, found) -> {
-            if (found > 0) {
+        search(exchange, (shard, records) -> shard.read(position, records) ? 1L : 0L, (record, found) -> {
+            if (found > 0 && record.isReadable()) {
                 next.accept(record);
             } else {
                 record.release();
@@ -116,26 +117,33 @@ public final class MessageRequests {
      */
     private record RecordsRead(ByteBuf records, long number) {}
 
-    /** Reads records on an admin thread. {@code next} must release them. */
+    /** Searches on an admin thread. {@code next} must release the records. */
+    private void search(
+            Exchange exchange, BiFunction<RecordSearch, RecordBuffer, Long> reader, ObjLongConsumer<ByteBuf> next) {
+        admin.search(
+                exchange, shard -> read(exchange, shard, reader), result -> next.accept(result.records, result.number));
+    }
+
+    private static <S> RecordsRead read(Exchange exchange, S source, BiFunction<S, RecordBuffer, Long> reader) {
+        RecordBuffer records = new RecordBuffer(exchange, BYTES_EXPECTED);
+        boolean succeeded = false;
+        try {
+            long value = reader.apply(source, records);
+            RecordsRead result = new RecordsRead(records.buffer(), value);
+            succeeded = true;
+            return result;
+        } finally {
+            if (!succeeded) {
+                records.buffer().release();
+            }
+        }
+    }
+
+    /** Like {@link #search}, for the role reader. */
     private void readRecords(
             Exchange exchange, BiFunction<ShardDiagnostics, RecordBuffer, Long> reader, ObjLongConsumer<ByteBuf> next) {
         admin.diagnose(
-                exchange,
-                shard -> {
-                    RecordBuffer records = new RecordBuffer(exchange, BYTES_EXPECTED);
-                    boolean succeeded = false;
-                    try {
-                        long value = reader.apply(shard, records);
-                        RecordsRead result = new RecordsRead(records.buffer(), value);
-                        succeeded = true;
-                        return result;
-                    } finally {
-                        if (!succeeded) {
-                            records.buffer().release();
-                        }
-                    }
-                },
-                result -> next.accept(result.records, result.number));
+                exchange, shard -> read(exchange, shard, reader), result -> next.accept(result.records, result.number));
     }
 
     /** Resumes the checks of a given-up transaction. */

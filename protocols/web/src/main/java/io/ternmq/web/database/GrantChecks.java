@@ -58,6 +58,14 @@ final class GrantChecks {
                         .toList();
             case "messages.browse" -> readable(principal, call, target, (MessageView message) -> message);
             case "deadLetters.list", "deadLetters.search" -> readable(principal, call, target, DeadLetter::message);
+            case "deadLetters.read" -> {
+                var page = (Page<?>) Objects.requireNonNull(call.applyTo(target));
+                yield new Page<>(
+                        page.items().stream()
+                                .filter(letter -> mayRead(principal, call, ((DeadLetter) letter).message()))
+                                .toList(),
+                        page.next());
+            }
             case "messages.byKey" ->
                 ((List<?>) Objects.requireNonNull(call.applyTo(target)))
                         .stream()
@@ -92,7 +100,7 @@ final class GrantChecks {
             case "groups.put", "groups.delete", "groups.remove", "groups.replace" ->
                 principal.requireManageGroup(name(call));
             case "messages.browse", "messages.get", "messages.byKey" -> principal.requireBrowse(name(call));
-            case "deadLetters.list", "deadLetters.search", "deadLetters.get" -> {
+            case "deadLetters.list", "deadLetters.search", "deadLetters.get", "deadLetters.read" -> {
                 if (first == null) {
                     principal.requireRead();
                 } else {

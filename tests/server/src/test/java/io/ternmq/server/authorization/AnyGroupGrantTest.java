@@ -4,14 +4,20 @@ import static io.ternmq.server.authorization.SecuredServer.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.remoting.PullRequest;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.server.ChildJvm;
 import io.ternmq.server.authorization.Scene.Right;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -90,6 +96,66 @@ class AnyGroupGrantTest {
 
         other.grant("topic", own.topic, "receive");
         assertThat(guest.subscribe("guest", own.group, own.topic, "*", 1)).startsWith(OK);
+    }
+
+    @Test
+    void aGroupWithOffsetsInOtherTopicsLeasesNothingToAGuest() {
+        own.publish("one");
+        other.publish("another");
+        String take = "/groups/" + own.group + "/take?wait=30s&topic=";
+        assertThat(post(own, take + own.topic)).isEqualTo(200);
+
+        assertThat(post(other, take + other.topic)).isEqualTo(403);
+
+        assertThat(post(other, "/groups/" + other.group + "/take?wait=30s&topic=" + other.topic))
+                .isEqualTo(200);
+        other.grant("group", own.group, "receive");
+        assertThat(post(other, take + other.topic)).isEqualTo(200);
+    }
+
+    @Test
+    void aQueryByKeyOrIdFindsOnlyTheTeamsOwnMessage() {
+        server.admin("POST", "/topics/" + own.topic + "/messages?key=k", Scene.PAYLOAD);
+        long position = OffsetMessageId.decode(
+                        own.take(own.topic).findPath("offsetId").asText())
+                .position();
+        Function<RemotingClient, String> byKey =
+                client -> client.start(RemotingClient.call(RequestCode.QUERY_MESSAGE, own.topic, own.group)
+                                .field("key", "k")
+                                .field("maxNum", 1)
+                                .field("beginTimestamp", 0)
+                                .field("endTimestamp", Long.MAX_VALUE))
+                        .join();
+        Function<RemotingClient, String> byId =
+                client -> client.start(RemotingClient.call(RequestCode.VIEW_MESSAGE_BY_ID, own.topic, own.group)
+                                .field("offset", position))
+                        .join();
+
+        assertThat(byKey.apply(owner)).contains(Scene.PAYLOAD);
+        assertThat(byId.apply(owner)).contains(Scene.PAYLOAD);
+        assertThat(byKey.apply(guest)).isEqualTo(Transport.REJECTED);
+        assertThat(byId.apply(guest)).isEqualTo("code " + ResponseCode.SYSTEM_ERROR + ": ");
+    }
+
+    @Test
+    void theCommandLineShowsATeamItsOwnDeadLetters() throws Exception {
+        String deadLetters = "%DLQ%" + own.group;
+        server.admin("PUT", "/topics/" + deadLetters, "{'partitions': 1}");
+        store(deadLetters, own.topic);
+
+        assertThat(showDeadLetters(own)).contains(Scene.PAYLOAD);
+        assertThat(showDeadLetters(other)).isEmpty();
+    }
+
+    private String showDeadLetters(Scene team) throws IOException, InterruptedException {
+        var command =
+                new ProcessBuilder(new ArrayList<>(ChildJvm.tern())).redirectError(ProcessBuilder.Redirect.INHERIT);
+        command.command().addAll(List.of("dlq", "show", own.group, "--connect", server.fixture.address()));
+        command.environment().putAll(Map.of("TERN_USER", team.user.accessKey(), "TERN_SECRET", team.user.secretKey()));
+        Process process = command.start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).isZero();
+        return output;
     }
 
     @Test

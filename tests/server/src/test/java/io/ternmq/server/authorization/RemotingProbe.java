@@ -18,7 +18,7 @@ record RemotingProbe(String offsetId) implements RequestProbe {
             "a b c group groupName producerGroup srcGroup destGroup clientID clientId username name namespace key value statsKey statsName"
                     + " topicList defaultTopic";
     private static final String ZEROS =
-            "e f g h offset queueOffset commitOffset timestamp beginTimestamp index pollTime subVersion suspendTimeoutMillis delayLevel tranStateTableOffset sysFlag flag bornTimestamp";
+            "e f g h offset queueOffset commitOffset timestamp beginTimestamp endTimestamp index pollTime subVersion suspendTimeoutMillis delayLevel tranStateTableOffset sysFlag flag bornTimestamp";
     private static final String ONES = "d count maxNum maxMsgNums readQueueNums writeQueueNums defaultTopicQueueNums";
     private static final String BODY = """
             {"topic": "@", "group": "@", "groupName": "@", "consumerGroup": "@", "clientID": "@", "clientId": "@",

@@ -2,7 +2,6 @@ package io.ternmq.node.admin.local;
 
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.IndexPage;
-import io.ternmq.admin.MessageKeyQuery;
 import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.broker.admin.AdminService;
@@ -79,17 +78,6 @@ public final class ShardDiagnostics {
 
     public double deliveredPerSecond(String group, Collection<String> topics) {
         return service.groups().deliveredPerSecond(group, topics);
-    }
-
-    /** Finds records by key, tag or id, newest first, and returns the log position up to which the search went. */
-    public long find(MessageKeyQuery query, RecordSink sink) {
-        service.messages().find(query, sink);
-        return shard.broker().stats().committedPosition();
-    }
-
-    /** Reads the record originally stored at a log position; false if it no longer exists. */
-    public boolean read(long position, RecordSink sink) {
-        return service.messages().read(position, sink);
     }
 
     /**
