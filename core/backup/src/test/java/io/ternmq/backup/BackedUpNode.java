@@ -19,6 +19,7 @@ import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
 import io.ternmq.log.TestBatches;
+import io.ternmq.log.index.PositionRanges;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
@@ -171,6 +172,10 @@ final class BackedUpNode implements AutoCloseable {
 
     void change(Consumer<Decision> rule) {
         new ShardAccess(broker).change(rule);
+    }
+
+    PositionRanges deleted() {
+        return log.deleted();
     }
 
     LocalShard local() {

@@ -11,7 +11,12 @@ import io.ternmq.cluster.storage.RaftStorageFiles;
 import io.ternmq.cluster.storage.ShardFiles;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.fault.LogOpenException;
+import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.shard.OfflineSettings;
 import io.ternmq.shard.ShardLog;
+import io.ternmq.shard.record.ControlRecord;
+import io.ternmq.shard.record.FeatureLevelRaised;
+import io.ternmq.shard.record.LogFreed;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -32,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class LogFetcherTest {
@@ -111,6 +117,45 @@ class LogFetcherTest {
         assertThat(own.end()).isEqualTo(log.end());
         assertThat(isFitToVote(own)).isTrue();
         assertThat(ShardFiles.staging(own.shard())).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCopySkipsFreedSegmentsAndKeepsThoseThatTheNodeHas(boolean hasOlderLog) throws IOException {
+        StoredReplica leader = node();
+        append(leader, new FeatureLevelRaised(FeatureLevel.NEWEST));
+        StoredReplica own = hasOlderLog ? leader.apply(20, "a").copyTo(node().data) : node();
+        List<Path> segments = leader.apply(80, "a").checkpoint().segments();
+        Path link = directory.resolve("link");
+        if (hasOlderLog) {
+            Files.createLink(link, own.segments().get(0));
+        }
+        append(leader, new LogFreed(position(segments.get(2)), position(segments.get(4))));
+        leader.apply(1, "a").checkpoint().apply(1, "a").checkpoint();
+        Files.deleteIfExists(segments.get(2));
+        Files.deleteIfExists(segments.get(3));
+        CommitLog log = open(leader);
+
+        restore(own, leader.serve(log, () -> {}));
+
+        assertThat(isFitToVote(own)).isTrue();
+        assertThat(own.end()).isEqualTo(log.end());
+        assertThat(own.segments().stream().map(LogFetcherTest::position))
+                .containsAll(
+                        leader.segments().stream().map(LogFetcherTest::position).toList())
+                .noneMatch(log.deleted()::contains);
+        assertThat(Files.exists(link) && Files.isSameFile(link, own.segments().get(0)))
+                .isEqualTo(hasOlderLog);
+    }
+
+    private static void append(StoredReplica node, ControlRecord record) throws IOException {
+        try (ShardLog log = node.open(0)) {
+            OfflineSettings.append(log.log(), record);
+        }
+    }
+
+    private static long position(Path segment) {
+        return Long.parseLong(segment.getFileName().toString().replace(".log", ""));
     }
 
     private StoredReplica damaged(Fault fault) throws IOException {

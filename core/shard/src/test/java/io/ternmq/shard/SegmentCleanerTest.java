@@ -1,0 +1,93 @@
+package io.ternmq.shard;
+
+import static io.ternmq.shard.RetentionSimulation.SEGMENT_BYTES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ternmq.log.storage.FaultyDisk;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class SegmentCleanerTest {
+    private static final long MINUTE_MS = 60_000;
+    private static final long DAY_MS = 1_440 * MINUTE_MS;
+    private static final String BODY = "x".repeat(1_000);
+
+    private final FaultyDisk disk = new FaultyDisk(1);
+    private final ShardFixture shard = new ShardFixture(disk::root, RetentionSimulation.SETTINGS);
+
+    @AfterEach
+    void close() {
+        shard.stopQuietly();
+    }
+
+    @Test
+    void waitingTimersHoldOnlyTheirOwnSegments() {
+        shard.topic("reminders", 1);
+        shard.topic("clicks", 1);
+        long dueMs = shard.clock.time() + 30 * DAY_MS;
+        List<String> bodies = IntStream.range(0, 100).mapToObj(i -> i + BODY).toList();
+        bodies.forEach(body -> shard.sendTimed("reminders", 0, body, dueMs));
+        shard.work();
+        long timersEnd = shard.log().endPosition();
+        IntStream.range(0, 500).forEach(i -> shard.send("clicks", BODY));
+
+        shard.run(180 * MINUTE_MS);
+
+        assertThat(RetentionSimulation.logFileBytes(disk, shard.log())).isLessThan(timersEnd + 2 * SEGMENT_BYTES);
+        shard.advance(30 * DAY_MS);
+        shard.run(MINUTE_MS);
+        assertThat(shard.read("reminders")).isEqualTo(bodies);
+    }
+
+    @Test
+    void theKeyIndexShrinksBehindAnArchive() {
+        keepArchiveBesideClicks();
+        long early = streamClicks(3);
+
+        long late = streamClicks(12);
+
+        assertThat(late).isLessThan(2 * early);
+    }
+
+    @Test
+    void aLogWithFreedRangesDoesNotOpenWithoutItsCheckpoints() {
+        keepArchiveBesideClicks();
+        long unused = streamClicks(1);
+        assertThat(shard.log().deleted().end()).isGreaterThan(shard.log().startPosition());
+        disk.crash();
+        disk.paths().stream().filter(path -> path.contains("checkpoint-")).forEach(disk::lose);
+        List<String> segments = segmentFiles();
+
+        assertThatThrownBy(shard::reopenAfterCrash).hasStackTraceContaining("checkpoint");
+
+        assertThat(segmentFiles()).isEqualTo(segments);
+    }
+
+    private void keepArchiveBesideClicks() {
+        shard.ask(ShardFixture.put("archive", 1, Map.of("retention.time", "forever")));
+        shard.ask(ShardFixture.put("clicks", 1, Map.of("retention.time", "1s")));
+        IntStream.range(0, 100).forEach(i -> shard.send("archive", BODY));
+    }
+
+    /** Returns the size of the key index afterwards. */
+    private long streamClicks(int roundCount) {
+        for (int round = 0; round < roundCount; round++) {
+            for (int i = 0; i < 300; i++) {
+                shard.send("clicks", 0, BODY, Map.of("KEYS", shard.clock.time() + "-" + i));
+            }
+            shard.run(5 * MINUTE_MS);
+        }
+        return disk.paths().stream()
+                .filter(path -> path.startsWith("index/keys"))
+                .mapToLong(disk::size)
+                .sum();
+    }
+
+    private List<String> segmentFiles() {
+        return disk.paths().stream().filter(path -> path.endsWith(".log")).toList();
+    }
+}
