@@ -1,5 +1,6 @@
 package io.ternmq.cluster.raft;
 
+import org.apache.ratis.statemachine.SnapshotInfo;
 import io.ternmq.cluster.config.FollowerView;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeMembership;
@@ -134,6 +135,15 @@ public final class RatisNode {
             }
         } catch (IOException | IllegalStateException e) {
             LOG.debug("Failed to persist the confirmed indexes, retrying later", e);
+        }
+    }
+
+    /** Deletes the closed segments up to an index, as far as the shard's log has their entries on disk. Does not block. */
+    public void purge(long index) throws IOException {
+        RaftServer.Division division = division();
+        SnapshotInfo flushed = division.getStateMachine().getLatestSnapshot();
+        if (index >= 0 && flushed != null && isRunning()) {
+            var unused = division.getRaftLog().purge(Math.min(index, flushed.getIndex()));
         }
     }
 

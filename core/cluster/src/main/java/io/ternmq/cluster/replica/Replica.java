@@ -1,5 +1,6 @@
 package io.ternmq.cluster.replica;
 
+import java.util.concurrent.locks.ReentrantLock;
 import io.ternmq.cluster.replica.EventQueue.Applied;
 import io.ternmq.cluster.replica.EventQueue.Event;
 import io.ternmq.cluster.replica.EventQueue.Lost;
@@ -35,6 +36,10 @@ public final class Replica implements EntryCommitter {
     static final int FRAME_HEADER_BYTES = Long.BYTES;
     private static final long NOT_LEADING = -1;
     private static final long SPACE_CHECK_MS = 100;
+    private static final long NEVER = Long.MIN_VALUE;
+
+    /** A batch of the shard waits for at most one frame of padding. */
+    private static final int PADDING_FRAME_BYTES = 256 * 1024;
     /**
      * The pause between checkpoint steps. A checkpoint is produced in parts, and each part has to wait until the
      * previous parts are written.
@@ -54,6 +59,12 @@ public final class Replica implements EntryCommitter {
     private volatile long leadingTerm = NOT_LEADING;
 
     private volatile @Nullable PendingBatch pending;
+
+    /** Held during a commit, because the replica thread commits padding between the shard's batches. */
+    private final ReentrantLock commitLock = new ReentrantLock(true);
+
+    /** When this leader committed its first entries since the start of its term or its last padding. */
+    private volatile long unpaddedSinceMs = NEVER;
     /**
      * The last batch with entries that this node committed as the leader. After a disk failure, the local log may lack
      * this batch.
@@ -169,22 +180,34 @@ public final class Replica implements EntryCommitter {
     @Override
     public void commit(ByteBuffer entries) {
         long term = leadingTerm;
+        commit(term, frame(term, entries), entries.remaining());
+    }
+
+    private void commit(long term, byte[] frame, int entriesBytes) {
         Consensus target = consensus;
         if (term == NOT_LEADING || target == null) {
             throw new LeadershipLostException("this node is no longer the leader");
         }
-        byte[] frame = frame(term, entries);
+        commitLock.lock();
+        try {
         long beginNanos = lease.nowNanos();
         long index = -1;
         for (byte[] part : BatchParts.split(frame, partBytesMax)) {
             index = replicate(target, term, part);
         }
         lease.begin(beginNanos);
-        batchTimes.committed(index, clock.time());
-        if (entries.hasRemaining()) {
+        long nowMs = clock.time();
+        batchTimes.committed(index, nowMs);
+        if (entriesBytes > 0) {
             lastOwn = new Applied(term, index, frame);
+            if (unpaddedSinceMs == NEVER) {
+                unpaddedSinceMs = nowMs;
+            }
         }
-        appliedIndexTracker.committed(term, index, entries.remaining());
+        appliedIndexTracker.committed(term, index, entriesBytes);
+        } finally {
+            commitLock.unlock();
+        }
     }
 
     /** Replicates one entry and returns its Raft index. */
@@ -238,6 +261,25 @@ public final class Replica implements EntryCommitter {
     }
 
     // ---- replica thread
+
+    /** Returns the age of this leader's oldest batch that no padding follows, in milliseconds; -1 if there is none. */
+    public long unpaddedAgeMs() {
+        long sinceMs = unpaddedSinceMs;
+        return isLeading() && sinceMs != NEVER ? Math.abs(clock.time() - sinceMs) : -1;
+    }
+
+    /** Commits at least so many zeros. They are batches of term 0, which the replicas of every version skip. */
+    public void pad(int bytes) {
+        byte[] zeros = new byte[FRAME_HEADER_BYTES + Math.min(PADDING_FRAME_BYTES, partBytesMax)];
+        unpaddedSinceMs = NEVER;
+        try {
+            for (int done = 0; done < bytes; done += zeros.length) {
+                commit(leadingTerm, zeros, 0);
+            }
+        } catch (LeadershipLostException e) {
+            LOG.debug("The padding has ended early; the next term starts a new Raft segment", e);
+        }
+    }
 
     /** Runs a task on the replica thread. Thread-safe. */
     public void execute(Runnable work) {
@@ -402,6 +444,7 @@ public final class Replica implements EntryCommitter {
         }
         ShardLog log = requiredLog();
         leadingTerm = term;
+unpaddedSinceMs = NEVER;
         log.commitBy(this);
         appliedIndexTracker.onLeadership(log.log().end().position());
         try {

@@ -38,6 +38,7 @@ public final class ReplicaLoop {
     private final RatisNode ratis;
     private final Replica replica;
     private final LeaderBalance balance;
+    private final RaftLogExpiry raftLogExpiry;
     private final Thread thread = new Thread(this::run, "tern-replica");
     private final EpochClock clock;
     private long membersStoredMs;
@@ -60,6 +61,7 @@ public final class ReplicaLoop {
         this.state = local.state();
         this.ratis = local.ratis();
         this.replica = local.replica();
+this.raftLogExpiry = new RaftLogExpiry(local, clock);
         this.balance = new LeaderBalance(
                 settings.shard(),
                 () -> local.state().layout().isSpread(),
@@ -95,7 +97,8 @@ public final class ReplicaLoop {
                 if (!replica.isFailed() && !state.isStopping()) {
                     raft.supervise();
                     storeMembers();
-                    storeConfirmedIndexes();
+storeConfirmedIndexes();
+raftLogExpiry.check();
                 }
             }
             ratis.storeConfirmedIndexes();

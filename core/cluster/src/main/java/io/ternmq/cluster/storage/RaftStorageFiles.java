@@ -1,5 +1,7 @@
 package io.ternmq.cluster.storage;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
 import io.ternmq.log.storage.DiskDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,13 +20,16 @@ import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Offline access to the Raft log and metadata that Apache Ratis stores on disk. Ratis must not be running.
+ * Access to the Raft log and metadata that Apache Ratis stores on disk. Ratis must not be running, except for
+ * {@link #lastIndexClosedBefore}.
  */
 public final class RaftStorageFiles {
     public static final String DIRECTORY = "raft";
     private static final SizeInBytes ENTRY_MAX = SizeInBytes.valueOf("64MB");
 
-    private final Path directory;
+    private static final Pattern CLOSED_SEGMENT = Pattern.compile("log_[0-9]+-([0-9]+)");
+
+private final Path directory;
 
     /** @param clusterDirectory the cluster directory, next to the shard's log */
     public RaftStorageFiles(Path clusterDirectory) {
@@ -82,6 +87,18 @@ public final class RaftStorageFiles {
             }
         }
         return null;
+    }
+
+    /** Returns the last index of the newest closed segment that was last written before a time, or -1. */
+    public long lastIndexClosedBefore(long timeMs) throws IOException {
+        long index = -1;
+        for (LogSegmentPath segment : segments()) {
+            Matcher closed = CLOSED_SEGMENT.matcher(String.valueOf(segment.getPath().getFileName()));
+if (closed.matches() && Files.getLastModifiedTime(segment.getPath()).toMillis() < timeMs) {
+ index = Long.parseLong(closed.group(1));
+            }
+        }
+        return index;
     }
 
     /** @return whether the term and vote are stored */

@@ -81,7 +81,8 @@ final class ClusterLife {
                     node.follow(order.lastIndex() - random.nextInt(4));
                 }
             }
-            default -> send();
+            case 7 -> node.replica().pad(node.isUp() && node.shard() != null ? 2_000 : 0);
+default -> send();
         }
     }
 
