@@ -695,6 +695,16 @@ public final class LogReader {
         }
     }
 
+    /** Begins a search for the first message whose producer gave it at least this timestamp. */
+    public TimeSearch searchTimestamp(int queueNo, long timestampMs) {
+        return new TimeSearch(this, indexes, queueNo, false, timestampMs);
+    }
+
+    /** Begins a search for the first of the messages with the greatest producer timestamp. */
+    public TimeSearch searchGreatestTimestamp(int queueNo) {
+        return new TimeSearch(this, indexes, queueNo, true, Long.MAX_VALUE);
+    }
+
     /** Returns the position after the last readable record. It never decreases. */
     public long endPosition() {
         return bounds.committedPosition();

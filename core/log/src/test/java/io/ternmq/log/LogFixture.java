@@ -1,5 +1,6 @@
 package io.ternmq.log;
 
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -59,7 +60,8 @@ public final class LogFixture {
             .withSpace(new LogSettings.RetentionPolicy(60_000, Long.MAX_VALUE), 0)
             .withScrub(0)
             .withKeyRunEntries(255);
-    public TestState state = new TestState();
+    public FeatureLevel level = FeatureLevel.OLDEST;
+public TestState state = new TestState();
     public CommitLog log;
     public boolean failed;
 
@@ -70,6 +72,7 @@ public final class LogFixture {
 
     public LogFixture open() {
         state = new TestState();
+state.level = level;
         failed = false;
         try {
             log = CommitLog.open(disk.root(), settings, state, clock, listener);

@@ -1,5 +1,6 @@
 package io.ternmq.log;
 
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
 import io.ternmq.log.fault.UnknownRecordKindException;
@@ -17,6 +18,12 @@ public final class TestState implements LogState {
     private final List<List<Long>> values = List.of(new ArrayList<>(), new ArrayList<>());
     private final long[] stamps = new long[2];
     private CommitLog log;
+FeatureLevel level = FeatureLevel.OLDEST;
+
+@Override
+public FeatureLevel featureLevel() {
+ return level;
+}
 
     @Override
     public void attach(CommitLog attached) {

@@ -39,7 +39,7 @@ public final class Offsets {
         this.broker = broker;
         this.guard = guard;
         this.shard = broker.shard();
-        this.searches = new TimestampSearches(shard, broker.readers());
+        this.searches = new TimestampSearches(broker.readers());
     }
 
     /** Commits an offset. A member's commit has no effect while other members consume the queue by lease. */
@@ -206,13 +206,13 @@ public final class Offsets {
     public void ofTimestamp(
             Client client, String topic, int queueId, long timestampMs, Callback<TimestampSearches.Match> callback) {
         client.principal().requireViewTopic(topic);
-        searches.findFirst(client, queueNo(topic, queueId), timestampMs, callback);
+        searches.run(client, shard.reader().searchTimestamp(queueNo(topic, queueId), timestampMs), callback);
     }
 
     /** Finds the first of the messages with the greatest producer timestamp. */
     public void ofMaxTimestamp(Client client, String topic, int queueId, Callback<TimestampSearches.Match> callback) {
         client.principal().requireViewTopic(topic);
-        searches.findGreatest(client, queueNo(topic, queueId), callback);
+        searches.run(client, shard.reader().searchGreatestTimestamp(queueNo(topic, queueId)), callback);
     }
 
     private int queueNo(String name, int queueId) {

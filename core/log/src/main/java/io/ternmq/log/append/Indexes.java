@@ -1,5 +1,13 @@
 package io.ternmq.log.append;
 
+import io.ternmq.log.storage.SliceOutput;
+import org.agrona.DirectBuffer;
+import java.nio.ByteOrder;
+import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.message.DeltaRecord;
+import io.ternmq.log.index.IndexedSize;
+import io.ternmq.log.index.TimeChunk;
+import io.ternmq.log.index.TimeIndex;
 import io.ternmq.log.entry.BatchRow;
 import io.ternmq.log.entry.EntryLayout;
 import io.ternmq.log.entry.RecordKind;
@@ -12,13 +20,15 @@ import io.ternmq.log.storage.LogDirectory;
 import java.io.IOException;
 
 /**
- * The queue index and the key index. Both are derived from the log, and are rebuilt during recovery if their files are
- * unusable.
+ * The queue index, the key index and the time index. All are derived from the log. The first two are rebuilt during
+ * recovery if their files are unusable.
  */
 public final class Indexes implements AutoCloseable {
     private final LogDirectory directory;
     private final LogBounds bounds;
     private final KeyIndex keys;
+private final TimeIndex times = new TimeIndex();
+private final DeltaRecord delta = new DeltaRecord();
     private final long[] keyHashes = new long[EntryLayout.KEYS_MAX];
     private final RemovalPositions removals;
     private QueueIndex queues;
@@ -44,7 +54,11 @@ public final class Indexes implements AutoCloseable {
         return removals;
     }
 
-    /** Returns whether an index entry may point to a delta, which older versions would misread. */
+    public TimeIndex times() {
+ return times;
+}
+
+/** Returns whether an index entry may point to a delta, which older versions would misread. */
     public boolean mayHoldDeltas() {
         return mayHoldDeltas;
     }
@@ -81,7 +95,32 @@ public final class Indexes implements AutoCloseable {
         keys.append(keyHashes, row.keyCount(), position, timeMs);
     }
 
-    /** A method of the queue index. */
+    /**
+     * Adds a row's record to the time index, unless it is a copy.
+     *
+     * @param buffer holds the record at the index, and the base of a delta before it
+     */
+    public void addTimestamp(TableRows row, DirectBuffer buffer, int index) {
+        if (row.kind() != RecordKind.MESSAGE) {
+            return;
+        }
+        int bytes = IndexedSize.storedBytes(row.indexedSize());
+        int baseIndex = index - (int) (row.position() - row.basePosition());
+        long bornMs = buffer.getLong(baseIndex + MessageRecordLayout.BORN_TIMESTAMP, ByteOrder.BIG_ENDIAN);
+        if (row.isDelta()) {
+            bornMs = delta.parse(buffer, index, index + bytes) ? bornMs + delta.bornTimeDelta() : TimeChunk.UNKNOWN;
+        }
+        for (int i = 0; i < row.destinationCount(); i++) {
+            times.add(row.queueNo(i), row.queueOffset(i), row.messageCount(), bornMs, bytes);
+        }
+    }
+
+    /** Writes a checkpoint's slice of the time index. */
+    public void writeTimeSlice(int slice, SliceOutput out) {
+        times.writeSlice(slice, queueNo -> queues.nextOffset(queueNo) == 0 ? Long.MAX_VALUE : queues.minOffset(queueNo), out);
+    }
+
+/** A method of the queue index. */
     public interface RunUpdate {
         void apply(int queueNo, long offset, EntryRun run);
     }

@@ -24,6 +24,7 @@ public final class CheckpointProducer {
     private SliceOutput keySlice = new SliceOutput();
     private int queueSlices;
     private int stateSlices;
+private int timeSlices;
     private int written;
     private long lastPosition;
     private long lastMs = Long.MIN_VALUE;
@@ -45,7 +46,11 @@ public final class CheckpointProducer {
 
     public boolean hasSlicesLeft() {
         CheckpointTask current = task;
-        return current != null && current.isOpen() && written < KEY_SLICES + queueSlices + stateSlices;
+        return current != null && current.isOpen() && written < sliceCount();
+    }
+
+    private int sliceCount() {
+        return KEY_SLICES + queueSlices + stateSlices + timeSlices;
     }
 
     public boolean isDue(long nowMs, long endPosition, long intervalBytes, long intervalMs) {
@@ -69,6 +74,10 @@ public final class CheckpointProducer {
         indexes.keys().writeSlice(keySlice);
         queueSlices = indexes.queues().sliceCount();
         stateSlices = state.sliceCount();
+timeSlices = indexes.times().beginSlices();
+while (timeSlices > 0 && !state.featureLevel().has(Feature.TIME_INDEX)) {
+ indexes.writeTimeSlice(--timeSlices, new SliceOutput()); // only to drop the chunks of deleted messages
+}
         written = 0;
         var begun = new CheckpointTask(next, space.deleted().skip(0), format());
         if (begun.format() == CheckpointLayout.FORMAT_VALUE) {
@@ -107,7 +116,7 @@ public final class CheckpointProducer {
             return 0;
         }
         int count = 0;
-        int total = KEY_SLICES + queueSlices + stateSlices;
+        int total = sliceCount();
         while (count < SLICES_PER_CALL && written < total && current.hasCapacity()) {
             current.put(slice(written, position));
             written++;
@@ -130,6 +139,10 @@ public final class CheckpointProducer {
             return new CheckpointSlice(CheckpointLayout.OWNER_QUEUES, number, stamp, out);
         }
         number -= queueSlices;
+if (number >= stateSlices) {
+ indexes.writeTimeSlice(number - stateSlices, out);
+ return new CheckpointSlice(CheckpointLayout.OWNER_TIMES, number - stateSlices, stamp, out);
+}
         state.writeSlice(number, out);
         return new CheckpointSlice(CheckpointLayout.OWNER_STATE, number, stamp, out);
     }

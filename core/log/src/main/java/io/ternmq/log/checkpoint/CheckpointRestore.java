@@ -33,7 +33,8 @@ public final class CheckpointRestore {
     private void restoreSlice(int owner, int number, long stamp, SliceInput in) throws IOException {
         switch (owner) {
             case CheckpointLayout.OWNER_STATE -> state.restoreSlice(number, in, stamp);
-            case CheckpointLayout.OWNER_QUEUES, CheckpointLayout.OWNER_KEYS -> restoreIndex(owner, stamp, in);
+            case CheckpointLayout.OWNER_TIMES -> indexes.times().restoreSlice(in);
+case CheckpointLayout.OWNER_QUEUES, CheckpointLayout.OWNER_KEYS -> restoreIndex(owner, stamp, in);
             default ->
                 throw new LogOpenException("checkpoint: a slice of owner " + owner
                         + " (expected: a known owner; it was written by a newer TernMQ)");

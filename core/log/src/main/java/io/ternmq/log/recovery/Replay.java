@@ -38,6 +38,7 @@ public final class Replay {
     /** Records an unreadable entry, whose content is unknown. */
     void onCorruptEntry(long position, long end) {
         corruptEntryCount++;
+indexes.dropTimestamps();
         mayHideControlRecords(position, end);
     }
 
@@ -51,7 +52,8 @@ public final class Replay {
     /** Applies all records of the entry. A corrupt message leaves a hole. */
     void entry(EntryScan scan, CorruptionTracker corruptionTracker) {
         EntryView entry = scan.entry();
-        entry.beginRows();
+        int corruptBefore = corruptRecordCount;
+entry.beginRows();
         while (entry.nextRow()) {
             boolean valid = entry.isRecordValid();
             if (!valid) {
@@ -60,9 +62,9 @@ public final class Replay {
             }
             if (RecordKind.isMessage(entry.kind())) {
                 indexes.message(entry, valid);
-                if (valid) {
-                    notifyMessage(entry, state);
-                }
+                if (valid) { notifyMessage(entry, state); }
+if (corruptRecordCount == corruptBefore) { // a delta's timestamp needs its base
+indexes.timestamp(entry); } else { indexes.dropTimestamps(); }
             } else if (valid) {
                 control(entry);
             } else {

@@ -38,7 +38,9 @@ public enum Feature {
     KAFKA_ACCESS(FeatureLevel.V0_2),
     SECRET_ROTATION(FeatureLevel.V0_2),
 
-    /** Any full segment can be freed, so the log can have gaps, and the leader decides where segments end. */
+    /** Checkpoints hold the time index. */
+TIME_INDEX(FeatureLevel.V0_3),
+/** Any full segment can be freed, so the log can have gaps, and the leader decides where segments end. */
     FREED_RANGES(FeatureLevel.V0_3);
 
     private final FeatureLevel firstLevel;
