@@ -1,5 +1,6 @@
 package io.ternmq.bench;
 
+import io.ternmq.bench.compare.AgeingBench;
 import io.ternmq.bench.compare.AccessBench;
 import io.ternmq.bench.compare.BackupBench;
 import io.ternmq.bench.compare.ClientsBench;
@@ -47,7 +48,7 @@ import java.util.List;
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
-            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, transactions, transactions-load, compaction, ordered, ordered-load, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, outbox, cost, queues, restart, test-server, backup, many-queues, timers, timer-load";
+            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, transactions, transactions-load, compaction, ageing, ordered, ordered-load, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, outbox, cost, queues, restart, test-server, backup, many-queues, timers, timer-load";
     private static final int FAILED = 4;
     private static final int USAGE = 2;
 
@@ -91,7 +92,8 @@ public final class BenchMain {
             case "transactions-load" -> new TransactionsLoad(options, System.out).run();
             case "throughput" -> new ThroughputLoad(options, System.out).run();
             case "compaction" -> new CompactionBench(options, System.out).run();
-            case "ordered" -> new OrderedBench(options, System.out).run();
+            case "ageing" -> new AgeingBench(options, System.out).run();
+case "ordered" -> new OrderedBench(options, System.out).run();
             case "ordered-load" -> new OrderedLoad(options, System.out).run();
             case "mqtt" -> new MqttBench(options, System.out).run();
             case "http" -> new HttpBench(options, System.out).run();

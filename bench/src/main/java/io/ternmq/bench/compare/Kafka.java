@@ -1,11 +1,11 @@
 package io.ternmq.bench.compare;
 
+import java.util.stream.IntStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -41,20 +41,28 @@ record Kafka(Path libraryDirectory, Path workDirectory) implements Contender {
      * @param overrides {@code NAME=VALUE} settings that replace the usual ones
      */
     Server start(int brokers, List<String> overrides) throws IOException, InterruptedException {
-        Path configuration = Directories.recreate(workDirectory.resolve("kafka-conf"));
         Path data = Directories.recreate(dataDirectory());
+        return start(IntStream.rangeClosed(1, brokers).mapToObj(node -> data.resolve("n" + node)).toList(), overrides);
+    }
+
+    /** Starts a broker in each empty directory, with additional {@code KEY=VALUE} settings. */
+    ServerProcesses start(List<Path> data, List<String> settings) throws IOException, InterruptedException {
+        Path configuration = Directories.recreate(workDirectory.resolve("kafka-conf"));
         String clusterId = newId();
         ServerProcesses server = new ServerProcesses(workDirectory.resolve("logs"));
-        for (int node = 1; node <= brokers; node++) {
-            int port = Ports.KAFKA + (node - 1) * PORTS_APART;
-            Path properties = Files.write(
-                    configuration.resolve(node + ".properties"),
-                    properties(node, port, brokers, data.resolve("n" + node)));
-            Files.write(properties, overrides, StandardOpenOption.APPEND);
+        for (int node = 1; node <= data.size(); node++) {
+            int port = ports(data.size()).get(node - 1);
+            List<String> lines = new ArrayList<>(properties(node, port, data.size(), data.get(node - 1)));
+            lines.addAll(settings);
+            Path properties = Files.write(configuration.resolve(node + ".properties"), lines);
             format(clusterId, properties);
             server.start("kafka-" + node, command("1g", "kafka.Kafka", List.of(properties.toString())), Map.of(), port);
         }
         return server;
+    }
+
+    static List<Integer> ports(int brokers) {
+        return IntStream.range(0, brokers).mapToObj(i -> Ports.KAFKA + i * PORTS_APART).toList();
     }
 
     Path dataDirectory() {

@@ -1,5 +1,6 @@
 package io.ternmq.bench.compare;
 
+import java.util.Objects;
 import io.ternmq.bench.measure.ProcessGroup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +19,8 @@ final class ServerProcesses implements Server {
     private static final long POLL_MS = 5;
 
     private final List<Process> processes = new ArrayList<>();
-    private final Map<Integer, Process> byPort = new HashMap<>();
+    private final Map<Integer, ProcessBuilder> builders = new HashMap<>();
+private final Map<Integer, Process> byPort = new HashMap<>();
     private final Path logDirectory;
     private final long startMs = System.currentTimeMillis();
 
@@ -36,6 +38,7 @@ final class ServerProcesses implements Server {
         builder.environment().putAll(environment);
         Process process = builder.start();
         processes.add(process);
+builders.put(port, builder);
         byPort.put(port, process);
         long deadlineMs = System.currentTimeMillis() + START_TIMEOUT_MS;
         while (!Ports.isListening(port)) {
@@ -99,7 +102,19 @@ final class ServerProcesses implements Server {
         return process;
     }
 
-    /** Stops the processes in reverse start order. */
+    /** Starts the stopped process of this port again, and does not wait for it. */
+void restart(int port) throws IOException {
+ ProcessBuilder builder = builders.get(port);
+ Process process = Objects.requireNonNull(builder).redirectOutput(ProcessBuilder.Redirect.appendTo(builder.redirectOutput().file())).start();
+ processes.add(process);
+ byPort.put(port, process);
+}
+
+boolean hasExited() {
+ return !processes.stream().allMatch(Process::isAlive);
+}
+
+/** Stops the processes in reverse start order. */
     @Override
     public void close() {
         for (int i = processes.size() - 1; i >= 0; i--) {

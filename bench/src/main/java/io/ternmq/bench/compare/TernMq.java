@@ -37,12 +37,16 @@ record TernMq(Path distributionDirectory, Path workDirectory, Map<String, String
 
     /** Starts with the existing data. */
     Server restart(Flush flush, String... settings) throws IOException, InterruptedException {
+ return start(dataDirectory(), flush, List.of(settings));
+}
+
+ServerProcesses start(Path data, Flush flush, List<String> settings) throws IOException, InterruptedException {
         ServerProcesses server = new ServerProcesses(workDirectory.resolve("logs"));
         List<String> command = new ArrayList<>(List.of(
                 distributionDirectory.resolve("bin/tern").toString(),
                 "server",
                 "--data",
-                dataDirectory().toString(),
+                data.toString(),
                 "--set",
                 "flush.mode=" + flush.name().toLowerCase(Locale.ROOT)));
         for (String setting : settings) {

@@ -30,9 +30,13 @@ record TernMqCluster(Path distributionDirectory, Path workDirectory, int shards,
         return NODES.stream().map(port -> port + PEER_PORT_OFFSET).toList();
     }
 
-    String kafkaAddress() {
-        return NODES.stream()
-                .map(port -> "127.0.0.1:" + (port + KAFKA_PORT_OFFSET))
+    static List<Integer> kafkaPorts() {
+ return NODES.stream().map(port -> port + KAFKA_PORT_OFFSET).toList();
+}
+
+String kafkaAddress() {
+        return kafkaPorts().stream()
+                .map(port -> "127.0.0.1:" + port)
                 .collect(Collectors.joining(","));
     }
 
@@ -61,14 +65,19 @@ record TernMqCluster(Path distributionDirectory, Path workDirectory, int shards,
     /** Starts with more {@code KEY=VALUE} settings. */
     ServerProcesses start(String... settings) throws IOException, InterruptedException {
         Directories.recreate(dataDirectory());
+        return start(directories(NODES), List.of(settings));
+    }
+
+    /** Starts a node in each of three empty directories. */
+    ServerProcesses start(List<Path> data, List<String> settings) throws IOException, InterruptedException {
         ServerProcesses servers = new ServerProcesses(workDirectory.resolve("logs"));
-        startNodes(servers, NODES, options(settings));
+        startNodes(servers, NODES, data, options(settings.toArray(String[]::new)));
         return servers;
     }
 
     /** Starts a stopped node on its data, and waits until it is ready. */
     void startAgain(ServerProcesses servers, int port, String... settings) throws IOException, InterruptedException {
-        startNodes(servers, List.of(port), options(settings));
+        startNodes(servers, List.of(port), directories(List.of(port)), options(settings));
     }
 
     private List<String> options(String... settings) {
@@ -85,15 +94,19 @@ record TernMqCluster(Path distributionDirectory, Path workDirectory, int shards,
         List<Integer> ports = IntStream.range(NODES.size(), NODES.size() + count)
                 .mapToObj(node -> Ports.BROKER + node * 1_000)
                 .toList();
-        startNodes(servers, ports, List.of("--join", String.join(",", addresses())));
+        startNodes(servers, ports, directories(ports), List.of("--join", String.join(",", addresses())));
     }
 
-    private void startNodes(ServerProcesses servers, List<Integer> ports, List<String> options)
+    private List<Path> directories(List<Integer> ports) {
+        return ports.stream().map(port -> dataDirectory().resolve("n" + port)).toList();
+    }
+
+    private void startNodes(ServerProcesses servers, List<Integer> ports, List<Path> data, List<String> options)
             throws IOException, InterruptedException {
         for (int port : ports) {
             List<String> command = new ArrayList<>(
                     List.of(distributionDirectory.resolve("bin/tern").toString(), "server"));
-            command.addAll(List.of("--data", dataDirectory().resolve("n" + port).toString()));
+            command.addAll(List.of("--data", data.get(ports.indexOf(port)).toString()));
             command.addAll(List.of("--port", Integer.toString(port)));
             command.addAll(options);
             servers.start("ternmq-" + port, command, environment, port);
