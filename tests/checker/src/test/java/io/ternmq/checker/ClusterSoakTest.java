@@ -12,6 +12,7 @@ import static io.ternmq.checker.fault.Fault.STALLED_VOTER;
 import static io.ternmq.checker.fault.Fault.UPGRADE;
 import static io.ternmq.checker.fault.Fault.WITHHELD_RESPONSES;
 
+import io.ternmq.checker.fault.Fault;
 import io.ternmq.checker.rule.Goal;
 import io.ternmq.checker.workload.Workload;
 import java.util.List;
@@ -53,7 +54,9 @@ class ClusterSoakTest {
                                 NEW_SHARD_HANDOVER,
                                 WITHHELD_RESPONSES)
                         .reaching(Goal.SEND_WITHOUT_QUORUM, Goal.FAILOVER),
-                new Scenario(Deployment.GROWTH, Long.getLong("ternmq.seed", 1), 1, List.of(), List.of())
+                once(Deployment.CLUSTER, List.of(Workload.ARCHIVE, Workload.COMPACTION, Workload.DELAYS), UPGRADE, Fault.POWER_LOSS, LOG_CORRUPTION, Fault.RESTORE)
+ .reaching(Goal.FREED_MIDDLE_SEGMENT, Goal.SEND_DURING_UPGRADE),
+new Scenario(Deployment.GROWTH, Long.getLong("ternmq.seed", 1), 1, List.of(), List.of())
                         .reaching(Goal.PARTITION_CHANGE, Goal.FAILOVER));
     }
 

@@ -135,7 +135,9 @@ record Scenario(
                 workloads().contains(Workload.USERS),
                 workloads().contains(Workload.COMPACTION),
                 schedule().faults().anyMatch(Fault.BURST::equals),
-                schedule().faults().anyMatch(Fault::needsTransactions));
+                schedule().faults().anyMatch(Fault::needsTransactions),
+workloads().contains(Workload.ARCHIVE),
+target == Deployment.BACKUPS);
     }
 
     boolean upgrades() {

@@ -1,5 +1,6 @@
 package io.ternmq.checker.fault;
 
+import io.ternmq.checker.testbed.FileTarget;
 import io.ternmq.checker.history.Time;
 import io.ternmq.checker.testbed.Machine;
 import io.ternmq.checker.testbed.Procedures;
@@ -13,7 +14,7 @@ import java.util.List;
 final class Upgrades {
     private Upgrades() {}
 
-    /** One server, or all, also go back and forth before they finalize. An embedded queue finalizes when it opens. */
+    /** One server, or all, also go back and forth before they finalize. An embedded queue cannot go back to 0.1. */
     static void upgrade(Injection fault) {
         if (fault.target instanceof ServerTarget servers) {
             Version released = servers.version(servers.servers().get(0));
@@ -24,6 +25,10 @@ final class Upgrades {
             new Procedures(servers, fault.random).finalizeUpgrade();
         } else {
             roll(fault, fault.upgrade, fault.target.upgradeOrder());
+            if (fault.target instanceof FileTarget file && !file.firstVersion().isFirstRelease()) {
+                roll(fault, file.firstVersion(), file.upgradeOrder());
+                roll(fault, fault.upgrade, file.upgradeOrder());
+            }
         }
     }
 

@@ -65,11 +65,11 @@ final class SpaceRules {
                 + SPARE_SEGMENTS * setting.value() * largestReplicas(history).size();
     }
 
-    /** Counts every message that may have been stored, except those that a compacted topic has overwritten. */
+    /** Counts every message that may have been stored, except those that have been overwritten or expire. */
     private static long liveBytes(History history) {
         Map<String, Long> sizes = new HashMap<>();
         history.stream(Type.SEND, Type.PREPARE, Type.TRANSACTIONAL_SEND, Type.POSTING)
-                .filter(send -> !send.isFailed())
+                .filter(send -> !send.isFailed() && StorageRules.retention(history, send.topic()) == 0)
                 .forEach(send -> sizes.put(
                         send.isOk() && history.hasTrait(send.topic(), Trait.COMPACTED)
                                 ? "key " + send.field(Field.KEY)

@@ -9,18 +9,18 @@ import java.time.Duration;
 
 /** An ext4 file system of its own, which can fill up and lose what was not fsynced. Thread-safe. */
 public final class Disk {
-    private static final String SIZE = "700M";
+    
 
     private final Path directory;
     private final Path image;
     private int fillers;
     private long fullUntilMicros;
 
-    Disk(Path directory) {
+    Disk(Path directory, int sizeMib) {
         this.directory = directory;
         this.image = directory.resolveSibling(directory.getFileName() + ".image");
         Shell.run("mkdir", directory);
-        Shell.run("mkfs.ext4", "-q", "-m", "0", "-J", "size=8", "-E", "lazy_itable_init=0", "-N", "8192", image, SIZE);
+        Shell.run("mkfs.ext4", "-q", "-m", "0", "-J", "size=8", "-E", "lazy_itable_init=0", "-N", "8192", image, sizeMib + "M");
         mount();
         Shell.run("chmod", "777", directory);
     }

@@ -35,6 +35,7 @@ public final class Machine {
     private final String name;
     private final String address;
     private final Path diskDirectory;
+    private final int diskMib;
     private final Path log;
     private final Recorder recorder;
     private final FaultLibrary faults;
@@ -56,6 +57,7 @@ public final class Machine {
         this.name = name;
         this.address = address;
         this.diskDirectory = testbed.scratch().resolve(name);
+        diskMib = testbed.diskMib();
         this.log = testbed.output().resolve(name + ".log");
         this.recorder = testbed.recorder();
         this.faults = new FaultLibrary(testbed.library(), diskDirectory, address);
@@ -76,7 +78,7 @@ public final class Machine {
 
     public synchronized Disk disk() {
         if (disk == null) {
-            disk = new Disk(diskDirectory);
+            disk = new Disk(diskDirectory, diskMib);
         }
         return disk;
     }

@@ -1,5 +1,7 @@
 package io.ternmq.checker.testbed;
 
+import java.util.TreeMap;
+import java.util.Map;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Recorder;
 import io.ternmq.checker.history.Type;
@@ -77,14 +79,33 @@ public record NodeFiles(Machine machine, int shard) {
     void recordLogSize(Recorder recorder) {
         List<Path> segments = segments();
         if (!segments.isEmpty()) {
-            String newest = segments.get(segments.size() - 1).getFileName().toString();
+            
             recorder.record(Operation.of(machine.name(), Type.LOG_SIZE)
                     .key("shard " + shard)
                     .value(segments.stream()
                             .mapToLong(segment -> segment.toFile().length())
                             .sum())
-                    .at("", Long.parseLong(newest.replace(".log", ""))));
+                    .at("", position(segments.get(segments.size() - 1))));
         }
+        gaps(segments).keySet().forEach(begin -> recorder.record(
+                Operation.of(machine.name(), Type.LOG_GAP).key("shard " + shard).value(begin)));
+    }
+
+    static long position(Path segment) {
+        return Long.parseLong(segment.getFileName().toString().replace(".log", ""));
+    }
+
+    /** Returns the end of each range between two segments that no file holds, by its first position. */
+    static Map<Long, Long> gaps(List<Path> segments) {
+        Map<Long, Long> gaps = new TreeMap<>();
+        for (int i = 1; i < segments.size(); i++) {
+            long bytes = segments.get(i - 1).toFile().length(); // 0 if it has just been deleted
+            long end = position(segments.get(i - 1)) + bytes;
+            if (bytes > 0 && end < position(segments.get(i))) {
+                gaps.put(end, position(segments.get(i)));
+            }
+        }
+        return gaps;
     }
 
     private static List<Path> list(Path directory, String pattern) {

@@ -47,7 +47,11 @@ final class ReplicaComparison {
 
     private boolean agree() {
         Map<Machine, NavigableMap<Long, Long>> logs = new LinkedHashMap<>();
-        replicas.get().forEach(machine -> logs.put(machine, entries(new NodeFiles(machine, shard))));
+        List<Machine> machines = replicas.get();
+machines.forEach(machine -> logs.put(machine, entries(new NodeFiles(machine, shard))));
+for (Machine machine : machines) { // each replica deletes a freed segment in its own time
+ NodeFiles.gaps(new NodeFiles(machine, shard).segments()).forEach((begin, end) -> logs.values().forEach(log -> log.subMap(begin, end).clear()));
+}
         if (to < 0) {
             to = logs.values().stream()
                     .mapToLong(log -> log.isEmpty() ? -1 : log.lastKey())
@@ -70,7 +74,7 @@ final class ReplicaComparison {
         NavigableMap<Long, Long> entries = new TreeMap<>();
         List<Path> segments = files.segments();
         for (Path segment : segments) {
-            long base = Long.parseLong(segment.getFileName().toString().replace(".log", ""));
+            long base = NodeFiles.position(segment);
             ByteBuffer bytes = ByteBuffer.wrap(read(segment));
             int start = 0;
             while (start + HEADER_BYTES <= bytes.limit() && bytes.getInt(start) == MAGIC) {

@@ -41,6 +41,7 @@ public final class ServerTarget implements Target {
     private final Layout initial;
     private volatile Layout layout;
     private final Version applicationVersion;
+private final boolean erasesSoon;
     private final List<String> settings = new ArrayList<>();
     private final List<Machine> hosts;
     private final List<Machine> members = new CopyOnWriteArrayList<>();
@@ -60,8 +61,10 @@ public final class ServerTarget implements Target {
      * @param compaction within seconds, which also deletes the messages of topics without their own retention
      * @param overload by a burst of a few megabytes
      * @param shards at least two, so that transactions span them
+     * @param archive small disks and segments, which are freed and erased soon
+     * @param history freed segments stay for the next backup, so that every time between two can be restored
      */
-    public record Needs(boolean users, boolean compaction, boolean overload, boolean shards) {}
+    public record Needs(boolean users, boolean compaction, boolean overload, boolean shards, boolean archive, boolean history) {}
 
     /**
      * @param replicas 0 for every node
@@ -91,13 +94,14 @@ public final class ServerTarget implements Target {
         this.initial = layout;
         this.layout = layout;
         this.applicationVersion = applicationVersion;
+this.erasesSoon = needs.archive();
         int hostCount = layout.isCluster() ? layout.nodes() + 1 : 1;
         hosts = IntStream.rangeClosed(1, layout.grows() ? GROWN_NODES : hostCount)
                 .mapToObj(number -> testbed.add("node" + number, 10 + number))
                 .toList();
         members.addAll(hosts.subList(0, layout.nodes()));
         // A segment must hold one of librdkafka's batches.
-        boolean hasSmallSegments = (random.nextBoolean() || needs.compaction()) && !needs.overload();
+        boolean hasSmallSegments = (random.nextBoolean() || needs.compaction() || needs.archive()) && !needs.overload();
         int segmentKib = hasSmallSegments ? 256 : 4_096;
         settings.addAll(List.of(
                 "mqtt.port=1883",
@@ -108,6 +112,12 @@ public final class ServerTarget implements Target {
                 "transaction.check-max=1000"));
         if (needs.compaction()) {
             settings.addAll(List.of("log.retention-time=2s", "log.retention-size=1MiB"));
+}
+if (needs.archive()) {
+ settings.add("log.reserve-size=16MiB");
+}
+if (needs.compaction() || (needs.archive() && !needs.history())) {
+ settings.add("backup.grace=2s");
             testbed.recorder().record(Operation.of("run", Type.SHORT_GRACE).value(segmentKib * 1_024L));
         }
         if (needs.overload()) {
@@ -188,7 +198,10 @@ public final class ServerTarget implements Target {
         command.addAll(bootstrapFlags.getOrDefault(machine, List.of()));
         Stream.concat(settings.stream(), layoutSettings(machine).stream())
                 .forEach(setting -> command.addAll(List.of("--set", setting)));
-        certificates
+        if (erasesSoon && version.isOnClassPath()) { // the releases do not know the setting
+ command.addAll(List.of("--set", "log.erasure-time=1m"));
+}
+certificates
                 .filter(files -> layout.isCluster())
                 .ifPresent(files -> command.addAll(
                         List.of("--config", files.settings(machine).toString())));

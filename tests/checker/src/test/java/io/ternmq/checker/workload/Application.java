@@ -128,7 +128,7 @@ public final class Application {
     private Map<String, String> engineSettings() {
         if (settings.address().startsWith("file:")) {
             if (!has(Workload.COMPACTION)) {
-                return Map.of("segment.size", "1MiB");
+                return Map.of("segment.size", "1MiB", "backup.grace", has(Workload.ARCHIVE) ? "5s" : "1h");
             }
             recorder.record(Operation.of(settings.name(), Type.SHORT_GRACE).value(1 << 20));
             return Map.of("segment.size", "1MiB", "retention.time", "2s", "retention.size", "1MiB");
@@ -192,7 +192,11 @@ public final class Application {
             settings.workloads().forEach(this::startInSecond);
         }
         recorder.record(Operation.of(settings.name(), Type.STARTED));
-        if (isFirst) {
+        if (settings.address().startsWith("file:")) {
+ await(Phase.FINALIZING);
+ Loop.untilDone("finalize", () -> java.api().admin().finalizeUpgrade());
+}
+if (isFirst) {
             await(Phase.READING);
             startFinalReads(database);
         }
@@ -351,7 +355,11 @@ public final class Application {
                     boolean unused = actor.random.nextInt(4) == 0
                             && actor.read(Topics.EXPIRING, false, () -> java.read(Topics.EXPIRING));
                 });
-            case PARTITION_COUNTS ->
+            case ARCHIVE -> {
+ repeat("archive", java, 150, new ArchiveWorkload()::step);
+ consume(Topics.ARCHIVE);
+}
+case PARTITION_COUNTS ->
                 repeat(
                         "partition-count",
                         java,

@@ -52,12 +52,14 @@ final class Topics {
     static final String FULFILLMENTS = "fulfillments";
     static final String TRANSFERS = "transfers";
     static final String LEDGER = "ledger";
+static final String ARCHIVE = "archive";
+static final String SHORT_LIVED = "short-lived";
 
     static final String LANE = "canary";
 
     static final int FEW_ATTEMPTS = 3;
     static final int MANY_ATTEMPTS = 1_000;
-    private static final Duration RETENTION = Duration.ofSeconds(20);
+    private static final Map<String, Duration> RETENTIONS = Map.of(EXPIRING, Duration.ofSeconds(20), SHORT_LIVED, Duration.ofSeconds(3));
 
     private final Set<Workload> workloads;
     private final List<Protocol> protocols;
@@ -94,6 +96,7 @@ final class Topics {
             case RECORD_BATCHES -> Stream.of(EVENTS);
             case KAFKA_TRANSACTIONS -> Stream.of(ORDERS, FULFILLMENTS);
             case KAFKA_STREAMS -> Stream.of(TRANSFERS, LEDGER);
+case ARCHIVE -> Stream.of(ARCHIVE, SHORT_LIVED);
             default -> Stream.empty();
         };
     }
@@ -168,7 +171,7 @@ final class Topics {
                     .record(actor.operation(Type.CREATE_TOPIC)
                             .topic(topic)
                             .key(Trait.key(traitsOf(topic)))
-                            .value(topic.equals(EXPIRING) ? Time.micros(RETENTION) : 0));
+                            .value(Time.micros(RETENTIONS.getOrDefault(topic, Duration.ZERO))));
         }
         var groups = new ArrayList<>(failingGroups());
         groups.addAll(List.of(repartitioned(), batches(), shared()));
@@ -217,7 +220,8 @@ final class Topics {
         switch (topic) {
             case DEDUPLICATED -> attributes.put("deduplication.window", "7d");
             case UNTIL_CONSUMED -> attributes.put("retention.time", "consumed");
-            case EXPIRING -> attributes.put("retention.time", RETENTION.toSeconds() + "s");
+            case EXPIRING, SHORT_LIVED -> attributes.put("retention.time", RETENTIONS.get(topic).toSeconds() + "s");
+case ARCHIVE -> attributes.put("retention.time", "forever");
             case PRIORITIZED -> attributes.put("message.type", "PRIORITY");
             case COMPACTED -> attributes.put("cleanup.policy", "COMPACTION");
             default -> {}

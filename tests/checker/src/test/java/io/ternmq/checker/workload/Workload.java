@@ -51,10 +51,12 @@ public enum Workload {
     /** A consume-transform-produce loop with Kafka's transactional producer. */
     KAFKA_TRANSACTIONS,
     /** Transfers between accounts, with exactly-once processing. */
-    KAFKA_STREAMS;
+    KAFKA_STREAMS,
+/** Beside a topic that expires within seconds, on small disks with small segments. */
+ARCHIVE;
 
     /** Drawn last and in this order, so that recorded seeds keep their other workloads. */
-    private static final List<Workload> DRAWN_LAST = List.of(RECORD_BATCHES, KAFKA_TRANSACTIONS, KAFKA_STREAMS);
+    private static final List<Workload> DRAWN_LAST = List.of(RECORD_BATCHES, KAFKA_TRANSACTIONS, KAFKA_STREAMS, ARCHIVE);
 
     /** Compaction needs a server with a retention of seconds, which would delete dead letters and MQTT's queues. */
     public static final Set<Workload> EXCLUDED_BY_COMPACTION = Set.of(RETRIES, MQTT);
