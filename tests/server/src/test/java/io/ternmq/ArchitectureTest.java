@@ -92,6 +92,7 @@ class ArchitectureTest {
             "io.ternmq.embedded.EmbeddedTopics",
             "io.ternmq.embedded.EmbeddedTransactions",
             "io.ternmq.embedded.ReaderThreads",
+            "io.ternmq.embedded.PendingUpgrade",
             "io.ternmq.embedded.RecallHandles");
 
     /** These talk to the person at the terminal. */

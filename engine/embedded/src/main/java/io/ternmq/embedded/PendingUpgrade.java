@@ -1,5 +1,6 @@
 package io.ternmq.embedded;
 
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.command.Decision;
@@ -26,7 +27,7 @@ final class PendingUpgrade {
     private static final Duration WAIT = Duration.ofDays(7);
 
     /** Version 0.2 took this level at once, and programs rely on its features. */
-    private static final FeatureLevel IMMEDIATE = FeatureLevel.V0_2;
+    private static final FeatureLevel IMMEDIATE = Feature.STORED_LEVEL.firstLevel();
 
     private final Path file;
     private final EmbeddedTime time;
