@@ -14,6 +14,8 @@ import java.util.stream.Stream;
  * @param otherBytes the rest of the log: deleted messages whose space is not reclaimed yet, state records and framing
  * @param indexBytes indexes and checkpoints
  * @param topics the largest topics, largest first; at most {@value #TOPICS_MAX}
+ * @param reclaimableBytes the part of {@code otherBytes} that is freed when the disk needs it
+ * @param graceBytes freed segments that stay for backups until the disk needs the space; not part of the log
  */
 public record StorageUse(
         long messageBytes,
@@ -22,7 +24,9 @@ public record StorageUse(
         long internalBytes,
         long otherBytes,
         long indexBytes,
-        List<TopicBytes> topics) {
+        List<TopicBytes> topics,
+        long reclaimableBytes,
+        long graceBytes) {
     public static final int TOPICS_MAX = 20;
 
     public record TopicBytes(@Name String topic, TopicAdmin.Purpose purpose, long bytes) {
@@ -37,7 +41,20 @@ public record StorageUse(
         long failed = sum(all, TopicAdmin.Purpose.RETRY) + sum(all, TopicAdmin.Purpose.DEAD_LETTERS);
         long internal = sum(all, TopicAdmin.Purpose.SYSTEM);
         long other = Math.max(0, logBytes - messages - failed - internal - timerBytes);
-        return new StorageUse(messages, failed, timerBytes, internal, other, indexBytes, largest(all));
+        return new StorageUse(messages, failed, timerBytes, internal, other, indexBytes, largest(all), 0, 0);
+    }
+
+    public StorageUse withReclaimable(long deadBytes, long newGraceBytes) {
+        return new StorageUse(
+                messageBytes,
+                failedBytes,
+                timerBytes,
+                internalBytes,
+                otherBytes,
+                indexBytes,
+                topics,
+                Math.min(deadBytes, otherBytes),
+                newGraceBytes);
     }
 
     private static long sum(List<TopicBytes> all, TopicAdmin.Purpose purpose) {
@@ -64,6 +81,8 @@ public record StorageUse(
                 otherBytes + other.otherBytes,
                 indexBytes + other.indexBytes,
                 largest(Merges.byKey(
-                        Stream.concat(topics.stream(), other.topics.stream()), TopicBytes::topic, TopicBytes::merge)));
+                        Stream.concat(topics.stream(), other.topics.stream()), TopicBytes::topic, TopicBytes::merge)),
+                reclaimableBytes + other.reclaimableBytes,
+                graceBytes + other.graceBytes);
     }
 }

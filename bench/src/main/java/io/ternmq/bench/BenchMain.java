@@ -1,7 +1,7 @@
 package io.ternmq.bench;
 
-import io.ternmq.bench.compare.AgeingBench;
 import io.ternmq.bench.compare.AccessBench;
+import io.ternmq.bench.compare.AgeingBench;
 import io.ternmq.bench.compare.BackupBench;
 import io.ternmq.bench.compare.ClientsBench;
 import io.ternmq.bench.compare.ClusterBench;
@@ -93,7 +93,7 @@ public final class BenchMain {
             case "throughput" -> new ThroughputLoad(options, System.out).run();
             case "compaction" -> new CompactionBench(options, System.out).run();
             case "ageing" -> new AgeingBench(options, System.out).run();
-case "ordered" -> new OrderedBench(options, System.out).run();
+            case "ordered" -> new OrderedBench(options, System.out).run();
             case "ordered-load" -> new OrderedLoad(options, System.out).run();
             case "mqtt" -> new MqttBench(options, System.out).run();
             case "http" -> new HttpBench(options, System.out).run();

@@ -108,13 +108,18 @@ public final class AgeingBench {
                 "log.segment-size=" + segmentBytes(),
                 "log.checkpoint-size=" + segmentBytes(),
                 "log.reserve-size=" + segmentBytes(),
-"log.scrub-rate=0")); // it would count as reads of the small topic
+                "log.scrub-rate=0")); // it would count as reads of the small topic
         ternSettings.forEach((name, value) -> settings.add(name + "=" + value));
         if (data.size() == 1) {
             return new Nodes(
-                    new TernMq(tern, work).start(data.get(0), Flush.ASYNC, settings), List.of(Ports.BROKER), List.of(Ports.KAFKA));
+                    new TernMq(tern, work).start(data.get(0), Flush.ASYNC, settings),
+                    List.of(Ports.BROKER),
+                    List.of(Ports.KAFKA));
         }
-        return new Nodes(new TernMqCluster(tern, work, 1).start(data, settings), TernMqCluster.NODES, TernMqCluster.kafkaPorts());
+        return new Nodes(
+                new TernMqCluster(tern, work, 1).start(data, settings),
+                TernMqCluster.NODES,
+                TernMqCluster.kafkaPorts());
     }
 
     private void measure(String server, Nodes nodes, List<LoopDisk> disks)
@@ -135,14 +140,18 @@ public final class AgeingBench {
             writtenBytes += first.writtenBytes();
             sentBytes += load.sentBytes();
             boolean unusedWasAway = absence.get();
-            put(server, "sends rejected or retried", "%.0f", load.rejectedCount() - rejectedBefore);
+            put(server, "sends rejected or retried", "%.0f", (double) (load.rejectedCount() - rejectedBefore));
             put(server, "bytes written per byte sent", "%.2f", (double) writtenBytes / sentBytes);
             put(server, "p99 of sends without freeing, ms", "%.1f", baselineMs);
             put(server, "p99 of sends while space is freed, against that", "%.2f ×", ageingMs / baselineMs);
-            put(server, "anonymous memory, MiB", "%.0f", nodes.processes().processes().anonymousMib());
+            put(
+                    server,
+                    "anonymous memory, MiB",
+                    "%.0f",
+                    nodes.processes().processes().anonymousMib());
             load.awaitTimers();
             DiskCounters.awaitQuiet(nodes.processes().processes());
-read(server, load, disks);
+            read(server, load, disks);
             long liveBytes = load.fill(first.capacityBytes(), nodes.processes()::hasExited);
             put(server, "live data at the first rejection", "%.0f %%", 100.0 * liveBytes / first.capacityBytes());
         }
@@ -158,7 +167,11 @@ read(server, load, disks);
         for (LoopDisk disk : disks) {
             readBytes += disk.readBytes();
         }
-        put(server, "bytes read from a cold disk for the small topic", "%.1f ×", (double) readBytes / load.smallTopicBytes());
+        put(
+                server,
+                "bytes read from a cold disk for the small topic",
+                "%.1f ×",
+                (double) readBytes / load.smallTopicBytes());
         put(server, "live records lost", "%.0f", lost + load.countLostOfOtherTopics());
     }
 
@@ -179,7 +192,7 @@ read(server, load, disks);
                     .leader()
                     .port();
             int port = nodes.ports().get(nodes.kafkaPorts().get(2) == leaderPort ? 1 : 2);
-nodes.processes().stop(port);
+            nodes.processes().stop(port);
             TimeUnit.MILLISECONDS.sleep(awayTurns * turnMs);
             nodes.processes().restart(port);
         }

@@ -1,6 +1,5 @@
 package io.ternmq.bench.compare;
 
-import java.util.stream.IntStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +10,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.IntStream;
 
 /**
  * Runs Apache Kafka the way its own scripts start it.
@@ -42,7 +42,11 @@ record Kafka(Path libraryDirectory, Path workDirectory) implements Contender {
      */
     Server start(int brokers, List<String> overrides) throws IOException, InterruptedException {
         Path data = Directories.recreate(dataDirectory());
-        return start(IntStream.rangeClosed(1, brokers).mapToObj(node -> data.resolve("n" + node)).toList(), overrides);
+        return start(
+                IntStream.rangeClosed(1, brokers)
+                        .mapToObj(node -> data.resolve("n" + node))
+                        .toList(),
+                overrides);
     }
 
     /** Starts a broker in each empty directory, with additional {@code KEY=VALUE} settings. */
@@ -62,7 +66,9 @@ record Kafka(Path libraryDirectory, Path workDirectory) implements Contender {
     }
 
     static List<Integer> ports(int brokers) {
-        return IntStream.range(0, brokers).mapToObj(i -> Ports.KAFKA + i * PORTS_APART).toList();
+        return IntStream.range(0, brokers)
+                .mapToObj(i -> Ports.KAFKA + i * PORTS_APART)
+                .toList();
     }
 
     Path dataDirectory() {

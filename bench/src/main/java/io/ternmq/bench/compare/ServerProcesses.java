@@ -1,6 +1,5 @@
 package io.ternmq.bench.compare;
 
-import java.util.Objects;
 import io.ternmq.bench.measure.ProcessGroup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /** A server made of child processes. */
@@ -20,7 +20,7 @@ final class ServerProcesses implements Server {
 
     private final List<Process> processes = new ArrayList<>();
     private final Map<Integer, ProcessBuilder> builders = new HashMap<>();
-private final Map<Integer, Process> byPort = new HashMap<>();
+    private final Map<Integer, Process> byPort = new HashMap<>();
     private final Path logDirectory;
     private final long startMs = System.currentTimeMillis();
 
@@ -38,7 +38,7 @@ private final Map<Integer, Process> byPort = new HashMap<>();
         builder.environment().putAll(environment);
         Process process = builder.start();
         processes.add(process);
-builders.put(port, builder);
+        builders.put(port, builder);
         byPort.put(port, process);
         long deadlineMs = System.currentTimeMillis() + START_TIMEOUT_MS;
         while (!Ports.isListening(port)) {
@@ -103,18 +103,21 @@ builders.put(port, builder);
     }
 
     /** Starts the stopped process of this port again, and does not wait for it. */
-void restart(int port) throws IOException {
- ProcessBuilder builder = builders.get(port);
- Process process = Objects.requireNonNull(builder).redirectOutput(ProcessBuilder.Redirect.appendTo(builder.redirectOutput().file())).start();
- processes.add(process);
- byPort.put(port, process);
-}
+    void restart(int port) throws IOException {
+        ProcessBuilder builder = builders.get(port);
+        Process process = Objects.requireNonNull(builder)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        builder.redirectOutput().file()))
+                .start();
+        processes.add(process);
+        byPort.put(port, process);
+    }
 
-boolean hasExited() {
- return !processes.stream().allMatch(Process::isAlive);
-}
+    boolean hasExited() {
+        return !processes.stream().allMatch(Process::isAlive);
+    }
 
-/** Stops the processes in reverse start order. */
+    /** Stops the processes in reverse start order. */
     @Override
     public void close() {
         for (int i = processes.size() - 1; i >= 0; i--) {

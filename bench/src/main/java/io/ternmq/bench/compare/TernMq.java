@@ -37,10 +37,10 @@ record TernMq(Path distributionDirectory, Path workDirectory, Map<String, String
 
     /** Starts with the existing data. */
     Server restart(Flush flush, String... settings) throws IOException, InterruptedException {
- return start(dataDirectory(), flush, List.of(settings));
-}
+        return start(dataDirectory(), flush, List.of(settings));
+    }
 
-ServerProcesses start(Path data, Flush flush, List<String> settings) throws IOException, InterruptedException {
+    ServerProcesses start(Path data, Flush flush, List<String> settings) throws IOException, InterruptedException {
         ServerProcesses server = new ServerProcesses(workDirectory.resolve("logs"));
         List<String> command = new ArrayList<>(List.of(
                 distributionDirectory.resolve("bin/tern").toString(),

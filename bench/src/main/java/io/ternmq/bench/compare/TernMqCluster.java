@@ -31,13 +31,11 @@ record TernMqCluster(Path distributionDirectory, Path workDirectory, int shards,
     }
 
     static List<Integer> kafkaPorts() {
- return NODES.stream().map(port -> port + KAFKA_PORT_OFFSET).toList();
-}
+        return NODES.stream().map(port -> port + KAFKA_PORT_OFFSET).toList();
+    }
 
-String kafkaAddress() {
-        return kafkaPorts().stream()
-                .map(port -> "127.0.0.1:" + port)
-                .collect(Collectors.joining(","));
+    String kafkaAddress() {
+        return kafkaPorts().stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
     }
 
     @Override

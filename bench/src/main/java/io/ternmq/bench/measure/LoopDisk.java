@@ -58,7 +58,8 @@ public final class LoopDisk implements AutoCloseable {
     }
 
     private long counter(int column) throws IOException {
-        return SECTOR_BYTES * Long.parseLong(Files.readString(statistics).strip().split(" +", -1)[column]);
+        return SECTOR_BYTES
+                * Long.parseLong(Files.readString(statistics).strip().split(" +", -1)[column]);
     }
 
     private String shell(String script) throws IOException {

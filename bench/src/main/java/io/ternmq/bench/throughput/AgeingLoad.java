@@ -54,7 +54,8 @@ public final class AgeingLoad implements AutoCloseable {
         this.address = address;
         this.bytesPerSecond = bytesPerSecond;
         List<ProducerRecord<byte[], byte[]>> events = new OrderEvents(KEYS + 1).records("table");
-        table = new AgeingStream("table", number -> events.get(number % events.size()).value(), KEYS);
+        table = new AgeingStream(
+                "table", number -> events.get(number % events.size()).value(), KEYS);
         Map<String, String> forever = Map.of("retention.ms", "-1");
         Map<AgeingStream, Map<String, String>> settings = Map.of(
                 archive, forever,
@@ -64,7 +65,8 @@ public final class AgeingLoad implements AutoCloseable {
                 table, Map.of("cleanup.policy", "compact", "segment.ms", "2000"));
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
             admin.createTopics(settings.entrySet().stream()
-                            .map(topic -> new NewTopic(topic.getKey().topic, 1, (short) replicas).configs(topic.getValue()))
+                            .map(topic ->
+                                    new NewTopic(topic.getKey().topic, 1, (short) replicas).configs(topic.getValue()))
                             .toList())
                     .all()
                     .get();

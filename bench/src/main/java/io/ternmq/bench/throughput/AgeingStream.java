@@ -60,7 +60,8 @@ final class AgeingStream {
                 .putInt(number)
                 .put(payload)
                 .array();
-        return new ProducerRecord<>(topic, 0, keyCount == 0 ? null : ("key-" + number % keyCount).getBytes(UTF_8), value);
+        return new ProducerRecord<>(
+                topic, 0, keyCount == 0 ? null : ("key-" + number % keyCount).getBytes(UTF_8), value);
     }
 
     synchronized void onAcknowledged(int number) {

@@ -71,6 +71,10 @@ public final class Examination {
         if (admin.capabilities().contains(Capability.ACCOUNTS)) {
             setupToken();
         }
+        attempt(
+                StorageCheck.NAME,
+                "",
+                () -> StorageCheck.of(admin.monitor().storage()).forEach(findings));
         attempt("groups", "", this::groups);
         if (admin.capabilities().contains(Capability.KAFKA_TRANSACTIONS)) {
             attempt(

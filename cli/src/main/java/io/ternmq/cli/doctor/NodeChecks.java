@@ -140,7 +140,7 @@ public final class NodeChecks {
                 : Finding.ok("certificate", detail);
     }
 
-    private static String size(long bytes) {
+    static String size(long bytes) {
         return bytes < GIB ? bytes / MIB + " MiB" : String.format(Locale.ROOT, "%.1f GiB", (double) bytes / GIB);
     }
 }

@@ -163,7 +163,7 @@ final class ReplicatedEntryApplier {
         while (view.nextRow()) {
             if (RecordKind.isMessage(view.kind())) {
                 indexes.add(view.row(), view.timeMs(), true);
-indexes.addTimestamp(view.row(), view.buffer(), view.recordIndex());
+                indexes.addTimestamp(view.row(), view.buffer(), view.recordIndex());
                 Replay.notifyMessage(view, state);
             } else if (view.kind() == RecordKind.REMOVED) {
                 indexes.queues().remove(view.removal(), view.recordPosition());

@@ -1,11 +1,11 @@
 package io.ternmq.log;
 
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.fault.LogListener;
 import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +61,7 @@ public final class LogFixture {
             .withScrub(0)
             .withKeyRunEntries(255);
     public FeatureLevel level = FeatureLevel.OLDEST;
-public TestState state = new TestState();
+    public TestState state = new TestState();
     public CommitLog log;
     public boolean failed;
 
@@ -72,7 +72,7 @@ public TestState state = new TestState();
 
     public LogFixture open() {
         state = new TestState();
-state.level = level;
+        state.level = level;
         failed = false;
         try {
             log = CommitLog.open(disk.root(), settings, state, clock, listener);

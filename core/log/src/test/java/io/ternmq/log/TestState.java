@@ -1,11 +1,11 @@
 package io.ternmq.log;
 
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
 import io.ternmq.log.fault.UnknownRecordKindException;
 import io.ternmq.log.storage.SliceInput;
 import io.ternmq.log.storage.SliceOutput;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -18,12 +18,12 @@ public final class TestState implements LogState {
     private final List<List<Long>> values = List.of(new ArrayList<>(), new ArrayList<>());
     private final long[] stamps = new long[2];
     private CommitLog log;
-FeatureLevel level = FeatureLevel.OLDEST;
+    FeatureLevel level = FeatureLevel.OLDEST;
 
-@Override
-public FeatureLevel featureLevel() {
- return level;
-}
+    @Override
+    public FeatureLevel featureLevel() {
+        return level;
+    }
 
     @Override
     public void attach(CommitLog attached) {

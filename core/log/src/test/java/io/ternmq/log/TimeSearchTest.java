@@ -3,9 +3,9 @@ package io.ternmq.log;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.fixtures.Seeds;
 import io.ternmq.log.segment.Segment;
 import io.ternmq.protocol.message.MessageRecordLayout;
-import io.ternmq.fixtures.Seeds;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +59,9 @@ class TimeSearchTest {
                 default -> {
                     long around = random.nextInt(30) == 0 ? random.nextInt(3_000) : 10L * step;
                     boolean isLarge = random.nextBoolean();
-                    send(isLarge ? LARGE_BYTES : 200, random.longs(isLarge ? 2 : 60, around, around + 40).toArray());
+                    send(
+                            isLarge ? LARGE_BYTES : 200,
+                            random.longs(isLarge ? 2 : 60, around, around + 40).toArray());
                 }
             }
         }

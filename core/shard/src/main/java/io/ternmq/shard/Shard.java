@@ -408,7 +408,8 @@ public final class Shard implements AutoCloseable {
                 log.isDiskFull(),
                 log.diskSpace().usableBytes(),
                 log.reservedBytes(),
-                loop.deadBytes() + log.trimmedBytes());
+                loop.deadBytes(),
+                log.trimmedBytes());
     }
 
     /** Pins the committed log for a backup. Callable from any broker thread. */

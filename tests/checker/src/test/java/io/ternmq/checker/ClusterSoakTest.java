@@ -54,9 +54,15 @@ class ClusterSoakTest {
                                 NEW_SHARD_HANDOVER,
                                 WITHHELD_RESPONSES)
                         .reaching(Goal.SEND_WITHOUT_QUORUM, Goal.FAILOVER),
-                once(Deployment.CLUSTER, List.of(Workload.ARCHIVE, Workload.COMPACTION, Workload.DELAYS), UPGRADE, Fault.POWER_LOSS, LOG_CORRUPTION, Fault.RESTORE)
- .reaching(Goal.FREED_MIDDLE_SEGMENT, Goal.SEND_DURING_UPGRADE),
-new Scenario(Deployment.GROWTH, Long.getLong("ternmq.seed", 1), 1, List.of(), List.of())
+                once(
+                                Deployment.CLUSTER,
+                                List.of(Workload.ARCHIVE, Workload.COMPACTION, Workload.DELAYS),
+                                UPGRADE,
+                                Fault.POWER_LOSS,
+                                LOG_CORRUPTION,
+                                Fault.RESTORE)
+                        .reaching(Goal.FREED_MIDDLE_SEGMENT, Goal.SEND_DURING_UPGRADE),
+                new Scenario(Deployment.GROWTH, Long.getLong("ternmq.seed", 1), 1, List.of(), List.of())
                         .reaching(Goal.PARTITION_CHANGE, Goal.FAILOVER));
     }
 

@@ -76,7 +76,7 @@ enum Deployment {
             case COMPACTION -> hasAllProtocols || setup == Setup.FILE;
             case HTTP -> setup != Setup.FILE && this != OUTBOX;
             case OUTBOX -> database().isPresent();
-case ARCHIVE -> database().isEmpty();
+            case ARCHIVE -> database().isEmpty();
             default -> true;
         };
     }

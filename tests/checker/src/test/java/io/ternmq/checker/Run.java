@@ -61,7 +61,8 @@ final class Run {
         this.output = output;
         recorder = new Recorder(output, "run");
         reader = new HistoryReader(output);
-        testbed = new Testbed(scratch, output, recorder, scenario.jvm(), scenario.needs().archive());
+        testbed = new Testbed(
+                scratch, output, recorder, scenario.jvm(), scenario.needs().archive());
         outbox = scenario.target() == Deployment.OUTBOX ? Optional.of(new OutboxDatabase(testbed)) : Optional.empty();
         Version first = scenario.upgrades() ? Sandbox.released() : current;
         var random = new Random(Long.hashCode(scenario.seed() * 0x9E3779B97F4A7C15L));
@@ -131,8 +132,8 @@ final class Run {
         List<Schedule.Round> spare = new ArrayList<>(scenario.spareRounds());
         while (!rounds.isEmpty()) {
             play(rounds.remove(0));
-Phase.FINALIZING.begin(output);
-target.recordLogSizes();
+            Phase.FINALIZING.begin(output);
+            target.recordLogSizes();
             History history = reader.read();
             Map<Rule, List<Violation>> violations = Rule.checkSafety(history);
             if (!violations.isEmpty()) {

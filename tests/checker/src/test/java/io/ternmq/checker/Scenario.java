@@ -136,8 +136,8 @@ record Scenario(
                 workloads().contains(Workload.COMPACTION),
                 schedule().faults().anyMatch(Fault.BURST::equals),
                 schedule().faults().anyMatch(Fault::needsTransactions),
-workloads().contains(Workload.ARCHIVE),
-target == Deployment.BACKUPS);
+                workloads().contains(Workload.ARCHIVE),
+                target == Deployment.BACKUPS);
     }
 
     boolean upgrades() {

@@ -92,10 +92,16 @@ class StandaloneSoakTest {
                                 POWER_LOSS,
                                 CLOCK_JUMP)
                         .reaching(Goal.CRASH_POINT, Goal.WRONG_CLOCK, Goal.SURPLUS_SEGMENT, Goal.EXPIRY),
-                once(Deployment.BACKUPS, List.of(Workload.ARCHIVE, Workload.DELAYS, Workload.PURGES), POINT_IN_TIME_RESTORE, LOST_DISKS, POWER_LOSS)
- .reaching(Goal.FREED_MIDDLE_SEGMENT, Goal.RESTORED_MESSAGE),
-once(Deployment.FILE, List.of(Workload.ARCHIVE), Fault.UPGRADE, INDEX_CORRUPTION).reaching(Goal.FREED_MIDDLE_SEGMENT),
-once(Deployment.SERVER, List.of(Workload.RECORD_BATCHES), POWER_LOSS)
+                once(
+                                Deployment.BACKUPS,
+                                List.of(Workload.ARCHIVE, Workload.DELAYS, Workload.PURGES),
+                                POINT_IN_TIME_RESTORE,
+                                LOST_DISKS,
+                                POWER_LOSS)
+                        .reaching(Goal.FREED_MIDDLE_SEGMENT, Goal.RESTORED_MESSAGE),
+                once(Deployment.FILE, List.of(Workload.ARCHIVE), Fault.UPGRADE, INDEX_CORRUPTION)
+                        .reaching(Goal.FREED_MIDDLE_SEGMENT),
+                once(Deployment.SERVER, List.of(Workload.RECORD_BATCHES), POWER_LOSS)
                         .reaching(Goal.COMPRESSED_BATCH),
                 once(
                                 Deployment.SERVER,

@@ -25,6 +25,7 @@ public final class RatisSettings {
     private static final long SEGMENT_BYTES_MIN = ENTRY_MAX.getSize() + 64 * 1024;
     /** No node of any version has larger segments. */
     public static final int SEGMENT_BYTES_MAX = 4 << 20;
+
     private static final int HEAP_PER_SEGMENT = 24;
 
     /**

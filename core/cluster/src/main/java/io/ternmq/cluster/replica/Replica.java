@@ -1,6 +1,5 @@
 package io.ternmq.cluster.replica;
 
-import java.util.concurrent.locks.ReentrantLock;
 import io.ternmq.cluster.replica.EventQueue.Applied;
 import io.ternmq.cluster.replica.EventQueue.Event;
 import io.ternmq.cluster.replica.EventQueue.Lost;
@@ -15,6 +14,7 @@ import io.ternmq.shard.catalog.Catalog;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
@@ -190,21 +190,21 @@ public final class Replica implements EntryCommitter {
         }
         commitLock.lock();
         try {
-        long beginNanos = lease.nowNanos();
-        long index = -1;
-        for (byte[] part : BatchParts.split(frame, partBytesMax)) {
-            index = replicate(target, term, part);
-        }
-        lease.begin(beginNanos);
-        long nowMs = clock.time();
-        batchTimes.committed(index, nowMs);
-        if (entriesBytes > 0) {
-            lastOwn = new Applied(term, index, frame);
-            if (unpaddedSinceMs == NEVER) {
-                unpaddedSinceMs = nowMs;
+            long beginNanos = lease.nowNanos();
+            long index = -1;
+            for (byte[] part : BatchParts.split(frame, partBytesMax)) {
+                index = replicate(target, term, part);
             }
-        }
-        appliedIndexTracker.committed(term, index, entriesBytes);
+            lease.begin(beginNanos);
+            long nowMs = clock.time();
+            batchTimes.committed(index, nowMs);
+            if (entriesBytes > 0) {
+                lastOwn = new Applied(term, index, frame);
+                if (unpaddedSinceMs == NEVER) {
+                    unpaddedSinceMs = nowMs;
+                }
+            }
+            appliedIndexTracker.committed(term, index, entriesBytes);
         } finally {
             commitLock.unlock();
         }
@@ -444,7 +444,7 @@ public final class Replica implements EntryCommitter {
         }
         ShardLog log = requiredLog();
         leadingTerm = term;
-unpaddedSinceMs = NEVER;
+        unpaddedSinceMs = NEVER;
         log.commitBy(this);
         appliedIndexTracker.onLeadership(log.log().end().position());
         try {

@@ -61,7 +61,7 @@ public final class ReplicaLoop {
         this.state = local.state();
         this.ratis = local.ratis();
         this.replica = local.replica();
-this.raftLogExpiry = new RaftLogExpiry(local, clock);
+        this.raftLogExpiry = new RaftLogExpiry(local, clock);
         this.balance = new LeaderBalance(
                 settings.shard(),
                 () -> local.state().layout().isSpread(),
@@ -97,8 +97,8 @@ this.raftLogExpiry = new RaftLogExpiry(local, clock);
                 if (!replica.isFailed() && !state.isStopping()) {
                     raft.supervise();
                     storeMembers();
-storeConfirmedIndexes();
-raftLogExpiry.check();
+                    storeConfirmedIndexes();
+                    raftLogExpiry.check();
                 }
             }
             ratis.storeConfirmedIndexes();

@@ -1,7 +1,5 @@
 package io.ternmq.cluster.storage;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
 import io.ternmq.log.storage.DiskDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +8,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
@@ -29,7 +29,7 @@ public final class RaftStorageFiles {
 
     private static final Pattern CLOSED_SEGMENT = Pattern.compile("log_[0-9]+-([0-9]+)");
 
-private final Path directory;
+    private final Path directory;
 
     /** @param clusterDirectory the cluster directory, next to the shard's log */
     public RaftStorageFiles(Path clusterDirectory) {
@@ -93,9 +93,10 @@ private final Path directory;
     public long lastIndexClosedBefore(long timeMs) throws IOException {
         long index = -1;
         for (LogSegmentPath segment : segments()) {
-            Matcher closed = CLOSED_SEGMENT.matcher(String.valueOf(segment.getPath().getFileName()));
-if (closed.matches() && Files.getLastModifiedTime(segment.getPath()).toMillis() < timeMs) {
- index = Long.parseLong(closed.group(1));
+            Matcher closed =
+                    CLOSED_SEGMENT.matcher(String.valueOf(segment.getPath().getFileName()));
+            if (closed.matches() && Files.getLastModifiedTime(segment.getPath()).toMillis() < timeMs) {
+                index = Long.parseLong(closed.group(1));
             }
         }
         return index;

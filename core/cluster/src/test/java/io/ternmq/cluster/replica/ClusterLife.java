@@ -82,7 +82,7 @@ final class ClusterLife {
                 }
             }
             case 7 -> node.replica().pad(node.isUp() && node.shard() != null ? 2_000 : 0);
-default -> send();
+            default -> send();
         }
     }
 

@@ -152,7 +152,7 @@ public final class EntryBuilder implements AutoCloseable {
         while (rows.next()) {
             if (rows.destinationCount() > 0) {
                 indexes.add(rows, timeMs, false);
-indexes.addTimestamp(rows, batch.buffer(), (int) (rows.position() - beginPosition));
+                indexes.addTimestamp(rows, batch.buffer(), (int) (rows.position() - beginPosition));
             }
         }
     }

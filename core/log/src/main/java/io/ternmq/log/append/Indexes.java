@@ -1,23 +1,23 @@
 package io.ternmq.log.append;
 
-import io.ternmq.log.storage.SliceOutput;
-import org.agrona.DirectBuffer;
-import java.nio.ByteOrder;
-import io.ternmq.protocol.message.MessageRecordLayout;
-import io.ternmq.protocol.message.DeltaRecord;
-import io.ternmq.log.index.IndexedSize;
-import io.ternmq.log.index.TimeChunk;
-import io.ternmq.log.index.TimeIndex;
 import io.ternmq.log.entry.BatchRow;
 import io.ternmq.log.entry.EntryLayout;
 import io.ternmq.log.entry.RecordKind;
 import io.ternmq.log.entry.TableRows;
 import io.ternmq.log.index.EntryRun;
+import io.ternmq.log.index.IndexedSize;
 import io.ternmq.log.index.LogBounds;
 import io.ternmq.log.index.QueueIndex;
+import io.ternmq.log.index.TimeChunk;
+import io.ternmq.log.index.TimeIndex;
 import io.ternmq.log.key.KeyIndex;
 import io.ternmq.log.storage.LogDirectory;
+import io.ternmq.log.storage.SliceOutput;
+import io.ternmq.protocol.message.DeltaRecord;
+import io.ternmq.protocol.message.MessageRecordLayout;
 import java.io.IOException;
+import java.nio.ByteOrder;
+import org.agrona.DirectBuffer;
 
 /**
  * The queue index, the key index and the time index. All are derived from the log. The first two are rebuilt during
@@ -27,8 +27,8 @@ public final class Indexes implements AutoCloseable {
     private final LogDirectory directory;
     private final LogBounds bounds;
     private final KeyIndex keys;
-private final TimeIndex times = new TimeIndex();
-private final DeltaRecord delta = new DeltaRecord();
+    private final TimeIndex times = new TimeIndex();
+    private final DeltaRecord delta = new DeltaRecord();
     private final long[] keyHashes = new long[EntryLayout.KEYS_MAX];
     private final RemovalPositions removals;
     private QueueIndex queues;
@@ -55,10 +55,10 @@ private final DeltaRecord delta = new DeltaRecord();
     }
 
     public TimeIndex times() {
- return times;
-}
+        return times;
+    }
 
-/** Returns whether an index entry may point to a delta, which older versions would misread. */
+    /** Returns whether an index entry may point to a delta, which older versions would misread. */
     public boolean mayHoldDeltas() {
         return mayHoldDeltas;
     }
@@ -117,10 +117,11 @@ private final DeltaRecord delta = new DeltaRecord();
 
     /** Writes a checkpoint's slice of the time index. */
     public void writeTimeSlice(int slice, SliceOutput out) {
-        times.writeSlice(slice, queueNo -> queues.nextOffset(queueNo) == 0 ? Long.MAX_VALUE : queues.minOffset(queueNo), out);
+        times.writeSlice(
+                slice, queueNo -> queues.nextOffset(queueNo) == 0 ? Long.MAX_VALUE : queues.minOffset(queueNo), out);
     }
 
-/** A method of the queue index. */
+    /** A method of the queue index. */
     public interface RunUpdate {
         void apply(int queueNo, long offset, EntryRun run);
     }

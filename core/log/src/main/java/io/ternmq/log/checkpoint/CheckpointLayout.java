@@ -55,7 +55,7 @@ public final class CheckpointLayout {
     static final int OWNER_KEYS = 2;
     static final int OWNER_STATE = 3;
     static final int OWNER_LOG = 4;
-static final int OWNER_TIMES = 5;
+    static final int OWNER_TIMES = 5;
 
     static final int SLICE_BYTES_MAX = 64 * 1024 * 1024;
 

@@ -24,7 +24,7 @@ public final class CheckpointProducer {
     private SliceOutput keySlice = new SliceOutput();
     private int queueSlices;
     private int stateSlices;
-private int timeSlices;
+    private int timeSlices;
     private int written;
     private long lastPosition;
     private long lastMs = Long.MIN_VALUE;
@@ -74,10 +74,10 @@ private int timeSlices;
         indexes.keys().writeSlice(keySlice);
         queueSlices = indexes.queues().sliceCount();
         stateSlices = state.sliceCount();
-timeSlices = indexes.times().beginSlices();
-while (timeSlices > 0 && !state.featureLevel().has(Feature.TIME_INDEX)) {
- indexes.writeTimeSlice(--timeSlices, new SliceOutput()); // only to drop the chunks of deleted messages
-}
+        timeSlices = indexes.times().beginSlices();
+        while (timeSlices > 0 && !state.featureLevel().has(Feature.TIME_INDEX)) {
+            indexes.writeTimeSlice(--timeSlices, new SliceOutput()); // only to drop the chunks of deleted messages
+        }
         written = 0;
         var begun = new CheckpointTask(next, space.deleted().skip(0), format());
         if (begun.format() == CheckpointLayout.FORMAT_VALUE) {
@@ -139,10 +139,10 @@ while (timeSlices > 0 && !state.featureLevel().has(Feature.TIME_INDEX)) {
             return new CheckpointSlice(CheckpointLayout.OWNER_QUEUES, number, stamp, out);
         }
         number -= queueSlices;
-if (number >= stateSlices) {
- indexes.writeTimeSlice(number - stateSlices, out);
- return new CheckpointSlice(CheckpointLayout.OWNER_TIMES, number - stateSlices, stamp, out);
-}
+        if (number >= stateSlices) {
+            indexes.writeTimeSlice(number - stateSlices, out);
+            return new CheckpointSlice(CheckpointLayout.OWNER_TIMES, number - stateSlices, stamp, out);
+        }
         state.writeSlice(number, out);
         return new CheckpointSlice(CheckpointLayout.OWNER_STATE, number, stamp, out);
     }

@@ -34,7 +34,7 @@ public final class CheckpointRestore {
         switch (owner) {
             case CheckpointLayout.OWNER_STATE -> state.restoreSlice(number, in, stamp);
             case CheckpointLayout.OWNER_TIMES -> indexes.times().restoreSlice(in);
-case CheckpointLayout.OWNER_QUEUES, CheckpointLayout.OWNER_KEYS -> restoreIndex(owner, stamp, in);
+            case CheckpointLayout.OWNER_QUEUES, CheckpointLayout.OWNER_KEYS -> restoreIndex(owner, stamp, in);
             default ->
                 throw new LogOpenException("checkpoint: a slice of owner " + owner
                         + " (expected: a known owner; it was written by a newer TernMQ)");

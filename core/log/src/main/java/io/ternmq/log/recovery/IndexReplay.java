@@ -68,16 +68,16 @@ final class IndexReplay {
     }
 
     /** Not part of a rebuild, which would miss the timestamps of moved messages. */
-void timestamp(EntryView entry) {
- indexes.addTimestamp(entry.row(), entry.buffer(), entry.recordIndex());
-}
+    void timestamp(EntryView entry) {
+        indexes.addTimestamp(entry.row(), entry.buffer(), entry.recordIndex());
+    }
 
-/** Called for messages that cannot be read now, since a repair may bring them back. */
-void dropTimestamps() {
- indexes.times().clear();
-}
+    /** Called for messages that cannot be read now, since a repair may bring them back. */
+    void dropTimestamps() {
+        indexes.times().clear();
+    }
 
-/** A corrupt batch is indexed too. Each read verifies it, and a replica may yet repair it. */
+    /** A corrupt batch is indexed too. Each read verifies it, and a replica may yet repair it. */
     private void batch(EntryView entry, BatchRow batch, boolean valid) {
         TableRows row = entry.row();
         if (entry.kind() == RecordKind.MESSAGE) {

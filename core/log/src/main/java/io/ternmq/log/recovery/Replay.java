@@ -38,7 +38,7 @@ public final class Replay {
     /** Records an unreadable entry, whose content is unknown. */
     void onCorruptEntry(long position, long end) {
         corruptEntryCount++;
-indexes.dropTimestamps();
+        indexes.dropTimestamps();
         mayHideControlRecords(position, end);
     }
 
@@ -53,7 +53,7 @@ indexes.dropTimestamps();
     void entry(EntryScan scan, CorruptionTracker corruptionTracker) {
         EntryView entry = scan.entry();
         int corruptBefore = corruptRecordCount;
-entry.beginRows();
+        entry.beginRows();
         while (entry.nextRow()) {
             boolean valid = entry.isRecordValid();
             if (!valid) {
@@ -62,9 +62,14 @@ entry.beginRows();
             }
             if (RecordKind.isMessage(entry.kind())) {
                 indexes.message(entry, valid);
-                if (valid) { notifyMessage(entry, state); }
-if (corruptRecordCount == corruptBefore) { // a delta's timestamp needs its base
-indexes.timestamp(entry); } else { indexes.dropTimestamps(); }
+                if (valid) {
+                    notifyMessage(entry, state);
+                }
+                if (corruptRecordCount == corruptBefore) { // a delta's timestamp needs its base
+                    indexes.timestamp(entry);
+                } else {
+                    indexes.dropTimestamps();
+                }
             } else if (valid) {
                 control(entry);
             } else {

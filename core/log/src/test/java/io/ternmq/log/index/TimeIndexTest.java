@@ -19,7 +19,7 @@ class TimeIndexTest {
         long[] times = new long[400];
         var index = new TimeIndex(CHUNKS_MAX, 10);
         for (int offset = 0; offset < times.length; offset++) {
-            times[offset] = offset + random.nextInt(random.nextInt(50) == 0 ? 300 : 10);
+            times[offset] = (long) offset + random.nextInt(random.nextInt(50) == 0 ? 300 : 10);
             index.add(0, offset, 1, times[offset], 1 + random.nextInt(9));
             int begin = random.nextInt(offset + 1);
             int end = Math.min(offset + 1, begin + 1 + random.nextInt(30));
@@ -27,7 +27,13 @@ class TimeIndexTest {
                 case 0 -> index.clear();
                 case 1, 2 -> index = restored(index, 0);
                 case 3, 4, 5, 6, 7, 8 ->
-                    index.put(0, new TimeChunk(begin, end, Arrays.stream(times, begin, end).max().orElseThrow(), 5));
+                    index.put(
+                            0,
+                            new TimeChunk(
+                                    begin,
+                                    end,
+                                    Arrays.stream(times, begin, end).max().orElseThrow(),
+                                    5));
                 default -> {}
             }
             assertThat(index.next(0, begin, times[end - 1]).begin()).isBetween((long) begin, end - 1L);

@@ -100,8 +100,9 @@ class NodeAdminTest {
         FaultyDisk disk = disks.get(0);
 
         disk.capacity(disk.usedBytes() + brokers.get(0).space().reservedBytes() / 2);
-        await().untilAsserted(() ->
-                assertThat(owner().monitor().health().reasons()).anyMatch(reason -> reason.contains("disk full:")));
+        await().untilAsserted(() -> assertThat(owner().monitor().health().reasons())
+                .anyMatch(reason -> reason.contains("disk full:"))
+                .anyMatch(reason -> reason.contains("MiB can be freed")));
 
         disk.capacity(Long.MAX_VALUE / 2);
         await().untilAsserted(() ->

@@ -39,8 +39,8 @@ public enum Feature {
     SECRET_ROTATION(FeatureLevel.V0_2),
 
     /** Checkpoints hold the time index. */
-TIME_INDEX(FeatureLevel.V0_3),
-/** Any full segment can be freed, so the log can have gaps, and the leader decides where segments end. */
+    TIME_INDEX(FeatureLevel.V0_3),
+    /** Any full segment can be freed, so the log can have gaps, and the leader decides where segments end. */
     FREED_RANGES(FeatureLevel.V0_3);
 
     private final FeatureLevel firstLevel;

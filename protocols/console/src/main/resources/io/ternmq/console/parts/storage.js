@@ -13,14 +13,16 @@ const KINDS = {
   timerBytes: phrase('Timers'),
   internalBytes: phrase('Internal topics'),
   indexBytes: phrase('Indexes and checkpoints'),
-  otherBytes: phrase('Deleted messages and overhead'),
+  overheadBytes: phrase('Overhead'),
+  reclaimableBytes: phrase('Deleted messages (can be freed)'),
+  graceBytes: phrase('Kept for backups (can be freed)'),
 };
 
 export const Storage = defineComponent(() => {
   const use = useLoaded(() => 0, (signal) => get('storage', {}, signal), { every: 30000 });
 
   return () => {
-    const data = use.data;
+    const data = use.data && { ...use.data, overheadBytes: use.data.otherBytes - use.data.reclaimableBytes };
     const kinds = Object.entries(KINDS).map(([field, name]) => ({ name, bytes: data ? data[field] : 0 }));
     const total = kinds.reduce((sum, kind) => sum + kind.bytes, 0);
     const listOf = (items) => ({ ...use, data: data && { items } });

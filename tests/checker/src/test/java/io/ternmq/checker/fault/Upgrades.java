@@ -1,7 +1,7 @@
 package io.ternmq.checker.fault;
 
-import io.ternmq.checker.testbed.FileTarget;
 import io.ternmq.checker.history.Time;
+import io.ternmq.checker.testbed.FileTarget;
 import io.ternmq.checker.testbed.Machine;
 import io.ternmq.checker.testbed.Procedures;
 import io.ternmq.checker.testbed.ServerTarget;

@@ -113,8 +113,8 @@ public enum Type {
     DECISION_CRASH,
     /** The value is the size of the machine's segment files of the shard in the key. The offset is the log's end. */
     LOG_SIZE,
-/** No file holds the positions from the value on, although the shard in the key has earlier and later segments. */
-LOG_GAP,
+    /** No file holds the positions from the value on, although the shard in the key has earlier and later segments. */
+    LOG_GAP,
     /** Declares that freed segments are deleted within seconds. The value is their size in bytes. */
     SHORT_GRACE,
     /** Declares that the run must reach the state that the key names. */

@@ -47,8 +47,8 @@ public enum Goal {
     EXPIRY,
     /** So much was overwritten that a segment must be freed. */
     SURPLUS_SEGMENT,
-/** A segment was deleted while an older one stayed. */
-FREED_MIDDLE_SEGMENT,
+    /** A segment was deleted while an older one stayed. */
+    FREED_MIDDLE_SEGMENT,
     /** A group handled a message of a compressed batch. */
     COMPRESSED_BATCH,
     /** A transaction with a send committed while a server was down. */
@@ -127,7 +127,11 @@ FREED_MIDDLE_SEGMENT,
                 count(history, Type.PURGE, Operation::isOk) + count(history, Type.DELETE_TOPIC, Operation::isOk);
             case PARTITION_CHANGE -> count(history, Type.SET_PARTITIONS, Operation::isOk);
             case EXPIRY -> count(history, Type.READ, read -> showsExpiry(history, read));
-            case FREED_MIDDLE_SEGMENT -> history.stream(Type.LOG_GAP).map(gap -> gap.key() + " " + gap.value()).distinct().count();
+            case FREED_MIDDLE_SEGMENT ->
+                history.stream(Type.LOG_GAP)
+                        .map(gap -> gap.key() + " " + gap.value())
+                        .distinct()
+                        .count();
             case COMMIT_WITHOUT_SERVER ->
                 count(
                         history,

@@ -9,7 +9,6 @@ import java.time.Duration;
 
 /** An ext4 file system of its own, which can fill up and lose what was not fsynced. Thread-safe. */
 public final class Disk {
-    
 
     private final Path directory;
     private final Path image;
@@ -20,7 +19,19 @@ public final class Disk {
         this.directory = directory;
         this.image = directory.resolveSibling(directory.getFileName() + ".image");
         Shell.run("mkdir", directory);
-        Shell.run("mkfs.ext4", "-q", "-m", "0", "-J", "size=8", "-E", "lazy_itable_init=0", "-N", "8192", image, sizeMib + "M");
+        Shell.run(
+                "mkfs.ext4",
+                "-q",
+                "-m",
+                "0",
+                "-J",
+                "size=8",
+                "-E",
+                "lazy_itable_init=0",
+                "-N",
+                "8192",
+                image,
+                sizeMib + "M");
         mount();
         Shell.run("chmod", "777", directory);
     }

@@ -8,14 +8,14 @@ public final class FileTarget implements Target {
     private final Testbed testbed;
     private final Applications applications;
     private final Machine machine;
-private final Version firstVersion;
+    private final Version firstVersion;
 
     public FileTarget(Testbed testbed, Applications applications, Version version) {
         this.testbed = testbed;
         this.applications = applications;
         machine = applications.first();
         firstVersion = version;
-install(machine, version);
+        install(machine, version);
     }
 
     public Version firstVersion() {

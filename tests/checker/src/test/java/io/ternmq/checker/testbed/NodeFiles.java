@@ -1,7 +1,5 @@
 package io.ternmq.checker.testbed;
 
-import java.util.TreeMap;
-import java.util.Map;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Recorder;
 import io.ternmq.checker.history.Type;
@@ -10,7 +8,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -79,7 +79,7 @@ public record NodeFiles(Machine machine, int shard) {
     void recordLogSize(Recorder recorder) {
         List<Path> segments = segments();
         if (!segments.isEmpty()) {
-            
+
             recorder.record(Operation.of(machine.name(), Type.LOG_SIZE)
                     .key("shard " + shard)
                     .value(segments.stream()
@@ -87,8 +87,11 @@ public record NodeFiles(Machine machine, int shard) {
                             .sum())
                     .at("", position(segments.get(segments.size() - 1))));
         }
-        gaps(segments).keySet().forEach(begin -> recorder.record(
-                Operation.of(machine.name(), Type.LOG_GAP).key("shard " + shard).value(begin)));
+        gaps(segments)
+                .keySet()
+                .forEach(begin -> recorder.record(Operation.of(machine.name(), Type.LOG_GAP)
+                        .key("shard " + shard)
+                        .value(begin)));
     }
 
     static long position(Path segment) {

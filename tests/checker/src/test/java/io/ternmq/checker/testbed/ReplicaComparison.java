@@ -48,10 +48,12 @@ final class ReplicaComparison {
     private boolean agree() {
         Map<Machine, NavigableMap<Long, Long>> logs = new LinkedHashMap<>();
         List<Machine> machines = replicas.get();
-machines.forEach(machine -> logs.put(machine, entries(new NodeFiles(machine, shard))));
-for (Machine machine : machines) { // each replica deletes a freed segment in its own time
- NodeFiles.gaps(new NodeFiles(machine, shard).segments()).forEach((begin, end) -> logs.values().forEach(log -> log.subMap(begin, end).clear()));
-}
+        machines.forEach(machine -> logs.put(machine, entries(new NodeFiles(machine, shard))));
+        for (Machine machine : machines) { // each replica deletes a freed segment in its own time
+            NodeFiles.gaps(new NodeFiles(machine, shard).segments())
+                    .forEach((begin, end) ->
+                            logs.values().forEach(log -> log.subMap(begin, end).clear()));
+        }
         if (to < 0) {
             to = logs.values().stream()
                     .mapToLong(log -> log.isEmpty() ? -1 : log.lastKey())

@@ -41,7 +41,7 @@ public final class ServerTarget implements Target {
     private final Layout initial;
     private volatile Layout layout;
     private final Version applicationVersion;
-private final boolean erasesSoon;
+    private final boolean erasesSoon;
     private final List<String> settings = new ArrayList<>();
     private final List<Machine> hosts;
     private final List<Machine> members = new CopyOnWriteArrayList<>();
@@ -64,7 +64,8 @@ private final boolean erasesSoon;
      * @param archive small disks and segments, which are freed and erased soon
      * @param history freed segments stay for the next backup, so that every time between two can be restored
      */
-    public record Needs(boolean users, boolean compaction, boolean overload, boolean shards, boolean archive, boolean history) {}
+    public record Needs(
+            boolean users, boolean compaction, boolean overload, boolean shards, boolean archive, boolean history) {}
 
     /**
      * @param replicas 0 for every node
@@ -94,7 +95,7 @@ private final boolean erasesSoon;
         this.initial = layout;
         this.layout = layout;
         this.applicationVersion = applicationVersion;
-this.erasesSoon = needs.archive();
+        this.erasesSoon = needs.archive();
         int hostCount = layout.isCluster() ? layout.nodes() + 1 : 1;
         hosts = IntStream.rangeClosed(1, layout.grows() ? GROWN_NODES : hostCount)
                 .mapToObj(number -> testbed.add("node" + number, 10 + number))
@@ -112,12 +113,12 @@ this.erasesSoon = needs.archive();
                 "transaction.check-max=1000"));
         if (needs.compaction()) {
             settings.addAll(List.of("log.retention-time=2s", "log.retention-size=1MiB"));
-}
-if (needs.archive()) {
- settings.add("log.reserve-size=16MiB");
-}
-if (needs.compaction() || (needs.archive() && !needs.history())) {
- settings.add("backup.grace=2s");
+        }
+        if (needs.archive()) {
+            settings.add("log.reserve-size=16MiB");
+        }
+        if (needs.compaction() || (needs.archive() && !needs.history())) {
+            settings.add("backup.grace=2s");
             testbed.recorder().record(Operation.of("run", Type.SHORT_GRACE).value(segmentKib * 1_024L));
         }
         if (needs.overload()) {
@@ -199,9 +200,9 @@ if (needs.compaction() || (needs.archive() && !needs.history())) {
         Stream.concat(settings.stream(), layoutSettings(machine).stream())
                 .forEach(setting -> command.addAll(List.of("--set", setting)));
         if (erasesSoon && version.isOnClassPath()) { // the releases do not know the setting
- command.addAll(List.of("--set", "log.erasure-time=1m"));
-}
-certificates
+            command.addAll(List.of("--set", "log.erasure-time=1m"));
+        }
+        certificates
                 .filter(files -> layout.isCluster())
                 .ifPresent(files -> command.addAll(
                         List.of("--config", files.settings(machine).toString())));

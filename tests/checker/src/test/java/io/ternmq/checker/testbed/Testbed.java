@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  */
 public final class Testbed {
     private static final Duration PROCEDURE_TIMEOUT = Duration.ofMinutes(2);
-private static final int DISK_MIB = 700;
-private static final int SMALL_DISK_MIB = 200;
+    private static final int DISK_MIB = 700;
+    private static final int SMALL_DISK_MIB = 200;
     /** They save CPU time. {@code .ci/run} sets {@code jvm.pages} where the kernel has huge pages. */
     public static final List<String> JVM_OPTIONS = Stream.of(
                     "-XX:TieredStopAtLevel=1",
@@ -38,7 +38,7 @@ private static final int SMALL_DISK_MIB = 200;
     private final Path library;
     private final Network network;
     private final Jvm jvm;
-private final boolean hasSmallDisks;
+    private final boolean hasSmallDisks;
     private final List<Machine> machines = new CopyOnWriteArrayList<>();
 
     /**
@@ -46,7 +46,7 @@ private final boolean hasSmallDisks;
      * @param output for the logs
      */
     public Testbed(Path scratch, Path output, Recorder recorder, Jvm jvm, boolean hasSmallDisks) throws IOException {
-this.hasSmallDisks = hasSmallDisks;
+        this.hasSmallDisks = hasSmallDisks;
         this.jvm = jvm;
         network = new Network(recorder);
         this.scratch = scratch;
@@ -101,10 +101,10 @@ this.hasSmallDisks = hasSmallDisks;
     }
 
     int diskMib() {
- return hasSmallDisks ? SMALL_DISK_MIB : DISK_MIB;
-}
+        return hasSmallDisks ? SMALL_DISK_MIB : DISK_MIB;
+    }
 
-Path scratch() {
+    Path scratch() {
         return scratch;
     }
 

@@ -22,10 +22,10 @@ public record Version(Path distribution, boolean isOnClassPath) {
     }
 
     public boolean isFirstRelease() {
- return Files.exists(distribution.resolve("lib").resolve("ternmq-log-0.1.0-SNAPSHOT.jar"));
-}
+        return Files.exists(distribution.resolve("lib").resolve("ternmq-log-0.1.0-SNAPSHOT.jar"));
+    }
 
-List<String> tern(Object... arguments) {
+    List<String> tern(Object... arguments) {
         List<String> words = new ArrayList<>(List.of(launcher().toString()));
         Stream.of(arguments).forEach(argument -> words.add(argument.toString()));
         return words;

@@ -193,10 +193,10 @@ public final class Application {
         }
         recorder.record(Operation.of(settings.name(), Type.STARTED));
         if (settings.address().startsWith("file:")) {
- await(Phase.FINALIZING);
- Loop.untilDone("finalize", () -> java.api().admin().finalizeUpgrade());
-}
-if (isFirst) {
+            await(Phase.FINALIZING);
+            Loop.untilDone("finalize", () -> java.api().admin().finalizeUpgrade());
+        }
+        if (isFirst) {
             await(Phase.READING);
             startFinalReads(database);
         }
@@ -356,10 +356,10 @@ if (isFirst) {
                             && actor.read(Topics.EXPIRING, false, () -> java.read(Topics.EXPIRING));
                 });
             case ARCHIVE -> {
- repeat("archive", java, 150, new ArchiveWorkload()::step);
- consume(Topics.ARCHIVE);
-}
-case PARTITION_COUNTS ->
+                repeat("archive", java, 150, new ArchiveWorkload()::step);
+                consume(Topics.ARCHIVE);
+            }
+            case PARTITION_COUNTS ->
                 repeat(
                         "partition-count",
                         java,

@@ -12,8 +12,8 @@ public enum Phase {
     /** No process runs release 0.1, which lacks Kafka's transactions and can lose the rest of a batch. */
     UPGRADED,
     /** No rollback follows, so an embedded queue finalizes its upgrade. */
-FINALIZING,
-/** Senders stop. Consumers go on. */
+    FINALIZING,
+    /** Senders stop. Consumers go on. */
     DRAINING,
     /** The first application reads all topics, again and again. */
     READING;

@@ -52,14 +52,15 @@ final class Topics {
     static final String FULFILLMENTS = "fulfillments";
     static final String TRANSFERS = "transfers";
     static final String LEDGER = "ledger";
-static final String ARCHIVE = "archive";
-static final String SHORT_LIVED = "short-lived";
+    static final String ARCHIVE = "archive";
+    static final String SHORT_LIVED = "short-lived";
 
     static final String LANE = "canary";
 
     static final int FEW_ATTEMPTS = 3;
     static final int MANY_ATTEMPTS = 1_000;
-    private static final Map<String, Duration> RETENTIONS = Map.of(EXPIRING, Duration.ofSeconds(20), SHORT_LIVED, Duration.ofSeconds(3));
+    private static final Map<String, Duration> RETENTIONS =
+            Map.of(EXPIRING, Duration.ofSeconds(20), SHORT_LIVED, Duration.ofSeconds(3));
 
     private final Set<Workload> workloads;
     private final List<Protocol> protocols;
@@ -96,7 +97,7 @@ static final String SHORT_LIVED = "short-lived";
             case RECORD_BATCHES -> Stream.of(EVENTS);
             case KAFKA_TRANSACTIONS -> Stream.of(ORDERS, FULFILLMENTS);
             case KAFKA_STREAMS -> Stream.of(TRANSFERS, LEDGER);
-case ARCHIVE -> Stream.of(ARCHIVE, SHORT_LIVED);
+            case ARCHIVE -> Stream.of(ARCHIVE, SHORT_LIVED);
             default -> Stream.empty();
         };
     }
@@ -220,8 +221,9 @@ case ARCHIVE -> Stream.of(ARCHIVE, SHORT_LIVED);
         switch (topic) {
             case DEDUPLICATED -> attributes.put("deduplication.window", "7d");
             case UNTIL_CONSUMED -> attributes.put("retention.time", "consumed");
-            case EXPIRING, SHORT_LIVED -> attributes.put("retention.time", RETENTIONS.get(topic).toSeconds() + "s");
-case ARCHIVE -> attributes.put("retention.time", "forever");
+            case EXPIRING, SHORT_LIVED ->
+                attributes.put("retention.time", RETENTIONS.get(topic).toSeconds() + "s");
+            case ARCHIVE -> attributes.put("retention.time", "forever");
             case PRIORITIZED -> attributes.put("message.type", "PRIORITY");
             case COMPACTED -> attributes.put("cleanup.policy", "COMPACTION");
             default -> {}

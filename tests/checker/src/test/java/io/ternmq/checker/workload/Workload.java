@@ -52,11 +52,12 @@ public enum Workload {
     KAFKA_TRANSACTIONS,
     /** Transfers between accounts, with exactly-once processing. */
     KAFKA_STREAMS,
-/** Beside a topic that expires within seconds, on small disks with small segments. */
-ARCHIVE;
+    /** Beside a topic that expires within seconds, on small disks with small segments. */
+    ARCHIVE;
 
     /** Drawn last and in this order, so that recorded seeds keep their other workloads. */
-    private static final List<Workload> DRAWN_LAST = List.of(RECORD_BATCHES, KAFKA_TRANSACTIONS, KAFKA_STREAMS, ARCHIVE);
+    private static final List<Workload> DRAWN_LAST =
+            List.of(RECORD_BATCHES, KAFKA_TRANSACTIONS, KAFKA_STREAMS, ARCHIVE);
 
     /** Compaction needs a server with a retention of seconds, which would delete dead letters and MQTT's queues. */
     public static final Set<Workload> EXCLUDED_BY_COMPACTION = Set.of(RETRIES, MQTT);

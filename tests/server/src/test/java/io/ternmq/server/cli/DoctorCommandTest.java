@@ -60,6 +60,8 @@ class DoctorCommandTest {
                     .containsPattern("certificate +tls.certificate .* expires on")
                     .containsPattern("ok +address +the advertised address 127.0.0.1:\\d+ is reachable")
                     .containsPattern("ok +clock")
+                    .containsPattern("ok +storage +0 MiB can be freed; messages take")
+                    .containsPattern("ok +storage +the largest topics: .*orders")
                     .containsPattern("ok +groups")
                     .containsPattern("warn +backup +none yet");
             tern.succeed("backup " + folder.resolve("backups") + " --credentials " + admin);

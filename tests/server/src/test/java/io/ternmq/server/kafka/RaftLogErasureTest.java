@@ -27,10 +27,13 @@ class RaftLogErasureTest {
     void aMessageLeavesTheRaftLogsOfAQuietClusterWhichThenStaysIdle() throws Exception {
         try (var cluster = KafkaSetup.cluster(folder, 1, "log.erasure-time=8s");
                 var producer = cluster.producer()) {
-            producer.send(new ProducerRecord<>("orders", SECRET.getBytes(ISO_8859_1))).get();
+            producer.send(new ProducerRecord<>("orders", SECRET.getBytes(ISO_8859_1)))
+                    .get();
             assertThat(holders()).isNotEmpty();
 
-            await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> holders().isEmpty());
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptions()
+                    .until(() -> holders().isEmpty());
 
             List<List<Path>> seen = new ArrayList<>(List.of(List.of()));
             await().atMost(Duration.ofMinutes(2))
@@ -38,7 +41,10 @@ class RaftLogErasureTest {
                     .ignoreExceptions()
                     .until(() -> seen.set(0, raftSegments()).equals(seen.get(0)));
             assertThat(seen.get(0)).as("the open segment of each node").hasSize(3);
-            assertThat(producer.send(new ProducerRecord<>("orders", new byte[1])).get().hasOffset()).isTrue();
+            assertThat(producer.send(new ProducerRecord<>("orders", new byte[1]))
+                            .get()
+                            .hasOffset())
+                    .isTrue();
         }
     }
 
@@ -54,7 +60,9 @@ class RaftLogErasureTest {
 
     private List<Path> raftSegments() throws IOException {
         try (Stream<Path> files = Files.walk(folder)) {
-            return files.filter(file -> String.valueOf(file.getFileName()).startsWith("log_")).sorted().toList();
+            return files.filter(file -> String.valueOf(file.getFileName()).startsWith("log_"))
+                    .sorted()
+                    .toList();
         }
     }
 }

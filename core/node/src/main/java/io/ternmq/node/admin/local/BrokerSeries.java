@@ -33,6 +33,7 @@ record BrokerSeries(Broker broker) {
     private static final long TRANSACTION_AGE_MS_MIN = 60_000;
 
     private static final int TRANSACTION_SERIES_MAX = 100;
+    private static final int TOPIC_SIZE_SERIES_MAX = 1_000;
 
     List<MetricsSnapshot.Family> read(AdminService adminService) {
         MetricFamilies metrics = new MetricFamilies();
@@ -56,6 +57,7 @@ record BrokerSeries(Broker broker) {
         waiting(metrics, adminService.serverStats().waiting());
         transactions(metrics, adminService.serverStats());
         storage(metrics, adminService.serverStats().stats());
+        topicSizes(metrics, adminService.topics().queueBytes(topic -> true));
         replicas(metrics, broker.replicas());
         followerReads(metrics, broker.followerReads().servedCounts());
         return metrics.list();
@@ -294,6 +296,23 @@ record BrokerSeries(Broker broker) {
                 .value(space.reservedBytes());
         metrics.gauge("ternmq_log_reclaimable_bytes", "Estimated disk space that deleted messages still take")
                 .value(space.reclaimableBytes());
+        metrics.gauge("ternmq_log_grace_bytes", "Size of the freed segments that are kept for backups")
+                .value(space.graceBytes());
+        metrics.gauge("ternmq_index_bytes", "Size of the indexes and checkpoints")
+                .value(broker.shard().indexBytes());
+    }
+
+    private static void topicSizes(MetricFamilies metrics, Map<String, List<Long>> queueBytes) {
+        metrics.gauge("ternmq_topic_size_bytes", "Estimated size of a topic's retained messages");
+        queueBytes.entrySet().stream()
+                .map(topic -> Map.entry(
+                        topic.getKey(),
+                        topic.getValue().stream().mapToLong(Long::longValue).sum()))
+                .filter(topic -> topic.getValue() > 0)
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                .limit(TOPIC_SIZE_SERIES_MAX)
+                .forEach(topic -> metrics.value(
+                        topic.getValue(), "topic", topic.getKey(), "is_system", isSystem(topic.getKey())));
     }
 
     private static String isSystem(String topic) {

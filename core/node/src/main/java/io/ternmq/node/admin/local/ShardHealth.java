@@ -57,6 +57,7 @@ record ShardHealth(Broker broker, Path dataDirectory, long reserveBytes, boolean
         String disk = diskProblem();
         if (disk != null) {
             reasons.add(disk);
+            reasons.add(diskUse(stats));
         }
         if (stats.corruptionCount() > 0) {
             reasons.add("corruption: " + stats.corruptionCount()
@@ -89,6 +90,16 @@ record ShardHealth(Broker broker, Path dataDirectory, long reserveBytes, boolean
                 ? "cluster: the node " + node.address() + " lags by " + node.behind()
                         + " batches; if the lag does not shrink, its disk or network is too slow"
                 : null;
+    }
+
+    /** Names no topic, because every user may read the health. */
+    private String diskUse(ShardStats stats) {
+        ShardSpace space = broker.space();
+        long logBytes = stats.logBytes() + space.graceBytes();
+        long usedBytes = broker.diskUse().totalBytes() - space.freeBytes();
+        return "disk use: the log takes " + logBytes / MIB + " MiB, of which " + space.reclaimableBytes() / MIB
+                + " MiB can be freed, and other files " + Math.max(0, usedBytes - logBytes) / MIB
+                + " MiB; tern doctor lists the largest topics";
     }
 
     private @Nullable String diskProblem() {

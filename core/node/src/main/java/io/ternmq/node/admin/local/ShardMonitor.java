@@ -15,6 +15,7 @@ import io.ternmq.broker.core.Broker;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.PerShard;
 import io.ternmq.node.admin.history.History;
+import io.ternmq.shard.ShardSpace;
 import io.ternmq.shard.ShardStats;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,7 +71,8 @@ final class ShardMonitor implements MonitorAdmin {
 
     @Override
     public StorageUse storage() {
-        return service.topics().storage();
+        ShardSpace space = shard.broker().space();
+        return service.topics().storage().withReclaimable(space.deadBytes(), space.graceBytes());
     }
 
     @Override
