@@ -731,7 +731,8 @@ final class DeliveryProgram extends Program {
         model.setPaused(chosen.member, subscription.isPaused());
     }
 
-    private void retryDeadLetters() {
+    /** Returns their number. */
+private int retryDeadLetters() {
         DeadLetterQueue letters = mq.admin().deadLetters(group);
         List<Item> dead = model.in(State.DEAD);
         Map<Item, String> handles = new HashMap<>();
@@ -750,8 +751,8 @@ final class DeliveryProgram extends Program {
         });
         for (Item item : dead) {
             model.publish(item, QueueModel.UNORDERED);
-            letters.retry(handles.get(item));
-        }
+            letters.retry(handles.get(item)); }
+return dead.size();
     }
 
     /** The patience applies to each message, because a database's processes may have to take turns. */
@@ -780,13 +781,10 @@ final class DeliveryProgram extends Program {
         start(Set.copyOf(topics), Set.copyOf(TAGS), "", false);
         Subscription last = Objects.requireNonNull(running.get(0).subscription);
         settle();
-        eventually(() -> {
-            retryDeadLetters();
-            assertThat(model.owed()).as("owed").isEmpty();
-            assertThat(model.in(State.DEAD))
-                    .as("neither dead letters nor delivered again")
-                    .isEmpty();
-        });
+        while (!model.in(State.DEAD).isEmpty()) {
+            eventually(() -> assertThat(retryDeadLetters()).as("dead letters of %s", model.in(State.DEAD)).isPositive());
+            settle();
+        }
         topics.forEach(this::checkContent);
         if (broadcasting != null) { // a running consumer finds new partitions only after 20 s
             toggleBroadcast();

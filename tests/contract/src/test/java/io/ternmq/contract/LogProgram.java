@@ -281,7 +281,12 @@ final class LogProgram extends Program {
     private void resend(Entry original) {
         String id = mq.admin().messages(topic).resend(original.id());
         assertThat(id).isNotEqualTo(original.id());
-        arrived(id, Message.to(topic).key(original.key()).tag(original.tag()).body(original.body()));
+        Message copy = Message.to(topic).key(original.key()).tag(original.tag()).body(original.body());
+        if (mq.admin().messages(topic).find(original.id()).orElseThrow().orderingGroup().isPresent()) {
+            append(id, copy); // its ordering key selects the partition
+        } else {
+            arrived(id, copy);
+        }
     }
 
     private void schedule() {

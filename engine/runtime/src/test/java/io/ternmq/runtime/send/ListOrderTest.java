@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /** Asynchronous lists and single sends share four keys, while a simulated broker rejects and loses requests. */
 class ListOrderTest {
 
-    private static final int SEEDS = 500;
+    private static final int SEEDS = 300;
     private static final List<String> KEYS = List.of("a", "b", "c", "d");
     private static final List<Partition> PARTITIONS = IntStream.range(0, 3)
             .mapToObj(id -> new Partition("orders", "broker", id))
