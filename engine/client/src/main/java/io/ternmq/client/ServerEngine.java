@@ -287,6 +287,11 @@ final class ServerEngine implements Engine {
     }
 
     @Override
+    public void checkRecallHandle(String handle) {
+        RecallClient.check(handle);
+    }
+
+    @Override
     public CompletableFuture<RecallResult> recall(String topic, String handle) {
         return guarded(() -> recallClient.recall(topic, handle));
     }

@@ -204,6 +204,11 @@ final class EmbeddedEngine implements Engine {
     }
 
     @Override
+    public void checkRecallHandle(String handle) {
+        var unused = RecallHandles.parse("", handle);
+    }
+
+    @Override
     public CompletableFuture<RecallResult> recall(String topic, String handle) {
         return AsyncCalls.of(() -> {
             RecallFuture result = new RecallFuture();

@@ -10,8 +10,8 @@ import io.ternmq.engine.BinaryProperties;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.message.PropertiesJson;
-import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.protocol.message.ReservedProperties;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.runtime.message.OutgoingProperties;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -51,7 +51,11 @@ final class OutboxEnvelopes {
 
     private static Message to(String outbox, String topic, String key) {
         String stored = NameEscaping.escape(topic);
-        JdbcNames.checkTopic(stored);
+        try {
+            Names.checkTopic(stored);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidRequestException(String.valueOf(e.getMessage()), e);
+        }
         return Message.to(outbox).orderingGroup(stored + ':' + key.hashCode()).property(TOPIC, topic);
     }
 

@@ -188,6 +188,9 @@ public interface Engine extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Throws {@link io.ternmq.InvalidRequestException} for a malformed handle, before an outbox stores its recall. */
+    default void checkRecallHandle(String handle) {}
+
     CompletableFuture<RecallResult> recall(String topic, String handle);
 
     /**

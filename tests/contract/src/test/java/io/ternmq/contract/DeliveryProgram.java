@@ -732,7 +732,7 @@ final class DeliveryProgram extends Program {
     }
 
     /** Returns their number. */
-private int retryDeadLetters() {
+    private int retryDeadLetters() {
         DeadLetterQueue letters = mq.admin().deadLetters(group);
         List<Item> dead = model.in(State.DEAD);
         Map<Item, String> handles = new HashMap<>();
@@ -751,8 +751,9 @@ private int retryDeadLetters() {
         });
         for (Item item : dead) {
             model.publish(item, QueueModel.UNORDERED);
-            letters.retry(handles.get(item)); }
-return dead.size();
+            letters.retry(handles.get(item));
+        }
+        return dead.size();
     }
 
     /** The patience applies to each message, because a database's processes may have to take turns. */
@@ -782,7 +783,9 @@ return dead.size();
         Subscription last = Objects.requireNonNull(running.get(0).subscription);
         settle();
         while (!model.in(State.DEAD).isEmpty()) {
-            eventually(() -> assertThat(retryDeadLetters()).as("dead letters of %s", model.in(State.DEAD)).isPositive());
+            eventually(() -> assertThat(retryDeadLetters())
+                    .as("dead letters of %s", model.in(State.DEAD))
+                    .isPositive());
             settle();
         }
         topics.forEach(this::checkContent);

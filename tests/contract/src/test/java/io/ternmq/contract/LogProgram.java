@@ -282,7 +282,12 @@ final class LogProgram extends Program {
         String id = mq.admin().messages(topic).resend(original.id());
         assertThat(id).isNotEqualTo(original.id());
         Message copy = Message.to(topic).key(original.key()).tag(original.tag()).body(original.body());
-        if (mq.admin().messages(topic).find(original.id()).orElseThrow().orderingGroup().isPresent()) {
+        if (mq.admin()
+                .messages(topic)
+                .find(original.id())
+                .orElseThrow()
+                .orderingGroup()
+                .isPresent()) {
             append(id, copy); // its ordering key selects the partition
         } else {
             arrived(id, copy);

@@ -1,8 +1,10 @@
 package io.ternmq.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
 import io.ternmq.MessageSelection;
 import io.ternmq.Producer;
@@ -52,6 +54,25 @@ class ServerOutboxTest {
                 DriverManager.getConnection(DatabaseServer.shared(kind).defaultUrl());
         connection.setAutoCommit(false);
         return connection;
+    }
+
+    @Test
+    void joinedCallsAcceptAndRejectWhatTheServerDoes() throws SQLException {
+        String topic = "华东区域电商平台订单支付成功通知"; // too long for a topic of the database
+        try (TernMQ mq = open(SERVER.queue(), DatabaseKind.POSTGRESQL, "names");
+                Connection connection = begin(DatabaseKind.POSTGRESQL)) {
+            String id = mq.joining(connection).send(Message.to(topic)).id();
+            assertThatThrownBy(() -> mq.joining(connection).recall(topic, "junk"))
+                    .isInstanceOf(InvalidRequestException.class);
+            connection.commit();
+            await().atMost(PATIENCE)
+                    .until(() -> mq.admin().messages(topic).find(id).isPresent());
+
+            String handle = mq.send(Message.to("pending").delay(Duration.ofHours(1)))
+                    .recallHandle()
+                    .orElseThrow();
+            assertThat(mq.recall(topic, handle)).as("with another topic").isEqualTo(RecallResult.UNKNOWN);
+        }
     }
 
     @ParameterizedTest

@@ -101,12 +101,26 @@ public final class RecallClient {
     private static RecallResult result(String what, RemotingFrame response) {
         return switch (response.code()) {
             case ResponseCode.SUCCESS -> RecallResult.CANCELLED;
-            case ResponseCode.ILLEGAL_OPERATION -> RecallResult.DELIVERED;
+            case ResponseCode.ILLEGAL_OPERATION ->
+                isOfOtherMessage(response) ? RecallResult.UNKNOWN : RecallResult.DELIVERED;
             case ResponseCode.QUERY_NOT_FOUND, ResponseCode.TOPIC_NOT_EXIST -> RecallResult.UNKNOWN;
             case ResponseCode.NO_PERMISSION ->
                 throw new UnsupportedException("cannot " + what + ": the server says " + response.remark());
             default -> throw WireErrors.changeFailed(what, response);
         };
+    }
+
+    /** The server uses one code for a delivered message, and for a handle that does not belong to the topic. */
+    private static boolean isOfOtherMessage(RemotingFrame response) {
+        String remark = String.valueOf(response.remark());
+        return remark.startsWith("topic: ") || remark.startsWith("recallHandle: ");
+    }
+
+    /** @throws InvalidRequestException if the handle is malformed */
+    public static void check(String handle) {
+        if (!handle.startsWith(RESERVED)) {
+            String unused = broker(handle);
+        }
     }
 
     /**

@@ -255,11 +255,7 @@ final class PartitionAssignor {
 
     CompletableFuture<Void> refreshMembers() {
         return session.submit("listing the members of all groups", connection -> {
-                    if (!context.time().holdsLease()) {
-                        return heartbeat(
-                                connection); // a refresh alone would resume groups that may have lost partitions
-                    }
-                    processes.refresh(connection);
+                    processes.refreshWithoutClock(connection);
                     notifyIfChanged();
                     return true;
                 })

@@ -206,6 +206,11 @@ final class Processes {
         alive = read(connection, clock.sampler());
     }
 
+    /** Like {@link #refresh}, but takes no clock sample, which would count as a heartbeat. */
+    void refreshWithoutClock(Connection connection) throws SQLException {
+        alive = read(connection, nowMs -> {});
+    }
+
     /** @param onTime receives the database's time */
     private List<Row> read(Connection connection, LongConsumer onTime) throws SQLException {
         record Stored(String id, String members, long untilMs, long nowMs) {}

@@ -356,6 +356,11 @@ public final class EscapingEngine implements Engine {
     }
 
     @Override
+    public void checkRecallHandle(String handle) {
+        engine.checkRecallHandle(handle);
+    }
+
+    @Override
     public CompletableFuture<RecallResult> recall(String topic, String handle) {
         return engine.recall(escape(topic), handle);
     }

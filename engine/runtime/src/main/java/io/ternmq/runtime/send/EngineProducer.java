@@ -232,6 +232,9 @@ public final class EngineProducer implements Producer {
     @Override
     public RecallResult recall(String topic, String handle) {
         if (outbox != null && (resource != null || outbox.hasIssued(handle))) {
+            if (!outbox.hasIssued(handle)) {
+                engine.checkRecallHandle(handle);
+            }
             return outbox.recall(topic, handle, resource);
         }
         return Awaiting.get(resource != null ? engine.recall(topic, handle, resource) : engine.recall(topic, handle));
