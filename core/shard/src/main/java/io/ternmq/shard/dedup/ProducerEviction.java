@@ -81,7 +81,7 @@ final class ProducerEviction {
     /** Returns the time that halves the finished producers, or {@link #NONE} if they are within their limit. */
     private long chooseCut(long nowMs) {
         long allBytes = state.producers().heapBytes();
-        if (allBytes == checkedBytes || allBytes <= bytesMax(0)) {
+        if (allBytes == checkedBytes || allBytes <= bytesMax(allBytes)) {
             return NONE;
         }
         List<ProducerBatchStored> finished = state.producers()
