@@ -32,7 +32,7 @@ public final class EventsBench {
     private final int linkUs;
     private final int fsyncUs;
     private final Map<String, String> environment = new HashMap<>();
-    private @Nullable TlsFiles tls;
+    private @Nullable LoopbackCertificate tls;
 
     public EventsBench(Options options, PrintStream out) {
         this.out = out;
@@ -68,7 +68,7 @@ public final class EventsBench {
 
     public int run() throws IOException, InterruptedException {
         Children.endWithThisProcess();
-        tls = usesTls ? TlsFiles.create(work) : null;
+        tls = usesTls ? LoopbackCertificate.create(work) : null;
         if (hasDelays()) {
             List<JsonLine> lines = measureWithDelays();
             for (EventsCase load : cases) {

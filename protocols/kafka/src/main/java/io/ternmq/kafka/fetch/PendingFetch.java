@@ -56,7 +56,7 @@ final class PendingFetch {
     private final List<TopicData> responses = new ArrayList<>();
     private final List<Source> sources = new ArrayList<>();
     private final FetchEncoder encoder;
-    private final ReadAhead readAhead;
+    private final FetchReadAhead readAhead;
     private long leaderOverlapMs;
 
     /** A partition that is read, and its place in the response. */
@@ -91,7 +91,8 @@ final class PendingFetch {
         this.request = request;
         this.exchange = exchange;
         this.client = exchange.connection();
-        this.readAhead = client.attachment(ReadAhead.class, () -> new ReadAhead(messaging, exchange.connection()));
+        this.readAhead =
+                client.attachment(FetchReadAhead.class, () -> new FetchReadAhead(messaging, exchange.connection()));
         this.encoder = new FetchEncoder(exchange.version(), readsUncommitted(), request.maxBytes());
         this.deadlineMs = messaging.node().timeMs() + Math.min(request.maxWaitMs(), Profile.KAFKA.waitMsMax());
     }
@@ -168,7 +169,7 @@ final class PendingFetch {
 
     private void readOrTakePrepared(long waitMs) {
         List<Fetch.Position> positions = positions();
-        ReadAhead.Prepared prepared = readAhead.take(fetch(positions, bytesMax(), 0));
+        FetchReadAhead.Prepared prepared = readAhead.take(fetch(positions, bytesMax(), 0));
         if (prepared == null) {
             read(waitMs);
             return;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * flight during that time. It does so only while the consumer's fetches are predictable and memory is plentiful.
  * Confined to the connection's event loop.
  */
-final class ReadAhead {
+final class FetchReadAhead {
     /** A client's share has this much while half of the memory for responses is free. */
     private static final int AVAILABLE_BYTES_MIN = 384 * 1024;
 
@@ -119,7 +119,7 @@ final class ReadAhead {
         }
     }
 
-    ReadAhead(Messaging messaging, KafkaConnection connection) {
+    FetchReadAhead(Messaging messaging, KafkaConnection connection) {
         this.messaging = messaging;
         this.connection = connection;
         connection.onClose(this::drop);

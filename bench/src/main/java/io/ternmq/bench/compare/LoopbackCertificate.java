@@ -8,10 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A self-signed certificate for the loopback address, and the settings with which each side uses it. */
-record TlsFiles(Path certificate, Path key, Path both) {
-    static TlsFiles create(Path work) throws IOException, InterruptedException {
+record LoopbackCertificate(Path certificate, Path key, Path both) {
+    static LoopbackCertificate create(Path work) throws IOException, InterruptedException {
         Path folder = Directories.recreate(work.resolve("tls"));
-        var files = new TlsFiles(folder.resolve("cert.pem"), folder.resolve("key.pem"), folder.resolve("both.pem"));
+        var files = new LoopbackCertificate(
+                folder.resolve("cert.pem"), folder.resolve("key.pem"), folder.resolve("both.pem"));
         List<String> command = new ArrayList<>(
                 List.of("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=bench -addext subjectAltName=IP:127.0.0.1"
                         .split(" ", -1)));
