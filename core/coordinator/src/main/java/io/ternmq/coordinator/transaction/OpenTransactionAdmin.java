@@ -31,8 +31,10 @@ public record OpenTransactionAdmin(LocalShard metadata, Principal principal) imp
         if (!topic.isEmpty()) {
             principal.requireViewTopic(topic);
         }
-        if (metadata.broker().catalog().table().count(TransactionalId.STORED) == 0) {
-            return List.of(); // spares the alerts of most servers a call through three threads
+        boolean hasIds = ShardAccess.await(FutureOutcome.read(
+                metadata, decision -> decision.state().table().count(TransactionalId.STORED) > 0));
+        if (!hasIds) {
+            return List.of(); // or else the alerts would start the coordinator and its timers on every server
         }
         return value(ShardAccess.await(call(new TransactionRequest.ListIds(true, "")))).values().stream()
                 .filter(state ->

@@ -28,8 +28,6 @@ final class TransactionSweeper {
     private static final long TIMEOUT_PERIOD_MS = 500;
     private static final long ORPHAN_PERIOD_MS = 5_000;
     private static final long EXPIRY_PERIOD_MS_MAX = 60_000;
-    private static final int FIRST_ROUNDS = 3;
-    private static final int ROUNDS_WITHOUT_IDS = 24;
     private static final int DELETIONS_PER_COMMAND = 32;
 
     /** Leaves room in the shard's mailbox for clients. */
@@ -41,7 +39,6 @@ final class TransactionSweeper {
     private final IdRetention retention;
     private final AtomicBoolean isWatching = new AtomicBoolean();
     private volatile boolean isStopped;
-    private long orphanRounds; // the node's event loop only
 
     TransactionSweeper(LocalShard shard, TransactionStore store, IdRetention retention) {
         this.shard = shard;
@@ -53,7 +50,7 @@ final class TransactionSweeper {
     void start() {
         store.setOpenListener(() -> watchTimeouts(TIMEOUT_PERIOD_MS));
         watchTimeouts(0);
-        repeat(0, ORPHAN_PERIOD_MS, this::abortOrphans);
+        repeat(0, ORPHAN_PERIOD_MS, () -> all(node.router().shards().stream().map(this::abortOrphans)));
         long expiryPeriodMs = Math.min(EXPIRY_PERIOD_MS_MAX, retention.retentionMs());
         repeat(expiryPeriodMs, expiryPeriodMs, () -> store.read(false).thenCompose(this::expireIds));
     }
@@ -118,17 +115,6 @@ final class TransactionSweeper {
                                         state.timeoutMs());
                             }
                         })));
-    }
-
-    /** Without any transactional id, orphans are rare: a restore can leave some, which the first rounds find. */
-    private CompletableFuture<Boolean> abortOrphans() {
-        boolean isDue = orphanRounds < FIRST_ROUNDS || orphanRounds % ROUNDS_WITHOUT_IDS == 0 || hasIds();
-        orphanRounds++;
-        return all(isDue ? node.router().shards().stream().map(this::abortOrphans) : Stream.empty());
-    }
-
-    private boolean hasIds() {
-        return shard.broker().catalog().table().count(TransactionalId.STORED) > 0;
     }
 
     /** An orphan is open in a shard, but not at the coordinator, because its begin arrived after its end. */
