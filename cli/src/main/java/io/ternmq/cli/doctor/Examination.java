@@ -204,7 +204,7 @@ public final class Examination {
     private void groups() {
         List<Finding> issues = new ArrayList<>();
         for (MonitorAdmin.Attention issue : admin.monitor().attention()) {
-            String lag = "%s lags by %d messages of %s, the oldest for %d s"
+            String lag = "%s lags by %d messages, the oldest of them in %s for %d s"
                     .formatted(issue.group(), issue.messages(), issue.topic(), issue.seconds());
             switch (issue.kind()) {
                 case NOBODY_CONSUMES ->

@@ -62,7 +62,7 @@ public final class NodeChecks {
     private static Finding space(NodeReport.Disk disk) {
         String detail = "%s of %s free in %s (%s)"
                 .formatted(size(disk.freeBytes()), size(disk.totalBytes()), disk.directory(), disk.type());
-        String remedy = "enlarge the disk, or shorten log.retention-time or log.retention-size";
+        String remedy = "enlarge the disk, purge or delete a topic, or shorten a retention";
         if (disk.freeBytes() < disk.reserveBytes()) {
             return Finding.fail("disk", detail + "; sends are rejected below " + size(disk.reserveBytes()), remedy);
         }

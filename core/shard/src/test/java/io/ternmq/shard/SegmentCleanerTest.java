@@ -1,5 +1,8 @@
 package io.ternmq.shard;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.ternmq.log.LogSettings;
 import static io.ternmq.shard.RetentionSimulation.SEGMENT_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -65,6 +68,29 @@ class SegmentCleanerTest {
         assertThatThrownBy(shard::reopenAfterCrash).hasStackTraceContaining("checkpoint");
 
         assertThat(segmentFiles()).isEqualTo(segments);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {60_000, 300_000})
+    void aShortErasureTimeHoldsForTheNewestSegment(long erasureMs) {
+        var ownDisk = new FaultyDisk(2);
+        var policy = new LogSettings.RetentionPolicy(DAY_MS, Long.MAX_VALUE, 0, false, erasureMs);
+        try (var own = new ShardFixture(ownDisk::root, RetentionSimulation.SETTINGS.withSpace(policy, 1 << 20))) {
+            own.topic("kept", 1);
+            own.topic("secret", 1);
+            IntStream.range(0, 40).forEach(i -> own.send(i % 10 == 9 ? "secret" : "kept", BODY));
+            List<String> files =
+                    ownDisk.paths().stream().filter(path -> path.endsWith(".log")).toList();
+
+            assertThat(own.purge("secret").result).isEqualTo(4);
+            for (long ms = 0; ms < erasureMs; ms += 20) {
+                own.advance(20);
+                own.maintain();
+            }
+
+            assertThat(ownDisk.paths()).doesNotContainAnyElementsOf(files.subList(1, files.size()));
+            assertThat(own.read("kept")).hasSize(36);
+        }
     }
 
     private void keepArchiveBesideClicks() {

@@ -669,7 +669,7 @@ public final class ServerSetting {
 
     public static final Setting<Long> ERASURE_TIME = define(
             "log.erasure-time",
-            Quantity.time(SECOND_MS, TEN_YEARS_MS),
+            Quantity.time(60 * SECOND_MS, TEN_YEARS_MS),
             "1d",
             "How soon the segments with purged or deleted messages are rewritten without them. Their files then stay"
                     + " for backup.grace.");

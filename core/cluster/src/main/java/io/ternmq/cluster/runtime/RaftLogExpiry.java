@@ -18,7 +18,7 @@ final class RaftLogExpiry {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLogExpiry.class);
     private static final int PERIODS_PER_ERASURE_TIME = 4;
     private static final int CHECKS_PER_PERIOD = 4;
-    private static final long PERIOD_MS_MIN = 2_000;
+    
 
     private final LocalReplica local;
     private final RaftStorageFiles files;
@@ -36,7 +36,7 @@ final class RaftLogExpiry {
         long nowMs = clock.time();
         long periodMs = log == null
                 ? Long.MAX_VALUE
-                : Math.max(PERIOD_MS_MIN, log.retention().erasureMs() / PERIODS_PER_ERASURE_TIME);
+                : log.retention().erasureMs() / PERIODS_PER_ERASURE_TIME;
         if (Math.abs(nowMs - checkedMs) < periodMs / CHECKS_PER_PERIOD) {
             return;
         }

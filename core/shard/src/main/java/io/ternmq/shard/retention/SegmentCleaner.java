@@ -41,6 +41,7 @@ public final class SegmentCleaner {
     private static final long CENSUS_COST_PER_PAUSE_MS = 200;
 
     private static final long INTERVAL_MS = 10_000;
+    private static final long INTERVALS_PER_ERASURE_TIME = 32;
     private static final long PAUSE_MS = 10;
     private static final long COPY_PAUSE_MS = 2;
 
@@ -153,7 +154,7 @@ public final class SegmentCleaner {
         Expiry.Totals totals = expiry.totals();
         SegmentCensus current = census;
         if (totals == null || (current == null && !isSurveyed)) {
-            return INTERVAL_MS;
+            return intervalMs();
         }
         if (!log.movesSettled() || (current != null && !current.isDone())) {
             return PAUSE_MS;
@@ -172,7 +173,7 @@ public final class SegmentCleaner {
         SegmentExtent due = erasure.advance(() -> LivenessSnapshot.of(state, totals), nowMs, executor);
         Usage chosen = chooseAmong(all, share, due, nowMs, executor);
         if (chosen == null) {
-            return erasure.isBusy() ? PAUSE_MS : INTERVAL_MS;
+            return erasure.isBusy() ? PAUSE_MS : intervalMs();
         }
         // An erasure needs today's state, or it would copy what has died since the census.
         boolean isErased = due != null && chosen.segment().begin() == due.begin();
@@ -181,6 +182,11 @@ public final class SegmentCleaner {
                 isErased ? Double.POSITIVE_INFINITY : share,
                 isErased ? LivenessSnapshot.of(state, totals) : current.liveness());
         return COPY_PAUSE_MS;
+    }
+
+    /** An erasure takes several steps, each of which may wait for this interval. */
+    private long intervalMs() {
+        return Math.max(PAUSE_MS, Math.min(INTERVAL_MS, log.retention().erasureMs() / INTERVALS_PER_ERASURE_TIME));
     }
 
     private double allowedShare(List<Usage> all, Expiry.Totals totals) {
@@ -206,6 +212,7 @@ public final class SegmentCleaner {
     private @Nullable Usage chooseAmong(
             List<Usage> all, double share, @Nullable SegmentExtent due, long nowMs, Consumer<Command> executor) {
         long sealedBeforeMs = share > LARGE_LOG_SHARE ? Long.MAX_VALUE : nowMs - SEGMENT_AGE_MS_MIN;
+        long dueSealedBeforeMs = nowMs - log.retention().erasureMs() / 8;
         long checkpointed = log.checkpointedPosition();
         long freeBytes = log.diskSpace().usableBytes();
         boolean isFull = log.isDiskFull();
@@ -217,7 +224,7 @@ public final class SegmentCleaner {
             // Waiting for a checkpoint is better than copying most of another segment.
             boolean isWanted = usage.liveShare() <= (waitsForCheaper ? Math.min(share, LARGE_LOG_SHARE) : share);
             if ((isWanted || isDue)
-                    && segment.sealedMs() < sealedBeforeMs
+                    && (segment.sealedMs() < sealedBeforeMs || (isDue && segment.sealedMs() < dueSealedBeforeMs))
                     && (isFull || !usages.isUnreadable(segment))
                     && fits(usage.liveBytes(), freeBytes)) {
                 if (segment.end() <= checkpointed) {

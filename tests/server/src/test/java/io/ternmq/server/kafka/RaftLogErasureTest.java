@@ -25,7 +25,7 @@ class RaftLogErasureTest {
 
     @Test
     void aMessageLeavesTheRaftLogsOfAQuietClusterWhichThenStaysIdle() throws Exception {
-        try (var cluster = KafkaSetup.cluster(folder, 1, "log.erasure-time=8s");
+        try (var cluster = KafkaSetup.cluster(folder, 1, "log.erasure-time=1m");
                 var producer = cluster.producer()) {
             producer.send(new ProducerRecord<>("orders", SECRET.getBytes(ISO_8859_1)))
                     .get();
@@ -37,7 +37,7 @@ class RaftLogErasureTest {
 
             List<List<Path>> seen = new ArrayList<>(List.of(List.of()));
             await().atMost(Duration.ofMinutes(2))
-                    .during(Duration.ofSeconds(8))
+                    .during(Duration.ofSeconds(25))
                     .ignoreExceptions()
                     .until(() -> seen.set(0, raftSegments()).equals(seen.get(0)));
             assertThat(seen.get(0)).as("the open segment of each node").hasSize(3);
