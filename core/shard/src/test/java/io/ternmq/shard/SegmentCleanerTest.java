@@ -1,18 +1,18 @@
 package io.ternmq.shard;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.ternmq.log.LogSettings;
 import static io.ternmq.shard.RetentionSimulation.SEGMENT_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SegmentCleanerTest {
     private static final long MINUTE_MS = 60_000;
@@ -79,8 +79,9 @@ class SegmentCleanerTest {
             own.topic("kept", 1);
             own.topic("secret", 1);
             IntStream.range(0, 40).forEach(i -> own.send(i % 10 == 9 ? "secret" : "kept", BODY));
-            List<String> files =
-                    ownDisk.paths().stream().filter(path -> path.endsWith(".log")).toList();
+            List<String> files = ownDisk.paths().stream()
+                    .filter(path -> path.endsWith(".log"))
+                    .toList();
 
             assertThat(own.purge("secret").result).isEqualTo(4);
             for (long ms = 0; ms < erasureMs; ms += 20) {

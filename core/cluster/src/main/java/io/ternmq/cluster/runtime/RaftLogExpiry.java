@@ -18,7 +18,6 @@ final class RaftLogExpiry {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLogExpiry.class);
     private static final int PERIODS_PER_ERASURE_TIME = 4;
     private static final int CHECKS_PER_PERIOD = 4;
-    
 
     private final LocalReplica local;
     private final RaftStorageFiles files;
@@ -34,9 +33,7 @@ final class RaftLogExpiry {
     void check() {
         CommitLog log = local.replica().log();
         long nowMs = clock.time();
-        long periodMs = log == null
-                ? Long.MAX_VALUE
-                : log.retention().erasureMs() / PERIODS_PER_ERASURE_TIME;
+        long periodMs = log == null ? Long.MAX_VALUE : log.retention().erasureMs() / PERIODS_PER_ERASURE_TIME;
         if (Math.abs(nowMs - checkedMs) < periodMs / CHECKS_PER_PERIOD) {
             return;
         }

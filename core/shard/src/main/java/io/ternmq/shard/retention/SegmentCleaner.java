@@ -73,6 +73,9 @@ public final class SegmentCleaner {
     private boolean isSurveyed;
     private boolean isShort;
 
+    /** A census stands until its cheap segments are freed. Otherwise newer and emptier ones could always come first. */
+    private boolean wasCheap;
+
     // The current evacuation.
     private @Nullable Usage victim;
     private double shareMax;
@@ -160,7 +163,7 @@ public final class SegmentCleaner {
             return PAUSE_MS;
         }
         boolean isOutdated = isSurveyed && log.endPosition() != censusPosition;
-        if (current == null || (isOutdated && (isShort || nowMs >= nextCensusMs))) {
+        if (current == null || (isOutdated && !wasCheap && (isShort || nowMs >= nextCensusMs))) {
             isSurveyed = false;
             censusPosition = log.endPosition();
             nextCensusMs = nowMs + (current == null ? 0 : current.cost() / CENSUS_COST_PER_PAUSE_MS);
@@ -172,8 +175,10 @@ public final class SegmentCleaner {
         double share = allowedShare(all, totals);
         SegmentExtent due = erasure.advance(() -> LivenessSnapshot.of(state, totals), nowMs, executor);
         Usage chosen = chooseAmong(all, share, due, nowMs, executor);
+        boolean isCensusPostponed = wasCheap && isOutdated;
+        wasCheap = chosen != null && chosen.liveShare() <= CHEAP_SHARE;
         if (chosen == null) {
-            return erasure.isBusy() ? PAUSE_MS : intervalMs();
+            return isCensusPostponed || erasure.isBusy() ? PAUSE_MS : intervalMs();
         }
         // An erasure needs today's state, or it would copy what has died since the census.
         boolean isErased = due != null && chosen.segment().begin() == due.begin();
