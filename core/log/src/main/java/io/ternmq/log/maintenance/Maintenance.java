@@ -72,10 +72,15 @@ public final class Maintenance {
     }
 
     private void run() {
-        while (running) {
-            if (!doWork()) {
-                LockSupport.parkNanos(this, pauseNanos());
+        try {
+            while (running) {
+                if (!doWork()) {
+                    LockSupport.parkNanos(this, pauseNanos());
+                }
             }
+        } catch (Error e) {
+            logFailureLatch.record("background work", e); // or the writer would wait for a checkpoint for ever
+            throw e;
         }
     }
 

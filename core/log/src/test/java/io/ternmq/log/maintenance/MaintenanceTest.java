@@ -1,5 +1,6 @@
 package io.ternmq.log.maintenance;
 
+import java.util.concurrent.CountDownLatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.fault.LogFailureLatch;
@@ -32,6 +33,22 @@ class MaintenanceTest {
 
         isWaiting = false;
         assertThat(pauseMs()).isEqualTo(5_000);
+    }
+
+    @Test
+    void anErrorInTheThreadStopsTheLog() throws Exception {
+        var latch = new LogFailureLatch(LogListener.NO_OP);
+        var own = new Maintenance(() -> 0, latch, () -> 0, () -> false);
+        var ran = new CountDownLatch(1);
+        own.add(timeMs -> {
+            Thread.currentThread().setUncaughtExceptionHandler((thread, error) -> ran.countDown());
+            throw new OutOfMemoryError("planted");
+        });
+
+        own.start();
+
+        assertThat(ran.await(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(latch.failed()).isTrue();
     }
 
     private long pauseMs() {
