@@ -36,6 +36,8 @@ public enum LogLevel {
         context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(level.isGreaterOrEqual(Level.INFO) ? level : Level.INFO);
         context.getLogger("io.ternmq").setLevel(level);
         context.getLogger("io.netty").setLevel(Level.WARN);
+        // It warns of each stalled connection that we close, which our own log reports at a limited rate.
+        context.getLogger("io.netty.handler.ssl.SslHandler").setLevel(Level.ERROR);
         context.getLogger("org.apache.ratis").setLevel(Level.DEBUG.isGreaterOrEqual(level) ? Level.INFO : Level.ERROR);
         // Turn off ZooKeeper's client log: it has a stack trace per connection attempt, and data at debug level.
         context.getLogger("org.apache.zookeeper").setLevel(Level.OFF);

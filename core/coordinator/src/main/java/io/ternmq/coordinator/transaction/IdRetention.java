@@ -3,6 +3,7 @@ package io.ternmq.coordinator.transaction;
 import io.ternmq.protocol.send.TransactionalId;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -11,6 +12,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the transactional ids by their count and their memory, because Flink takes new ones for each checkpoint.
@@ -36,9 +39,29 @@ record IdRetention(long retentionMs, long budgetBytes) {
     /** Beyond a count or a part of the budget, ids expire if they are idle and have had few enough transactions. */
     private record Stage(int count, int budgetPercent, long idleMs, long transactionsMax) {}
 
-    /** Returns how many ids of this one's size there may be. */
-    long countMax(String id) {
-        return Math.min(TransactionLimits.IDS_MAX, budgetBytes / PERCENT * BUDGET_PERCENT_MAX / heapBytes(id));
+    /**
+     * Returns how many ids of this one's size there may be.
+     *
+     * @param largest see {@link #largestApplication}; it must leave a tenth to the others
+     */
+    long countMax(String id, @Nullable String largest) {
+        long count = Math.min(TransactionLimits.IDS_MAX, budgetBytes / PERCENT * BUDGET_PERCENT_MAX / heapBytes(id));
+        return application(id).equals(largest) ? count - count / 10 : count;
+    }
+
+    /** Returns the application that has the most ids, or null if there is none. */
+    static @Nullable String largestApplication(Collection<String> ids) {
+        return ids.stream()
+                .collect(Collectors.groupingBy(IdRetention::application, Collectors.counting()))
+                .entrySet()
+                .stream()
+                .max(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .orElse(null);
+    }
+
+    private static String application(String id) {
+        return SERIAL.matcher(id).replaceAll("");
     }
 
     private static long heapBytes(String id) {
@@ -80,7 +103,7 @@ record IdRetention(long retentionMs, long budgetBytes) {
         Map<String, Integer> ranks = new HashMap<>();
         for (int i = idle.size() - 1; i >= 0; i--) {
             String id = idle.get(i).getKey();
-            ranks.put(id, counts.merge(SERIAL.matcher(id).replaceAll(""), 1, Integer::sum));
+            ranks.put(id, counts.merge(application(id), 1, Integer::sum));
         }
         idle.sort(Comparator.comparingInt(each -> -ranks.getOrDefault(each.getKey(), 0)));
         return idle;

@@ -40,6 +40,7 @@ final class TransactionStore {
     private final IdRetention retention;
     private final Set<String> openIds = ConcurrentHashMap.newKeySet();
     private volatile Runnable openListener = () -> {};
+    private volatile @Nullable String largestApplication;
     private boolean isLoaded; // shard thread only
 
     /** Returns the next state, or throws a {@link TransactionRejection}. */
@@ -51,6 +52,10 @@ final class TransactionStore {
         this.shard = shard;
         this.rollForward = rollForward;
         this.retention = retention;
+    }
+
+    void setLargestApplication(@Nullable String application) {
+        largestApplication = application;
     }
 
     CompletableFuture<TransactionalId> change(String id, Step step) {
@@ -106,9 +111,9 @@ final class TransactionStore {
         if (stored == null) {
             TransactionLimits.requireAtMost(
                     TransactionError.POLICY_VIOLATION,
-                    "transactional ids",
+                    "transactional ids with '" + id + "', of which a larger heap may allow more",
                     decision.state().table().count(TransactionalId.STORED) + 1L,
-                    retention.countMax(id));
+                    retention.countMax(id, largestApplication));
         } else if (stored.open() == null && next.open() != null) {
             TransactionLimits.requireAtMost(
                     TransactionError.COORDINATOR_NOT_AVAILABLE,

@@ -50,7 +50,7 @@ class IdRetentionTest {
                 commit("orders-" + writer + "-" + checkpoint);
             }
             if (checkpoint % 500 == 0) {
-                assertThat((long) ids.size()).isLessThan(retention.countMax("orders-0-" + checkpoint));
+                assertThat(accepts("orders-0-" + checkpoint)).isTrue();
                 sweep();
             }
         }
@@ -59,6 +59,24 @@ class IdRetentionTest {
         nowMs += retention.retentionMs();
         sweep();
         assertThat(ids).isEmpty();
+    }
+
+    @Test
+    void aJobThatReachesTheLimitLeavesRoomForOtherApplications() {
+        int count = 0;
+        for (; accepts("job-" + count); count += 500) {
+            for (int i = 0; i < 500; i++) {
+                commit("job-" + (count + i));
+            }
+        }
+
+        assertThat(count).isGreaterThan(15_000);
+        assertThat(accepts("payments")).isTrue();
+        assertThat(ids.size() + 1_000L).isLessThan(retention.countMax("payments", null));
+    }
+
+    private boolean accepts(String id) {
+        return ids.size() < retention.countMax(id, IdRetention.largestApplication(ids.keySet()));
     }
 
     @Test

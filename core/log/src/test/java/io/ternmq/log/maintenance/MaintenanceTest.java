@@ -1,10 +1,10 @@
 package io.ternmq.log.maintenance;
 
-import java.util.concurrent.CountDownLatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.fault.LogFailureLatch;
 import io.ternmq.log.fault.LogListener;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
