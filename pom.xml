@@ -56,11 +56,11 @@
     <module>cli</module>
     <module>server</module>
     <!-- These take longest, so they start first. -->
+    <module>examples</module>
+    <module>tests/contract</module>
     <module>tests/server</module>
     <module>tests/compatibility</module>
     <module>support/test-server</module>
-    <module>tests/contract</module>
-    <module>examples</module>
     <module>tests/checker</module>
     <module>tests/summary</module>
   </modules>
