@@ -1,5 +1,6 @@
 package io.ternmq.jdbc;
 
+import java.time.Instant;
 import io.ternmq.Admin;
 import io.ternmq.Filter;
 import io.ternmq.Lag;
@@ -83,7 +84,11 @@ final class JdbcOutbox implements TransactionOutbox {
     }
 
     @Override
-    public boolean hasIssued(String handle) {
+    public Optional<String> recallHandle(String id, Instant deliverAt) {
+        return engine.recallHandle(NameEscaping.escape(name), id, deliverAt).map(handle -> HANDLE_PREFIX + handle);
+    }
+
+    @Override public boolean hasIssued(String handle) {
         return handle.startsWith(HANDLE_PREFIX);
     }
 

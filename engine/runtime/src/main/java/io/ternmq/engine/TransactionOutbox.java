@@ -1,5 +1,7 @@
 package io.ternmq.engine;
 
+import java.time.Instant;
+import java.util.Optional;
 import io.ternmq.Lag;
 import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
@@ -17,6 +19,9 @@ public interface TransactionOutbox extends AutoCloseable {
 
     /** Returns whether a recall handle is from {@link #send}. */
     boolean hasIssued(String handle);
+
+    /** Returns the handle of a delayed message that will be sent with this id and time. */
+    Optional<String> recallHandle(String id, Instant deliverAt);
 
     /** @param resource may be null only for a handle that this outbox has issued */
     RecallResult recall(String topic, String handle, @Nullable Object resource);

@@ -488,7 +488,8 @@ final class DeliveryProgram extends Program {
     private void delayAndCancelInTransactions(Connection connection) throws SQLException {
         Item item = item(pick(topics));
         Producer joined = mq.joining(connection);
-        SendReceipt receipt = joined.send(message(item).delay(Duration.ofHours(1)));
+        ReservedSend reserved = joined.reserve(message(item).delay(Duration.ofHours(1)));
+        SendReceipt receipt = pick(List.of(reserved.receipt(), reserved.send()));
         connection.commit();
         for (boolean commits : List.of(false, true)) {
             assertThat(joined.recall(receipt)).isEqualTo(RecallResult.CANCELLED);

@@ -1,5 +1,6 @@
 package io.ternmq.contract;
 
+import io.ternmq.ReservedSend;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -64,9 +65,11 @@ class ServerOutboxTest {
             String id = mq.joining(connection).send(Message.to(topic)).id();
             assertThatThrownBy(() -> mq.joining(connection).recall(topic, "junk"))
                     .isInstanceOf(InvalidRequestException.class);
+            ReservedSend timeout = mq.joining(connection).reserve(Message.to(topic).delay(Duration.ofHours(1)));
+            timeout.send();
             connection.commit();
-            await().atMost(PATIENCE)
-                    .until(() -> mq.admin().messages(topic).find(id).isPresent());
+            assertThat(mq.recall(timeout.receipt())).as("with the reservation's handle").isEqualTo(RecallResult.CANCELLED);
+            await().atMost(PATIENCE).until(() -> mq.admin().messages(topic).find(id).isPresent());
 
             String handle = mq.send(Message.to("pending").delay(Duration.ofHours(1)))
                     .recallHandle()

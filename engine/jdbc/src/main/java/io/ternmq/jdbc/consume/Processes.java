@@ -1,5 +1,8 @@
 package io.ternmq.jdbc.consume;
 
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.engine.MemberOptions;
@@ -39,6 +42,11 @@ final class Processes {
         ACTIVE,
         PAUSED
     }
+
+    private static final Logger LOG = LoggerFactory.getLogger(Processes.class);
+
+    /** The groups and topics whose filters were reported as taking turns. */
+    private final Set<String> takingTurns = ConcurrentHashMap.newKeySet();
 
     private final Dialect dialect;
     private final DatabaseClock clock;
@@ -307,6 +315,13 @@ final class Processes {
                 .filter(filter -> filters.stream()
                         .noneMatch(other -> FilterText.covers(other, filter) && !FilterText.covers(filter, other)))
                 .toList();
+        if (widest.size() == 1) {
+            takingTurns.remove(group + ' ' + topic);
+        } else if (takingTurns.add(group + ' ' + topic)) {
+            LOG.warn("The filters {} of group '{}' take turns on topic '{}', so a backlog grows, and a filter's part of it is skipped"
+                            + " when its last consumer stops. Deploy a filter that includes them all first",
+                    widest, NameEscaping.unescape(group), NameEscaping.unescape(topic));
+        }
         String chosen = widest.get(Math.floorMod(clock.nowMs() / lease.toMillis(), widest.size()));
         return having(active.and(each -> chosen.equals(each.topics().get(topic))));
     }
