@@ -1,6 +1,5 @@
 package io.ternmq.jdbc;
 
-import java.time.Instant;
 import io.ternmq.Admin;
 import io.ternmq.Filter;
 import io.ternmq.Lag;
@@ -20,6 +19,7 @@ import io.ternmq.runtime.EngineMQ;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.spi.OpenOptions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +88,8 @@ final class JdbcOutbox implements TransactionOutbox {
         return engine.recallHandle(NameEscaping.escape(name), id, deliverAt).map(handle -> HANDLE_PREFIX + handle);
     }
 
-    @Override public boolean hasIssued(String handle) {
+    @Override
+    public boolean hasIssued(String handle) {
         return handle.startsWith(HANDLE_PREFIX);
     }
 

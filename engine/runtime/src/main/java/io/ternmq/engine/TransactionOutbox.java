@@ -1,11 +1,11 @@
 package io.ternmq.engine;
 
-import java.time.Instant;
-import java.util.Optional;
 import io.ternmq.Lag;
 import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**

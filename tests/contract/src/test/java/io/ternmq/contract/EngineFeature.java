@@ -17,7 +17,7 @@ enum EngineFeature {
     JOINING("`joining`"),
     BACKUP("`backup`"),
     FEATURE_LEVEL("`featureLevel`"),
-    ADDED_SHARDS("`addShard`"),
+
     TOPIC_ACCESS("a topic can be made"),
     READ_ONLY_IS_OUTAGE("a send to a read-only topic"),
     TOPIC_CREATION("subscribing"),

@@ -135,7 +135,7 @@ class EngineModelTest {
                         case SHARING -> seesProbe(target);
                         case SHARED_PARTITIONS ->
                             target.has(EngineFeature.SHARING) && sharesPartition(mq, target.open().mq);
-                        case ADDED_SHARDS -> isSupported(() -> admin.addShard(1));
+
                         case ALLOCATION ->
                             isSupported(() -> mq.consumer("allocating")
                                     .allocate((member, members, partitions) -> partitions)

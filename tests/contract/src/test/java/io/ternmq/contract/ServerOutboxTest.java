@@ -1,6 +1,5 @@
 package io.ternmq.contract;
 
-import io.ternmq.ReservedSend;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -11,6 +10,7 @@ import io.ternmq.MessageSelection;
 import io.ternmq.Producer;
 import io.ternmq.RecallResult;
 import io.ternmq.ReceivedMessage;
+import io.ternmq.ReservedSend;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
@@ -65,11 +65,15 @@ class ServerOutboxTest {
             String id = mq.joining(connection).send(Message.to(topic)).id();
             assertThatThrownBy(() -> mq.joining(connection).recall(topic, "junk"))
                     .isInstanceOf(InvalidRequestException.class);
-            ReservedSend timeout = mq.joining(connection).reserve(Message.to(topic).delay(Duration.ofHours(1)));
+            ReservedSend timeout =
+                    mq.joining(connection).reserve(Message.to(topic).delay(Duration.ofHours(1)));
             timeout.send();
             connection.commit();
-            assertThat(mq.recall(timeout.receipt())).as("with the reservation's handle").isEqualTo(RecallResult.CANCELLED);
-            await().atMost(PATIENCE).until(() -> mq.admin().messages(topic).find(id).isPresent());
+            assertThat(mq.recall(timeout.receipt()))
+                    .as("with the reservation's handle")
+                    .isEqualTo(RecallResult.CANCELLED);
+            await().atMost(PATIENCE)
+                    .until(() -> mq.admin().messages(topic).find(id).isPresent());
 
             String handle = mq.send(Message.to("pending").delay(Duration.ofHours(1)))
                     .recallHandle()

@@ -1,8 +1,5 @@
 package io.ternmq.jdbc.consume;
 
-import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.engine.MemberOptions;
@@ -23,11 +20,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the live processes through their heartbeat rows. Runs on the thread that holds the connection, except for the
@@ -318,9 +318,12 @@ final class Processes {
         if (widest.size() == 1) {
             takingTurns.remove(group + ' ' + topic);
         } else if (takingTurns.add(group + ' ' + topic)) {
-            LOG.warn("The filters {} of group '{}' take turns on topic '{}', so a backlog grows, and a filter's part of it is skipped"
+            LOG.warn(
+                    "The filters {} of group '{}' take turns on topic '{}', so a backlog grows, and a filter's part of it is skipped"
                             + " when its last consumer stops. Deploy a filter that includes them all first",
-                    widest, NameEscaping.unescape(group), NameEscaping.unescape(topic));
+                    widest,
+                    NameEscaping.unescape(group),
+                    NameEscaping.unescape(topic));
         }
         String chosen = widest.get(Math.floorMod(clock.nowMs() / lease.toMillis(), widest.size()));
         return having(active.and(each -> chosen.equals(each.topics().get(topic))));

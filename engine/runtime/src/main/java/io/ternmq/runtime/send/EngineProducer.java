@@ -61,7 +61,10 @@ public final class EngineProducer implements Producer {
         Message fixed = message.delay()
                 .map(delay -> message.deliverAt(engine.clock().instant().plus(delay)))
                 .orElse(message);
-        Optional<String> handle = fixed.deliverAt().flatMap(time -> outbox != null && resource != null ? outbox.recallHandle(id, time) : engine.recallHandle(fixed.topic(), id, time));
+        Optional<String> handle = fixed.deliverAt()
+                .flatMap(time -> outbox != null && resource != null
+                        ? outbox.recallHandle(id, time)
+                        : engine.recallHandle(fixed.topic(), id, time));
         SendReceipt receipt = new SendReceipt(id, new Partition(fixed.topic(), "", -1), -1, handle);
         return new ReservedSend() {
             @Override
