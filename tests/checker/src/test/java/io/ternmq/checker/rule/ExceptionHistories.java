@@ -257,8 +257,16 @@ final class ExceptionHistories {
                 row(
                         Rule.DUPLICATES,
                         "an outbox relays a message again long after it was sent",
-                        s -> s.sendJoined("a", OK).pass(3).crash(LEADER).read("a", "a"),
-                        s -> s.sendJoined("a", OK).pass(10).crash(LEADER).read("a", "a")),
+                        s -> s.sendJoined("a", OK)
+                                .pass(3)
+                                .crash(LEADER)
+                                .read("a", "a")
+                                .readTable(Script.TABLE, "a"),
+                        s -> s.sendJoined("a", OK)
+                                .pass(10)
+                                .crash(LEADER)
+                                .read("a", "a")
+                                .readTable(Script.TABLE, "a")),
                 row(
                         Rule.DUPLICATES,
                         "a send is repeated after the recovery",
