@@ -11,6 +11,7 @@ import io.ternmq.protocol.legacy.LegacyNames;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.upgrade.FeatureLevel;
@@ -296,7 +297,7 @@ final class Batch implements Decision, StagedChanges.Target {
         if (!admitsChange(command)) {
             return false;
         }
-        if (!log.hasSpace(wantedBytes, false)) {
+        if (!log.hasSpace(wantedBytes, false) && !fitsAsAuditEntry(command, wantedBytes)) {
             command.reject(
                     ErrorCode.DISK_FULL,
                     log.storageName() + ": full except for the reserve (free some space for " + wantedBytes
@@ -304,6 +305,15 @@ final class Batch implements Decision, StagedChanges.Target {
             return false;
         }
         return true;
+    }
+
+    /** An audit entry may use the reserve, like the change that it records. */
+    private boolean fitsAsAuditEntry(Command command, long wantedBytes) {
+        Topic audit = state.topics().get(Names.AUDIT_TOPIC);
+        return audit != null
+                && command instanceof AppendCommand append
+                && append.isFor(audit.queueNo(0))
+                && hasSpace(wantedBytes + RECORDS_BYTES);
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.command.EncodedMessage;
 import java.util.Arrays;
@@ -141,6 +142,19 @@ class DiskSpaceTest {
         shard.run(30 * MINUTE_MS);
         assertThat(shard.log().endPosition()).isEqualTo(end);
         assertThat(shard.read("ledger").size()).isEqualTo(30);
+    }
+
+    @Test
+    void aFullDiskStillStoresAuditEntries() {
+        openSmallDisk(8);
+        shard.topic("orders", 1);
+        shard.topic(Names.AUDIT_TOPIC, 1);
+        while (shard.send("orders", "x".repeat(1_000)).stored) {
+            shard.maintain();
+        }
+
+        assertThat(shard.send(Names.AUDIT_TOPIC, "x".repeat(1_000)).stored).isTrue();
+        assertThat(shard.send("orders", "x".repeat(1_000)).stored).isFalse();
     }
 
     /** Like the defaults, the reserve is smaller than a segment. */

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SegmentCleanerTest {
     private static final long MINUTE_MS = 60_000;
@@ -71,10 +71,10 @@ class SegmentCleanerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {60_000, 300_000})
-    void aShortErasureTimeHoldsForTheNewestSegment(long erasureMs) {
+    @CsvSource({"60000, 0", "60000, 5000", "300000, 0"})
+    void aShortErasureTimeHoldsForTheNewestSegment(long erasureMs, long graceMs) {
         var ownDisk = new FaultyDisk(2);
-        var policy = new LogSettings.RetentionPolicy(DAY_MS, Long.MAX_VALUE, 0, false, erasureMs);
+        var policy = new LogSettings.RetentionPolicy(DAY_MS, Long.MAX_VALUE, graceMs, false, erasureMs);
         try (var own = new ShardFixture(ownDisk::root, RetentionSimulation.SETTINGS.withSpace(policy, 1 << 20))) {
             own.topic("kept", 1);
             own.topic("secret", 1);
@@ -84,7 +84,7 @@ class SegmentCleanerTest {
                     .toList();
 
             assertThat(own.purge("secret").result).isEqualTo(4);
-            for (long ms = 0; ms < erasureMs; ms += 20) {
+            for (long ms = 0; ms < erasureMs + graceMs; ms += 20) {
                 own.advance(20);
                 own.maintain();
             }

@@ -39,7 +39,7 @@ public final class Names {
     public static final String TOOLS_GROUP = "TOOLS_CONSUMER";
 
     private static final String INTERNAL_PREFIX = "TERN_";
-    private static final String AUDIT_TOPIC = INTERNAL_PREFIX + "AUDIT";
+    public static final String AUDIT_TOPIC = INTERNAL_PREFIX + "AUDIT";
 
     /**
      * Holds the messages of MQTT topics whose first level has no topic of its own. It counts as an internal topic, so

@@ -94,6 +94,10 @@ public abstract class AppendCommand extends Command {
         }
     }
 
+    public final boolean isFor(int otherQueueNo) {
+        return queueNo == otherQueueNo;
+    }
+
     /** Makes the subclass's own checks. If one fails, it must reject this command. */
     protected boolean isAdmitted(Decision decision) {
         return true;
