@@ -78,7 +78,7 @@ class HttpLoginTest {
     void aPasswordThatChangesDuringItsHashOpensNoSession() {
         String root = logInAsRoot();
         putUser("ada", "lovelace", root);
-        var login = logIn("lovelace");
+        var login = logIn("LOVELACE"); // the spelling that was just set would need no hash
         await().until(() -> !hashed.isEmpty());
 
         putUser("ada", "after-a-leak", root);
@@ -100,10 +100,9 @@ class HttpLoginTest {
     }
 
     private String logInAsRoot() {
-        hashesThatMayEnd.release();
         var response = send("POST", "/login", "{\"user\": \"root\", \"password\": \"roots-password\"}", "none")
                 .join();
-        hashed.clear();
+
         return cookie(response);
     }
 
@@ -138,7 +137,7 @@ class HttpLoginTest {
         public boolean matches(String password, String hash) {
             hashed.add(password);
             hashesThatMayEnd.acquireUninterruptibly();
-            return password.equals(hash);
+            return password.equalsIgnoreCase(hash);
         }
     }
 }

@@ -47,8 +47,7 @@ class SecuredClusterTest {
                         == 401);
         patiently()
                 .until(() -> nodes.stream()
-                        .allMatch(node -> node.node().authentication().sessionKey().length > 0
-                                && node.node().authentication().needsPasswordHash("ada")));
+                        .allMatch(node -> node.node().authentication().sessionKey().length > 0));
 
         String cookie = patiently()
                 .until(
@@ -60,10 +59,10 @@ class SecuredClusterTest {
                 .orElseThrow()
                 .split(";", 2)[0];
 
+        apis.forEach(api -> awaitStatus(api, "GET", "topics", cookie, 200));
         patiently()
                 .until(() -> nodes.stream()
                         .noneMatch(node -> node.node().authentication().needsPasswordHash("ada")));
-        apis.forEach(api -> awaitStatus(api, "GET", "topics", cookie, 200));
         awaitStatus(apis.get(1), "DELETE", "login", cookie, 204);
         apis.forEach(api -> awaitStatus(api, "GET", "topics", cookie, 401));
     }

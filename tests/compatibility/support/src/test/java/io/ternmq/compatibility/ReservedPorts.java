@@ -19,7 +19,7 @@ final class ReservedPorts {
     private static final int FIRST_PORT = 20_000;
     private static final int PORTS_EACH = 4;
     private static final int COUNT = 2_500;
-    private static final int SHARD_DISTANCE = 10;
+    static final int SHARD_DISTANCE = 10;
 
     /** {@code --port} also opens the ports of HTTP, MQTT and Kafka, if they are free. */
     private static final int DERIVED_BELOW = 5;

@@ -432,12 +432,21 @@ final class ServerProcess implements AutoCloseable {
                     throw new IllegalStateException("the server ended with " + process.exitValue() + ": "
                             + Files.readString(folder.resolve("log")));
                 }
-                return accepts(port) && accepts(port - 1);
+                return accepts(port) && accepts(port - 1) && accepts(lastShardPort());
             });
         } catch (RuntimeException | Error late) {
             kill(); // the caller has nothing to close yet
             throw late;
         }
+    }
+
+    /** A single server opens its shards one after the other. */
+    private int lastShardPort() {
+        return command.stream()
+                .filter(part -> part.startsWith("server.shards=") && !isNode(command))
+                .mapToInt(part -> port + ReservedPorts.SHARD_DISTANCE * (Integer.parseInt(part.split("=", -1)[1]) - 1))
+                .max()
+                .orElse(port);
     }
 
     private boolean accepts(int atPort) {

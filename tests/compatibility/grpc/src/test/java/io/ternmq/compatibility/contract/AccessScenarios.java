@@ -29,7 +29,7 @@ final class AccessScenarios {
     }
 
     static String receiveWithoutTopicRight(ContractCase test) throws Exception {
-        return receive(test, test.newUser("'send'", "'receive'"));
+        return receive(test, test.newMember("'send'"));
     }
 
     static String receiveWithoutGroupRight(ContractCase test) throws Exception {

@@ -42,6 +42,11 @@ final class ContractCase implements AutoCloseable {
         return User.create(operator, name + "-user", topicRights, groupRights);
     }
 
+    /** Adds a grant that names this case's groups, so that the user is no guest in them. */
+    User newMember(String topicRights) throws Exception {
+        return User.create(operator, name + "-user", topicRights, "'receive'", List.of("*", name + "-*"));
+    }
+
     /** The shared producer of the protocol under test. */
     ProtocolClient sender() {
         return sender(protocol);
