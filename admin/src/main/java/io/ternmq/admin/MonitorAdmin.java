@@ -106,7 +106,7 @@ public interface MonitorAdmin {
             return new Attention(Kind.SERVER, severity, null, null, 0, 0, detail);
         }
 
-        /** A blocked key explains more than a lag, and its figures are of that key alone. */
+        /** A blocked key explains more than a lag, and its counts are of that key alone. */
         public Attention merge(Attention other) {
             if (blockedKey != null || other.blockedKey != null) {
                 return blockedKey == null ? other : this;

@@ -141,7 +141,7 @@ final class TopicShare {
         return first % matchers.size() == ownIndex ? Owner.THIS_MEMBER : Owner.ANOTHER_MEMBER;
     }
 
-    /** Returns whether this share leaves no message to nobody that the other gives to somebody. */
+    /** Returns whether this share has an owner for every message for which the other has one. */
     boolean covers(TopicShare other) {
         return other.widest.stream().allMatch(theirs -> widest.stream().anyMatch(each -> each.covers(theirs)));
     }

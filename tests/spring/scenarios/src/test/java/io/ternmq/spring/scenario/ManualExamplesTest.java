@@ -56,11 +56,13 @@ class ManualExamplesTest {
                 OrderRepository orders;
                 Order order;
                 String id, corrected;
+                Instant tomorrow;
                 Map<String, javax.sql.DataSource> pools;
                 Map<String, TernTemplate> templates;
                 ThreadLocal<String> TENANT;
                 org.springframework.transaction.support.TransactionTemplate transactions;
                 java.sql.Connection connection;
+                Map<String, Throwable> index(java.util.List<ReceivedMessage> batch) { return Map.of(); }
                 void charge(ReceivedMessage message) {}
                 void charge(ReceivedMessage message, java.sql.Connection transaction) {}
             """;
