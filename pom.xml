@@ -4,7 +4,7 @@
 
   <groupId>io.ternmq</groupId>
   <artifactId>ternmq</artifactId>
-  <version>0.2.0</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>TernMQ</name>
   <description>A lightweight message queue for Java that RocketMQ clients use unchanged.</description>
