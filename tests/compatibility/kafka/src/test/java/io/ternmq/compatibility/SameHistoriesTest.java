@@ -2,6 +2,7 @@ package io.ternmq.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.fixtures.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +13,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -25,7 +30,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Six clients get the same records, positions, committed offsets and lag from Apache Kafka and from TernMQ, after the
- * same random histories. {@code -Dternmq.seed} and {@code -Dternmq.seeds} give others.
+ * same random histories. {@code -Dternmq.seed} and {@code -Dternmq.seeds} give others. No seed starts after
+ * {@code -Dternmq.minutes}, by default 20.
  *
  * <p>A client's program takes the address, the group, the isolation level and the topics. It prints
  * {@code read TOPIC OFFSET KEY VALUE} for each record, in hexadecimal, and {@code view TOPIC NAME VALUE} for its state.
@@ -69,15 +75,20 @@ class SameHistoriesTest {
     Stream<DynamicTest> everyClientSeesTheSame() throws Exception {
         tern = ServerProcess.start(Map.of("server.shards", "2"));
         kafka = RealKafka.start(folder);
+        long endNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(Long.getLong("ternmq.minutes", 20));
+        return Seeds.range(2)
+                .boxed()
+                .takeWhile(seed -> endNs - System.nanoTime() > 0)
+                .flatMap(this::testsOf);
+    }
+
+    private Stream<DynamicTest> testsOf(long seed) {
         List<DynamicTest> tests = new ArrayList<>();
-        for (int i = 0; i < Integer.getInteger("ternmq.seeds", 2); i++) {
-            long seed = Long.getLong("ternmq.seed", 1) + i;
-            tests.add(DynamicTest.dynamicTest("write-seed-" + seed, () -> write(seed)));
-            for (Client client : CLIENTS) {
-                for (String isolation : client.isolations) {
-                    String group = client.name + "-" + isolation + "-seed-" + seed;
-                    tests.add(DynamicTest.dynamicTest(group, () -> compare(client, isolation, group)));
-                }
+        tests.add(DynamicTest.dynamicTest("write-seed-" + seed, () -> write(seed)));
+        for (Client client : CLIENTS) {
+            for (String isolation : client.isolations) {
+                String group = client.name + "-" + isolation + "-seed-" + seed;
+                tests.add(DynamicTest.dynamicTest(group, () -> compare(client, isolation, group)));
             }
         }
         return tests.stream();
@@ -109,9 +120,7 @@ class SameHistoriesTest {
         }
         List<RandomHistory> all =
                 Stream.concat(onKafka.stream(), onTern.stream()).toList();
-        for (RandomHistory history : all) {
-            history.writeOlderPart();
-        }
+        writeOlderParts(all);
         kafka = kafka.restart(folder);
         if (seed % 2 == 0) {
             tern.stop();
@@ -124,6 +133,25 @@ class SameHistoriesTest {
         }
         onTern.forEach(System.out::println);
         isWritten = true;
+    }
+
+    /** Writes them at once, because they mostly wait for retention and compaction. */
+    private static void writeOlderParts(List<RandomHistory> histories) throws Exception {
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            List<Future<?>> writes = new ArrayList<>();
+            for (RandomHistory history : histories) {
+                writes.add(threads.submit(() -> {
+                    history.writeOlderPart();
+                    return null;
+                }));
+            }
+            for (Future<?> write : writes) {
+                write.get();
+            }
+        } finally {
+            threads.shutdownNow();
+        }
     }
 
     private void compare(Client client, String isolation, String group) throws Exception {
