@@ -2,7 +2,6 @@ package io.ternmq.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.fixtures.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.junit.jupiter.api.AfterEach;
@@ -76,7 +76,8 @@ class SameHistoriesTest {
         tern = ServerProcess.start(Map.of("server.shards", "2"));
         kafka = RealKafka.start(folder);
         long endNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(Long.getLong("ternmq.minutes", 20));
-        return Seeds.range(2)
+        long first = Long.getLong("ternmq.seed", 1);
+        return LongStream.range(first, first + Long.getLong("ternmq.seeds", 2))
                 .boxed()
                 .takeWhile(seed -> endNs - System.nanoTime() > 0)
                 .flatMap(this::testsOf);
