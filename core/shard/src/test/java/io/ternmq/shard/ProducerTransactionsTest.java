@@ -3,17 +3,24 @@ package io.ternmq.shard;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.fixtures.Seeds;
 import io.ternmq.log.LogReader;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TestBatches;
 import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.attribute.ShareGroupAttributes;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.RecordSink;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.receive.LeaseStatus;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.send.ProducerSequence;
 import io.ternmq.protocol.send.ProducerTransaction;
+import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.EncodedMessage;
@@ -25,11 +32,15 @@ import io.ternmq.shard.state.ProducerTransactions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -185,6 +196,111 @@ class ProducerTransactionsTest {
                 }
             }
             assertMatches(model);
+        }
+    }
+
+    private static GroupConfig group(String name, boolean readsUncommitted) {
+        var attributes =
+                Map.of(ShareGroupAttributes.ISOLATION, readsUncommitted ? "read_uncommitted" : "read_committed");
+        return new GroupConfig(name, true, true, false, 1, 1_000, true, attributes, RetryPolicy.CLASSIC);
+    }
+
+    /** A group that acknowledges or dead-letters some of its messages, and lets the others' leases expire. */
+    private final class Worker {
+        final Set<Long> received = new HashSet<>();
+        final Set<Long> settled = new HashSet<>();
+        final Consuming consuming;
+
+        Worker(GroupConfig group, boolean isOrdered) {
+            consuming = Consuming.of(shard, group, TOPIC);
+            consuming.ordered = isOrdered;
+        }
+
+        void receive(int countMax, BooleanSupplier settles) {
+            var leases = consuming.ask(countMax, Consuming.INVISIBLE_MS, 0).command;
+            for (long offset : leases.leased().isEmpty()
+                    ? new long[0]
+                    : leases.leased().get(0).offsets()) {
+                received.add(offset);
+                if (settles.getAsBoolean()) {
+                    var held = new Consuming.Held(TOPIC, 0, offset, 1, leases.popTimeMs(), "");
+                    assertThat(offset % 5 == 0 ? consuming.bury(held) : consuming.acknowledge(held))
+                            .isEqualTo(LeaseStatus.DONE);
+                    settled.add(offset);
+                }
+            }
+        }
+
+        void drain() {
+            for (int round = 0; round < 20; round++) {
+                shard.advance(2 * Consuming.INVISIBLE_MS);
+                receive(1_000, () -> true);
+            }
+        }
+    }
+
+    static LongStream leaseSeeds() {
+        return Seeds.range(10);
+    }
+
+    @ParameterizedTest
+    @MethodSource("leaseSeeds")
+    void leasesFollowTheGroupsIsolationLevelAcrossChangesAndCrashes(long seed) {
+        var random = new Random(seed);
+        var committed = new Worker(group("committed", false), seed % 2 == 0);
+        var uncommitted = new Worker(group("uncommitted", true), seed % 2 == 0);
+        var changing = new Worker(group("changing", true), seed % 2 == 0);
+        List<Worker> workers = List.of(committed, uncommitted, changing);
+        Map<Long, Transaction> sent = new HashMap<>();
+        Map<Integer, Transaction> open = new HashMap<>();
+        for (int step = 0; step < 150; step++) {
+            int producer = random.nextInt(2);
+            Transaction transaction = open.computeIfAbsent(producer, id -> new Transaction(id));
+            switch (random.nextInt(14)) {
+                case 0 -> shard.restartRandomly(random, disk);
+                case 1 ->
+                    assertThat(open.remove(producer).end(random.nextBoolean())).isTrue();
+                case 2, 3 -> Consuming.of(shard, group("changing", random.nextBoolean()), TOPIC);
+                case 4, 5 -> shard.advance(Consuming.INVISIBLE_MS + 100);
+                case 6, 7, 8 -> {
+                    long offset = shard.log().queues().highWatermark(queueNo);
+                    transaction.send("m" + offset, "m" + (offset + 1));
+                    sent.putAll(Map.of(offset, transaction, offset + 1, transaction));
+                }
+                default -> workers.forEach(worker -> worker.receive(8, () -> random.nextInt(3) > 0));
+            }
+            assertThat(committed.received).allMatch(offset -> sent.get(offset).isCommitted);
+        }
+        uncommitted.drain();
+        assertThat(uncommitted.settled).isEqualTo(sent.keySet());
+        assertThat(shard.read(Names.deadLetterTopic("uncommitted")))
+                .hasSameElementsAs(sent.keySet().stream()
+                        .filter(offset -> offset % 5 == 0)
+                        .map(offset -> "m" + offset)
+                        .toList());
+
+        open.values().forEach(transaction -> transaction.end(true));
+        workers.forEach(Worker::drain);
+        sent.values().removeIf(transaction -> !transaction.isCommitted);
+        assertThat(committed.settled).isEqualTo(sent.keySet());
+        assertThat(changing.settled).containsAll(sent.keySet());
+        shard.advance(1_000);
+        assertThat(workers)
+                .map(worker -> worker.consuming.committed(0))
+                .containsOnly(shard.log().queues().highWatermark(queueNo));
+    }
+
+    @Test
+    void uncommittedLeasesNeedTheNewFeatureLevel() {
+        try (var old = new ShardFixture(
+                new FaultyDisk(1)::root, LogSettings.defaults().withSizes(1 << 20, 16_384, 4_096), FeatureLevel.V0_2)) {
+            assertThat(old.<GroupConfig>tell(outcome -> StateCommands.putGroup(group("dirty", true), outcome))
+                            .errorCode)
+                    .isNotNull();
+            old.finalizeUpgrade();
+            assertThat(old.<GroupConfig>tell(outcome -> StateCommands.putGroup(group("dirty", true), outcome))
+                            .errorCode)
+                    .isNull();
         }
     }
 

@@ -19,6 +19,7 @@ import io.ternmq.shard.command.AwaitedTopics;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.lease.GroupIndex;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.state.Progress;
 import java.util.List;
@@ -65,9 +66,9 @@ public final class Offsets {
         if (topic == null) {
             throw RejectedException.unknownTopic(topicName);
         }
+        GroupIndex index = GroupIndex.of(shard.queues(), shard.catalog().group(group));
         List<CommittedOffset> ends = IntStream.range(0, topic.queueCount())
-                .mapToObj(id ->
-                        new CommittedOffset(group, topicName, id, shard.queues().maxOffset(topic.queueNo(id))))
+                .mapToObj(id -> new CommittedOffset(group, topicName, id, index.endOffset(topic.queueNo(id))))
                 .toList();
         guard.beforeCommit(
                 client,

@@ -38,6 +38,8 @@ public enum Feature {
     KAFKA_ACCESS(FeatureLevel.V0_2),
     SECRET_ROTATION(FeatureLevel.V0_2),
 
+    /** A group can lease the messages of open and aborted transactions. */
+    UNCOMMITTED_LEASES(FeatureLevel.V0_3),
     /** Checkpoints hold the time index. */
     TIME_INDEX(FeatureLevel.V0_3),
     /** Any full segment can be freed, so the log can have gaps, and the leader decides where segments end. */

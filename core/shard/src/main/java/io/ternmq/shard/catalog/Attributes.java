@@ -26,7 +26,8 @@ public final class Attributes {
             GroupRates.CLIENT_BYTES,
             Priority.FACTOR,
             ShareGroupAttributes.START,
-            ShareGroupAttributes.LEASE_MS);
+            ShareGroupAttributes.LEASE_MS,
+            ShareGroupAttributes.ISOLATION);
 
     private Attributes() {}
 
@@ -107,6 +108,13 @@ public final class Attributes {
         return firstProblem(group.attributes(), current, Attributes::groupProblem);
     }
 
+    /** @throws io.ternmq.protocol.request.RejectedException if an older node would ignore one of the attributes */
+    public static void requireLevel(GroupConfig group, FeatureLevel level) {
+        if (ShareGroupAttributes.readsUncommitted(group.attributes())) {
+            level.require(Feature.UNCOMMITTED_LEASES, ShareGroupAttributes.ISOLATION + ": read_uncommitted");
+        }
+    }
+
     private static @Nullable String firstProblem(
             Map<String, String> attributes,
             Map<String, String> current,
@@ -130,7 +138,7 @@ public final class Attributes {
         if (name.equals(Priority.FACTOR)) {
             return Priority.problem(value);
         }
-        if (name.equals(ShareGroupAttributes.START) || name.equals(ShareGroupAttributes.LEASE_MS)) {
+        if (ShareGroupAttributes.ALL.contains(name)) {
             return ShareGroupAttributes.problem(name, value);
         }
         return GROUP_ATTRIBUTES.contains(name)

@@ -390,6 +390,7 @@ public final class StateCommands {
             GroupConfig existing = decision.state().groups().get(group.name());
             String problem = Attributes.problem(group, existing == null ? Map.of() : existing.attributes());
             rejectIfInvalid(problem == null ? null : "group " + group.name() + ": " + problem);
+            Attributes.requireLevel(group, decision.featureLevel());
             bytes += HeapBytes.of(group) - HeapBytes.of(existing);
             bytes += existing == null ? HeapBytes.ofTopic(TopicTemplate.retryTopic(group), group.retryQueues()) : 0;
         }
@@ -472,6 +473,7 @@ public final class StateCommands {
             rejectIfBeingDeleted(decision, Deletion.Kind.GROUP_WITH_OFFSETS, config.name());
         }
         rejectIfInvalid(Attributes.problem(config, existing == null ? Map.of() : existing.attributes()));
+        Attributes.requireLevel(config, decision.featureLevel());
         decision.requireMemory(MemoryUse.METADATA, HeapBytes.of(config) - HeapBytes.of(existing));
         decision.state().groups().decidePut(config).ifPresent(record -> append(decision, record));
         return config;

@@ -26,14 +26,12 @@ final class AudienceRules {
     private static final int READ_MAX = 256;
 
     private final TopicLeases topic;
-    private final int queueNo;
     private final ReadyMessages ready;
     private int reservedCount;
     private int lanedCount;
 
-    AudienceRules(TopicLeases topic, int queueNo, ReadyMessages ready) {
+    AudienceRules(TopicLeases topic, ReadyMessages ready) {
         this.topic = topic;
-        this.queueNo = queueNo;
         this.ready = ready;
     }
 
@@ -111,7 +109,7 @@ final class AudienceRules {
     Audience read(MessageLease messageLease, RoutingReader routingReader) {
         Audience audience = messageLease.audience();
         if (!audience.isRead() && topic.usesLanes()) {
-            int unused = routingReader.readAll(queueNo, messageLease.offset(), 1);
+            int unused = routingReader.readAll(messageLease.queue(), messageLease.offset(), 1);
             Audience read = routingReader.isKnown(0)
                     ? audience(routingReader.lane(0), routingReader.originalTopic(0))
                     : Audience.BASE;

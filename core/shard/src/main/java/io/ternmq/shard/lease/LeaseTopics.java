@@ -15,6 +15,7 @@ import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.GroupDeleted;
+import io.ternmq.shard.record.GroupPut;
 import io.ternmq.shard.record.LeasesForgotten;
 import io.ternmq.shard.record.OffsetsCommitted;
 import io.ternmq.shard.record.OffsetsDeleted;
@@ -202,7 +203,7 @@ final class LeaseTopics {
             long committed = progress.get(persisted.group(), persisted.topic(), persisted.queueId());
             TopicLeases topicLeases = getOrAdd(persisted.group(), persisted.topic());
             add(topicLeases, persisted.queueId(), queueNo, Math.max(0, committed))
-                    .restore(persisted, log.queues().maxOffset(queueNo), nowMs);
+                    .restore(persisted, log.queues().highWatermark(queueNo), nowMs);
         }
     }
 
@@ -318,6 +319,8 @@ final class LeaseTopics {
             removeClaims(deleted);
             return drop(topic -> topic.group().equals(deleted.group())
                     && (deleted.topic().isEmpty() || topic.name().equals(deleted.topic())));
+        } else if (record instanceof GroupPut put) {
+            waitedFor(put.config().name()).forEach(TopicLeases::signal); // its isolation level may have changed
         } else if (record instanceof TopicPut put) {
             onTopicChanged(put.config().name());
         }

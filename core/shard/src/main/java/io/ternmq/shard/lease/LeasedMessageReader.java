@@ -4,7 +4,6 @@ import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
-import io.ternmq.log.TagFilter;
 import io.ternmq.protocol.batch.BatchSlice;
 import io.ternmq.protocol.batch.StoredBatch;
 import io.ternmq.protocol.filter.RecordFilter;
@@ -178,7 +177,8 @@ public final class LeasedMessageReader implements RecordSink {
         int count = runEnd - next;
         int queueNo = deliveryPlan.leased().queueNo();
         ReadLimits limits = new ReadLimits(count, bytesMax, count);
-        ReadResult result = log.read(queueNo, offsets[next], limits, TagFilter.ALL, this, scratch);
+        // The selection has applied the group's isolation level.
+        ReadResult result = log.readUncommitted(queueNo, offsets[next], limits, this, scratch);
         skipBefore(result.nextOffset(), runEnd);
         // Later messages must not overtake one that did not fit, since they may have its ordering key.
         int overflowEnd = next < runEnd ? offsets.length : runEnd;

@@ -1,6 +1,7 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.log.CommitLog;
+import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.Unfinished;
@@ -61,6 +62,7 @@ public final class Leases {
     private final InFlightOverflow overflow;
     private final PendingProgress progress;
     private final LeasePolls waits;
+    private final QueueIndex queues;
     private final RoutingReader routing;
     private List<QueueLeases> changed = new ArrayList<>();
     private long sweepMs;
@@ -82,6 +84,7 @@ public final class Leases {
         this.isReplicated = isReplicated;
         this.state = state;
         this.progress = progress;
+        this.queues = log.queues();
         this.routing = new RoutingReader(log);
         this.deadlines = new Deadlines();
         this.inFlight = new InFlightLimit(inFlightMax);
@@ -533,6 +536,10 @@ public final class Leases {
         }
     }
 
+    GroupIndex index(String group) {
+        return GroupIndex.of(queues, state.groups().get(group));
+    }
+
     int retryMax(String group) {
         GroupConfig config = state.groups().get(group);
         return config == null ? GroupConfig.RETRY_MAX_DEFAULT : config.retryMax();
@@ -593,7 +600,7 @@ public final class Leases {
 
     private boolean isParked(QueueLeases queue, long offset) {
         return offset >= queue.parked().firstOffset()
-                && routing.readKeys(queue.queueNo(), offset, 1) == 1
+                && routing.readKeys(queue, offset, 1) == 1
                 && routing.isKnown(0)
                 && queue.parked().all().stream().anyMatch(key -> key.contains(routing.key(0), offset));
     }

@@ -299,7 +299,7 @@ final class MessageSelector {
                 decision.append(new HandOutMarked(mark));
             }
             leased.add(selected.toLeasedMessages());
-            remaining += log.queues().maxOffset(queue.queueNo()) - queue.nextOffset();
+            remaining += Math.max(0, queue.topic().index().endOffset(queue.queueNo()) - queue.nextOffset());
         }
         command.onDelivered(leased, batch.bytes(), batch.popTimeMs(), remaining);
     }

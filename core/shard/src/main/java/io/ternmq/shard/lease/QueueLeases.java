@@ -60,7 +60,7 @@ final class QueueLeases implements LeasedQueue {
         this.queueNo = queueNo;
         this.floorOffset = floorOffset;
         this.nextOffset = floorOffset;
-        this.audiences = new AudienceRules(topic, queueNo, ready);
+        this.audiences = new AudienceRules(topic, ready);
         this.selection = new QueueSelection(this, ready, audiences, new QueueParking(this, parked));
         this.journal = new LeaseJournal(this, floorOffset);
     }
@@ -191,7 +191,8 @@ final class QueueLeases implements LeasedQueue {
         nextOffset = Math.max(nextOffset, Math.min(decoded.nextOffset(), lastOffset));
         decoded.parked().forEach(key -> parked.put(key.within(floorOffset, nextOffset)));
         decoded.open().forEach(message -> reopen(message, true, nowMs));
-        long deliveredEnd = Math.min(persisted.markOffset(), lastOffset);
+        long reachedEnd = Math.max(topic.index().endOffset(queueNo), Math.min(restoredEndOffset, lastOffset));
+        long deliveredEnd = Math.min(persisted.markOffset(), reachedEnd);
         while (nextOffset < deliveredEnd && hasCapacity()) {
             if (open.get(nextOffset) == null) {
                 reopen(new InFlightMessage(nextOffset, 0, 0), false, nowMs); // may never have been delivered
@@ -515,7 +516,7 @@ final class QueueLeases implements LeasedQueue {
         open.all().stream()
                 .sorted(Comparator.comparingLong(MessageLease::offset))
                 .forEach(messageLease -> {
-                    int unused = routingReader.readKeys(queueNo, messageLease.offset(), 1);
+                    int unused = routingReader.readKeys(this, messageLease.offset(), 1);
                     ordered.add(messageLease, routingReader.isKnown(0) ? routingReader.key(0) : 0);
                     // A restart restores a lease for every offset that may have been delivered, whatever its key.
                     if (parked.append(messageLease.orderingKey(), messageLease.offset())) {

@@ -84,7 +84,7 @@ final class QueueParking {
         ParkedKeys.Scan scan = parked.scan(fromOffset);
         long offset = fromOffset;
         for (int reads = 0; reads < READS_MAX && scan.needs(offset); reads++) {
-            int count = reader.readKeys(queue.queueNo(), offset, RoutingReader.COUNT_MAX);
+            int count = reader.readKeys(queue, offset, RoutingReader.COUNT_MAX);
             if (count <= 0) {
                 break;
             }
@@ -94,7 +94,9 @@ final class QueueParking {
                     queue.unpark(offset, key);
                 }
             }
-            offset = Holes.skip(search.queues(), queue.queueNo(), offset);
+            if (!queue.topic().index().readsUncommittedAt(queue.queueNo(), offset)) {
+                offset = Holes.skip(search.queues(), queue.queueNo(), offset);
+            }
         }
         scan.end(offset);
         return offset > fromOffset;

@@ -45,9 +45,7 @@ final class QueueSelection {
     /** Returns false if the message exists but does not fit. */
     private boolean chooseIfPresent(MessageLease messageLease, DeliveryBatch batch, Search search) {
         IndexEntries entry = search.sources().one();
-        boolean exists = search.queues().copy(queue.queueNo(), messageLease.offset(), 1, entry) == 1
-                && entry.firstOffset() == messageLease.offset()
-                && !entry.isHole(0);
+        boolean exists = queue.topic().index().copyReached(queue.queueNo(), messageLease.offset(), entry);
         if (!exists || !search.tagFilter().test(entry.tagHash(0))) {
             queue.close(messageLease);
             return true;
@@ -71,7 +69,7 @@ final class QueueSelection {
                 return false;
             }
             IndexEntries entries = search.entries();
-            int count = search.queues().copy(queue.queueNo(), queue.nextOffset(), entries.capacity(), entries);
+            int count = queue.topic().index().copyNew(queue.queueNo(), queue.nextOffset(), entries.capacity(), entries);
             if (entries.firstOffset() > queue.nextOffset()) {
                 queue.skipTo(entries.firstOffset());
             }
@@ -309,7 +307,7 @@ final class QueueSelection {
         IndexEntries entries = search.entries();
         RoutingReader routingReader = search.routing();
         boolean byLane = usesLanes();
-        int copied = search.queues().copy(queue.queueNo(), queue.nextOffset(), countMax, entries);
+        int copied = queue.topic().index().copyNew(queue.queueNo(), queue.nextOffset(), countMax, entries);
         if (entries.firstOffset() > queue.nextOffset()) {
             queue.skipTo(entries.firstOffset());
         }
@@ -337,8 +335,8 @@ final class QueueSelection {
 
     private int read(RoutingReader routingReader, boolean byLane, long fromOffset, int count) {
         return byLane
-                ? routingReader.readAll(queue.queueNo(), fromOffset, count)
-                : routingReader.readKeys(queue.queueNo(), fromOffset, count);
+                ? routingReader.readAll(queue, fromOffset, count)
+                : routingReader.readKeys(queue, fromOffset, count);
     }
 
     private void admit(MessageLease messageLease, Audience audience, long key) {
@@ -361,7 +359,7 @@ final class QueueSelection {
     private boolean hasUnparked(Search search) {
         if (!usesLanes()) {
             return (queue.hasCapacity()
-                            && queue.nextOffset() < search.queues().maxOffset(queue.queueNo())
+                            && queue.nextOffset() < queue.topic().index().endOffset(queue.queueNo())
                             && search.readable(queue, 1) > 0)
                     || ready.hasReady(audience -> audiences.isFor(audience, search));
         }

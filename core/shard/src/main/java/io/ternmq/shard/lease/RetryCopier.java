@@ -1,10 +1,13 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.log.CommitLog;
+import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadScratch;
+import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -15,8 +18,9 @@ import io.ternmq.shard.command.DeletedTopics;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.retry.EarlierAttempts;
 import io.ternmq.shard.retry.SendBackCopier;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Function;
 
 /** Copies failed messages to the group's retry or dead-letter topic. Shard thread only. */
@@ -27,6 +31,7 @@ final class RetryCopier {
     private final CommitLog log;
     private final SendBackCopier sendBackCopier = new SendBackCopier();
     private final ReadScratch scratch = new ReadScratch();
+    private final IndexEntries entry = new IndexEntries(1);
     private long copiedBytes;
 
     enum Result {
@@ -46,7 +51,7 @@ final class RetryCopier {
     }
 
     Result copyToDeadLetters(Failed failed, GroupConfig group, Decision decision) {
-        return copy(failed, record -> deadLetter(record, failed, group, decision.nowMs()), decision);
+        return copy(failed, group, record -> deadLetter(record, failed, group, decision.nowMs()), decision);
     }
 
     /**
@@ -58,6 +63,7 @@ final class RetryCopier {
     Result retry(Failed failed, GroupConfig group, int retryMax, long delayMs, Decision decision) {
         return copy(
                 failed,
+                group,
                 record -> {
                     int attempts = EarlierAttempts.of(record) + failed.attempts();
                     int allowed = Math.max(retryMax, retryMax(record));
@@ -85,25 +91,26 @@ final class RetryCopier {
         }
     }
 
-    private Result copy(Failed failed, Function<MessageRecord, SendBackCopier.Copy> copying, Decision decision) {
+    private Result copy(
+            Failed failed, GroupConfig group, Function<MessageRecord, SendBackCopier.Copy> copying, Decision decision) {
+        if (!GroupIndex.of(log.queues(), group).copyReached(failed.queueNo(), failed.offset(), entry)) {
+            return Result.GONE;
+        }
         DeletedTopics deleted = DeletedTopics.of(decision.state());
-        Optional<SendBackCopier.Copy> found;
+        List<SendBackCopier.Copy> found = new ArrayList<>(1);
+        RecordSink sink = (buffer, index, length, offset) -> {
+            MessageRecord record = new MessageRecord().wrap(buffer, index, length);
+            return offset != failed.offset() || deleted.contains(record) || found.add(copying.apply(record));
+        };
         try {
-            found = log.reader()
-                    .readOne(
-                            failed.queueNo(),
-                            failed.offset(),
-                            scratch,
-                            record -> Optional.of(record)
-                                    .filter(kept -> !deleted.contains(kept))
-                                    .map(copying));
+            log.reader().readUncommitted(failed.queueNo(), failed.offset(), ReadLimits.ONE, sink, scratch);
         } catch (MalformedMessageException e) {
             return Result.TOO_LARGE;
         }
-        if (found == null || found.isEmpty()) {
+        if (found.isEmpty()) {
             return Result.GONE;
         }
-        SendBackCopier.Copy copy = found.get();
+        SendBackCopier.Copy copy = found.get(0);
         if (!decision.hasSpace(OVERHEAD_BYTES + copy.message().logBytes())) {
             return Result.NO_ROOM;
         }

@@ -9,6 +9,7 @@ import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OrderingKey;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.protocol.partition.Unfinished;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -36,31 +37,28 @@ final class RoutingReader {
     }
 
     /** Reads the ordering keys of messages from an offset. Returns the number of offsets covered. */
-    int readKeys(int queueNo, long fromOffset, int count) {
-        return read(queueNo, fromOffset, count, false);
+    int readKeys(QueueLeases queue, long fromOffset, int count) {
+        return read(queue, fromOffset, count, false);
     }
 
     /** Like {@link #readKeys}, but also reads lanes and original topics. */
-    int readAll(int queueNo, long fromOffset, int count) {
-        return read(queueNo, fromOffset, count, true);
+    int readAll(QueueLeases queue, long fromOffset, int count) {
+        return read(queue, fromOffset, count, true);
     }
 
-    private int read(int queueNo, long fromOffset, int count, boolean withLanes) {
+    private int read(QueueLeases queue, long fromOffset, int count, boolean withLanes) {
         Arrays.fill(known, false);
-        ReadResult result = log.reader()
-                .read(
-                        queueNo,
-                        fromOffset,
-                        new ReadLimits(count, BYTES_MAX, count),
-                        TagFilter.ALL,
-                        (buffer, index, length, offset) -> {
-                            if (offset - fromOffset >= count) {
-                                return false; // a gap in the queue led past the requested range
-                            }
-                            keep((int) (offset - fromOffset), record.wrap(buffer, index, length), withLanes);
-                            return true;
-                        },
-                        scratch);
+        RecordSink sink = (buffer, index, length, offset) -> {
+            if (offset - fromOffset >= count) {
+                return false; // a gap in the queue led past the requested range
+            }
+            keep((int) (offset - fromOffset), record.wrap(buffer, index, length), withLanes);
+            return true;
+        };
+        var limits = new ReadLimits(count, BYTES_MAX, count);
+        ReadResult result = queue.topic().index().readsUncommittedAt(queue.queueNo(), fromOffset)
+                ? log.reader().readUncommitted(queue.queueNo(), fromOffset, limits, sink, scratch)
+                : log.reader().read(queue.queueNo(), fromOffset, limits, TagFilter.ALL, sink, scratch);
         return (int) Math.min(count, result.nextOffset() - fromOffset);
     }
 

@@ -71,6 +71,10 @@ final class TopicLeases {
         return leases.isReplicated();
     }
 
+    GroupIndex index() {
+        return leases.index(group);
+    }
+
     int retryMax() {
         return leases.retryMax(group);
     }

@@ -21,15 +21,9 @@ public final class GroupConfigs implements ConfigResource {
     private static final byte TYPE = 32;
     private static final String DELIVERY_LIMIT = "share.delivery.count.limit";
     private static final int DELIVERY_LIMIT_DEFAULT = 17;
-    private static final String ISOLATION = "share.isolation.level";
-
-    /** The only level, because a group's leases are shared with the consumers of other protocols. */
-    private static final String READ_COMMITTED = "read_committed";
-
-    private static final List<String> ATTRIBUTES = List.of(ShareGroupAttributes.START, ShareGroupAttributes.LEASE_MS);
     private static final Map<String, String> DEFAULTS = new TreeMap<>(Map.of(
-            ISOLATION,
-            READ_COMMITTED,
+            ShareGroupAttributes.ISOLATION,
+            ShareGroupAttributes.ISOLATION_DEFAULT,
             ShareGroupAttributes.START,
             ShareGroupAttributes.START_DEFAULT,
             ShareGroupAttributes.LEASE_MS,
@@ -69,8 +63,8 @@ public final class GroupConfigs implements ConfigResource {
         Map<String, String> values = edit.apply(values(admin, group));
         values.forEach(GroupConfigs::check);
         if (!validateOnly) {
-            Map<String, String> attributes =
-                    ATTRIBUTES.stream().collect(Collectors.toMap(key -> key, key -> values.getOrDefault(key, "")));
+            Map<String, String> attributes = ShareGroupAttributes.ALL.stream()
+                    .collect(Collectors.toMap(key -> key, key -> values.getOrDefault(key, "")));
             int limit = Integer.parseInt(values.getOrDefault(DELIVERY_LIMIT, Integer.toString(DELIVERY_LIMIT_DEFAULT)));
             var unused =
                     admin.groups().put(group, new GroupAdmin.Change(null, null, null, limit - 1, null, attributes));
@@ -91,10 +85,7 @@ public final class GroupConfigs implements ConfigResource {
         if (name.equals(DELIVERY_LIMIT) && !value.matches("[1-9][0-9]{0,8}")) {
             throw AdminRejection.invalidConfig(name, value, "1..999999999");
         }
-        if (name.equals(ISOLATION) && !value.equals(READ_COMMITTED)) {
-            throw AdminRejection.invalidConfig(name, value, READ_COMMITTED);
-        }
-        String problem = ATTRIBUTES.contains(name) ? ShareGroupAttributes.problem(name, value) : null;
+        String problem = ShareGroupAttributes.ALL.contains(name) ? ShareGroupAttributes.problem(name, value) : null;
         if (problem != null) {
             throw new AdminRejection(KafkaError.INVALID_CONFIG, problem);
         }
@@ -112,7 +103,7 @@ public final class GroupConfigs implements ConfigResource {
             throw rejection;
         }
         Map<String, String> values = new HashMap<>(settings.attributes());
-        values.keySet().retainAll(ATTRIBUTES);
+        values.keySet().retainAll(ShareGroupAttributes.ALL);
         if (settings.retriesMax() != DELIVERY_LIMIT_DEFAULT - 1) {
             values.put(DELIVERY_LIMIT, Long.toString(settings.retriesMax() + 1L));
         }

@@ -1,7 +1,6 @@
 package io.ternmq.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ternmq.kafka.api.FetchApi;
 import io.ternmq.kafka.codec.KafkaError;
@@ -12,14 +11,10 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -91,20 +86,5 @@ class KafkaErrorsTest {
                     .map(topic -> topic.partitions().get(0).errorCode())
                     .containsExactly(KafkaError.NONE, KafkaError.UNKNOWN_TOPIC_ID);
         }
-    }
-
-    @Test
-    void aShareGroupReadsOnlyCommittedRecords() throws Exception {
-        setIsolation("read_committed");
-        assertThatThrownBy(() -> setIsolation("read_uncommitted"))
-                .hasCauseInstanceOf(InvalidConfigurationException.class)
-                .hasMessageContaining("expected: read_committed");
-    }
-
-    private static void setIsolation(String level) throws Exception {
-        var change = new AlterConfigOp(new ConfigEntry("share.isolation.level", level), AlterConfigOp.OpType.SET);
-        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.GROUP, "workers"), List.of(change)))
-                .all()
-                .get();
     }
 }

@@ -360,6 +360,36 @@ class KafkaShareGroupTest {
     }
 
     @Test
+    void readUncommittedDeliversOpenAndAbortedTransactions() throws Exception {
+        create(admin, "dirty", 1, EARLIEST, "share.isolation.level=read_uncommitted");
+        assertThatThrownBy(() -> configure(admin, "dirty", "share.isolation.level=serializable"))
+                .hasCauseInstanceOf(InvalidConfigurationException.class)
+                .hasMessageContaining("serializable (expected: read_committed or read_uncommitted)");
+        try (var producer = server.producer("transactional.id=dirty");
+                var consumer = consumer(server, "dirty")) {
+            producer.initTransactions();
+            for (String value : List.of("aborted", "open")) {
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>("dirty", value.getBytes(UTF_8)))
+                        .get();
+                if (value.equals("aborted")) {
+                    producer.abortTransaction();
+                }
+            }
+            assertThat(next(consumer)).map(KafkaShareGroupTest::text).containsExactly("aborted@0#1", "open@2#1");
+            consumer.commitSync();
+            until(() -> Set.copyOf(lags(admin, "dirty").values()).equals(Set.of(0L)));
+
+            configure(admin, "dirty", "share.isolation.level=read_committed");
+            producer.send(new ProducerRecord<>("dirty", "hidden".getBytes(UTF_8)))
+                    .get();
+            producer.abortTransaction();
+            send(server, "dirty", List.of("plain"));
+            assertThat(next(consumer)).map(KafkaShareGroupTest::text).containsExactly("plain@5#1");
+        }
+    }
+
+    @Test
     void groupIsDescribedResetAndDeleted() throws Exception {
         var partition = new TopicPartition("managed", 0);
         create(admin, "managed", 1, EARLIEST);
