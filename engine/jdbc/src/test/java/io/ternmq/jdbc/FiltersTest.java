@@ -1,20 +1,37 @@
 package io.ternmq.jdbc;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
+import io.ternmq.LeaseLostException;
+import io.ternmq.Message;
+import io.ternmq.StartAt;
 import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
+import io.ternmq.engine.GroupMember;
+import io.ternmq.engine.LeasedMessage;
+import io.ternmq.engine.MemberOptions;
+import io.ternmq.jdbc.consume.DetachedLeases;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.runtime.EngineMQ;
+import io.ternmq.spi.Address;
+import io.ternmq.spi.OpenOptions;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Processes of an earlier version skip what they do not want, so the others must have the same filter. */
+/** The processes of one group have different filters. */
 class FiltersTest {
 
+    /** Processes of an earlier version skip what they do not want. */
     @ParameterizedTest
     @EnumSource(DatabaseKind.class)
     void anotherFilterIsRejectedOnlyBesideAProcessOfAnEarlierVersion(DatabaseKind kind) throws SQLException {
@@ -24,7 +41,7 @@ class FiltersTest {
             consume(one, Filter.tags("paid", "=,refunded é"));
             DatabaseServer.shared(kind)
                     .execute("INSERT INTO filter_process (id, until, members) SELECT 'earlier', until + 600000,"
-                            + " replace(members, 'orders=ACTIVE,', '') FROM filter_process WHERE members <> ''");
+                            + " regexp_replace(members, 'orders=ACTIVE[^,]*,', '') FROM filter_process WHERE members <> ''");
             assertThatThrownBy(() -> consume(two, Filter.tags("paid")))
                     .isInstanceOf(InvalidRequestException.class)
                     .hasMessageContaining("orders")
@@ -34,6 +51,46 @@ class FiltersTest {
             DatabaseServer.shared(kind).execute("DELETE FROM filter_process WHERE id = 'earlier'");
             consume(two, Filter.sql("amount > 5")).close();
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(DatabaseKind.class)
+    void aLeaseFromAnotherFiltersPartitionOutlivesThatOwner(DatabaseKind kind) {
+        JdbcEngine engine = engine(kind);
+        try (TernMQ two = EngineMQ.of(engine, OpenOptions.NONE)) {
+            two.admin().putTopic("orders", 1);
+            Message refund = Message.to("orders").tag("refunded");
+            GroupMember member;
+            LeasedMessage first;
+            try (TernMQ one = EngineMQ.of(engine(kind), OpenOptions.NONE)) {
+                consume(one, Filter.tags("paid"));
+                var options = new MemberOptions("billing", MemberOptions.Mode.LEASED, Map.of("orders", Filter.tags("refunded")), true, Optional.empty(), StartAt.EARLIEST);
+                member = engine.join(options, () -> {}).join();
+                two.send(List.of(refund.orderingGroup("a"), refund.orderingGroup("a")));
+                first = lease(member);
+            }
+            two.send(refund.orderingGroup("b"));
+            assertThat(lease(member).message().offset()).isEqualTo(2);
+
+            DetachedLeases leases = engine.detachedLeases();
+            DetachedLeases.Id replaced = leases.detach(first);
+            DetachedLeases.Id extended = leases.extend(replaced, Duration.ofHours(1)).join();
+            assertThatThrownBy(leases.ack(replaced)::join).hasCauseInstanceOf(LeaseLostException.class);
+            leases.ack(extended).join();
+            assertThat(lease(member).message().offset()).isEqualTo(1);
+        }
+    }
+
+    private static LeasedMessage lease(GroupMember member) {
+        var request = new GroupMember.LeaseRequest("orders", 1, Duration.ofMinutes(10), Delivered.TIMEOUT);
+        return await().atMost(Delivered.TIMEOUT).until(() -> member.receive(request).join(), leases -> !leases.isEmpty()).get(0);
+    }
+
+    private static JdbcEngine engine(DatabaseKind kind) {
+        return JdbcProvider.engine(
+                Address.parse(DatabaseServer.shared(kind).url()),
+                OpenOptions.NONE,
+                JdbcSettings.of(Map.of("prefix", "filterl_", "beat", "1s")));
     }
 
     private static Subscription consume(TernMQ mq, Filter filter) {

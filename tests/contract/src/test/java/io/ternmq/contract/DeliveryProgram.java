@@ -757,19 +757,24 @@ final class DeliveryProgram extends Program {
         return dead.size();
     }
 
-    /** The patience applies to each message, because a database's processes may have to take turns. */
     private void settle() {
         gate.countDown();
-        for (List<Item> owed = model.owed();
-                !owed.isEmpty() && model.violations().isEmpty();
-                owed = model.owed()) {
-            List<Item> before = owed;
-            eventually(() -> assertThat(model.owed().containsAll(before))
-                    .withFailMessage(() -> "owed from " + start + " to "
-                            + running.stream().map(Running::member).toList() + ": " + before.get(0))
-                    .isFalse());
-        }
+        eventually(() -> assertThat(model.violations().isEmpty() ? model.owed() : List.<Item>of())
+                .as("owed from %s to %s", start, running.stream().map(Running::member).toList())
+                .isEmpty());
         assertThat(model.violations()).isEmpty();
+    }
+
+    /** Replaces the members by one for each tag while messages arrive, so that no filter includes another. */
+    private void rollThroughFilters() {
+        for (String tag : TAGS) {
+            start(Set.copyOf(topics), Set.of(tag), "", false);
+            producer.send(several(QueueModel.DIRECT));
+        }
+        for (int i = 0; i < 4; i++) {
+            producer.send(several(QueueModel.DIRECT));
+        }
+        settle();
     }
 
     @Override
@@ -777,6 +782,9 @@ final class DeliveryProgram extends Program {
         timers.forEach(this::cancel);
         prepared.forEach(this::decide);
         settle();
+        if (changesFilters) {
+            rollThroughFilters();
+        }
         while (!running.isEmpty()) {
             stop(running.remove(0));
         }

@@ -76,7 +76,9 @@ final class AdaptivePoll {
         if (isFailing) {
             later(ConsumeTime.RETRY_DELAY.toMillis());
         } else if (isWoken || outcome != Outcome.FINISHED) {
-            pauseMs = isWoken || outcome == Outcome.PROGRESS ? FIRST_PAUSE_MS : Math.min(pauseMaxMs, 2 * pauseMs);
+            // Two processes that wait for each other would keep their long pauses if these doubled.
+            long longerMs = pauseMs + pauseMs / 4 + 1;
+            pauseMs = isWoken || outcome == Outcome.PROGRESS ? FIRST_PAUSE_MS : Math.min(pauseMaxMs, longerMs);
             later(pauseMs);
         }
     }

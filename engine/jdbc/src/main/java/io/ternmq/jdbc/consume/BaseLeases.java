@@ -1,27 +1,17 @@
 package io.ternmq.jdbc.consume;
 
-import io.ternmq.engine.GroupMember.LeaseRequest;
 import io.ternmq.engine.LeasedMessage;
-import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.protocol.receive.LeaseExpiry;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leases of a group's regular members, which are those outside any canary lane. If this process owns the message's
+ * The leases of the messages that were received outside any lane. If this process owns the message's
  * partition, a lease is settled in memory, under the lock of the {@link GroupTopic}. If not, the lease is settled
  * through the database. Thread-safe.
  */
 record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements MemberLeases {
-
-    @Override
-    public CompletableFuture<List<LeasedMessage>> receive(
-            LeaseRequest request, Predicate<MessageRow> wanted, boolean ordered) {
-        return topic.receive(request, wanted, ordered);
-    }
 
     private interface Settlement {
         void apply(PartitionCursor cursor, UnackedMessage message);

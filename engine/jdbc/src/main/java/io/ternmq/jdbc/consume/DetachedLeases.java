@@ -4,6 +4,8 @@ import io.ternmq.LeaseLostException;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.jdbc.topic.Group;
 import io.ternmq.jdbc.topic.JdbcTopics;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Leases that any process can settle, for consumers that reach the queue through a load balancer. Each outcome is a
  * row in {@code tern_answered}, written only while the lease is current. The partition's owner applies such rows in
- * {@link #sync}, and always before it redelivers a message. Thread-safe; a future fails with
+ * {@link #sync}, and always before it redelivers a message. A lease from a lane is settled in its offer instead.
+ * Thread-safe; a future fails with
  * {@link LeaseLostException} if its lease has ended.
  */
 public final class DetachedLeases {
@@ -42,6 +45,7 @@ public final class DetachedLeases {
      * @param takenMs when the message was delivered
      * @param dueMs when the lease expires
      * @param storedMs the message's store time, or {@link #STORED_MS_UNKNOWN}
+     * @param offerLease the lease's id in the offer; 0 unless the message came through a lane
      */
     public record Id(
             String group,
@@ -52,13 +56,14 @@ public final class DetachedLeases {
             int attempt,
             long takenMs,
             long dueMs,
-            long storedMs) {
+            long storedMs,
+            long offerLease) {
 
         /** The store time in a lease that an earlier version has issued. */
         public static final long STORED_MS_UNKNOWN = -1;
 
         Id until(long newDueMs) {
-            return new Id(group, topic, groupId, part, pos, attempt, takenMs, newDueMs, storedMs);
+            return new Id(group, topic, groupId, part, pos, attempt, takenMs, newDueMs, storedMs, offerLease == 0 ? 0 : OfferRows.newLease());
         }
 
         /** After a failover, a prefetched message can be delivered later than the one that has taken its offset. */
@@ -91,11 +96,16 @@ public final class DetachedLeases {
      * only through the database.
      */
     public Id detach(LeasedMessage lease) {
-        JdbcLeaseHandle handle = (JdbcLeaseHandle) lease.handle();
-        GroupTopic from = handle.from();
         long storedMs = lease.message().storedAt().toEpochMilli();
         // The estimated time can lag, and an earlier version rejects a lease that is older than its message.
         long nowMs = Math.max(engine.clock().nowMs(), storedMs);
+        if (lease.handle() instanceof LaneLeases.LaneLease ofLane) {
+            GroupTopic topic = ofLane.from().topic();
+            OfferRows.Offer offer = ofLane.offer();
+            return new Id(topic.group().name(), topic.topic(), topic.group().id(), offer.part(), offer.pos(), offer.attempt(), nowMs, offer.untilMs(), storedMs, ofLane.lease());
+        }
+        JdbcLeaseHandle handle = (JdbcLeaseHandle) lease.handle();
+        GroupTopic from = handle.from();
         synchronized (from) {
             handle.cursor().detach(handle.pos(), handle.lease(), nowMs);
         }
@@ -108,7 +118,8 @@ public final class DetachedLeases {
                 handle.attempt(),
                 nowMs,
                 handle.dueMs(),
-                storedMs);
+                storedMs,
+                0);
     }
 
     public CompletableFuture<Id> ack(Id lease) {
@@ -160,6 +171,9 @@ public final class DetachedLeases {
                 copy.requireNotLost(connection, engine.log());
             }
             engine.log().requireNotLost(connection, lease.part, lease.pos, lease::isOfMessageStoredAt);
+            if (lease.offerLease != 0) {
+                return settleOffer(connection, lease, outcome.untilMs());
+            }
             if (lease.dueMs < engine.clock().nowMs() || !rows.putIfCurrent(connection, lease, outcome)) {
                 throw lost();
             }
@@ -172,6 +186,16 @@ public final class DetachedLeases {
             }
             return lease.until(outcome.untilMs());
         });
+    }
+
+    private Id settleOffer(Connection connection, Id lease, long untilMs) throws SQLException {
+        Id next = lease.until(untilMs);
+        var offer = new OfferRows.Offer(lease.part, lease.pos, "", lease.attempt, untilMs);
+        if (lease.dueMs < engine.clock().nowMs()
+                || !new OfferRows(engine.dialect()).settle(connection, lease.groupId, offer, lease.offerLease, next.offerLease)) {
+            throw lost();
+        }
+        return next;
     }
 
     /**

@@ -135,15 +135,21 @@ final class GroupTopic {
         return isFiltered;
     }
 
-    /** @param filters of the members in other processes, as {@link FilterText} */
-    synchronized void setOtherFilters(List<String> filters) {
-        if (isFiltered && !filters.equals(otherFilters)) {
-            otherFilters = filters;
-            wantedElsewhere = filters.stream()
-                    .map(FilterText::compile)
-                    .reduce(row -> false, Predicate::or)
-                    .and(row -> row.isFor(group.name()));
+    /**
+     * Returns whether the filters have changed.
+     *
+     * @param filters of the members in other processes, as {@link FilterText}
+     */
+    synchronized boolean setOtherFilters(List<String> filters) {
+        if (!isFiltered || filters.equals(otherFilters)) {
+            return false;
         }
+        otherFilters = filters;
+        wantedElsewhere = filters.stream()
+                .map(FilterText::compile)
+                .reduce(row -> false, Predicate::or)
+                .and(row -> row.isFor(group.name()));
+        return true;
     }
 
     /** Returns whether the last member has left. */
@@ -211,12 +217,13 @@ final class GroupTopic {
 
     void claimed(JdbcPartition part, PartitionCursor cursor, ReadHistory history) {
         OwnedPartition partition = new OwnedPartition(this, context, cursor, part, history);
+        boolean hasOffers = cursor.takeRoutingRequest();
         synchronized (this) {
             owned.put(part.id(), partition);
             order.onClaimed();
         }
         context.tail().add(partition);
-        lanes.onChange(false);
+        lanes.onChange(hasOffers);
         serve();
     }
 
@@ -573,7 +580,7 @@ final class GroupTopic {
     }
 
     /**
-     * Returns the in-flight window of each partition that this process delivers from. If a canary lane has consumers,
+     * Returns the in-flight window of each partition that this process delivers from. If a lane has consumers,
      * first moves prefetched messages into the windows.
      */
     synchronized Map<PartitionCursor, List<UnackedMessage>> windowsForLanes() {

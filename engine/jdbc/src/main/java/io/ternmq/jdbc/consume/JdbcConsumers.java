@@ -47,6 +47,7 @@ public final class JdbcConsumers implements AutoCloseable {
     private final FailureRouter failed;
     private final Processes processes;
     private final DetachedLeases detached;
+    private final DatabaseClock clock;
     private final String process;
     private final AtomicInteger memberNumber = new AtomicInteger();
 
@@ -85,6 +86,7 @@ public final class JdbcConsumers implements AutoCloseable {
         this.claims = new ClaimRows(dialect);
         this.offers = new OfferRows(dialect);
         this.process = process;
+        this.clock = dependencies.clock();
         this.failed = new FailureRouter(
                 jdbcTopics,
                 dependencies.appender(),
@@ -136,7 +138,7 @@ public final class JdbcConsumers implements AutoCloseable {
                 .getOrCreateGroup(options.group())
                 .thenCompose(group -> Futures.all(creations)
                         .thenCompose(created -> LatestStart.skipExisting(engine, options, Duration.ZERO))
-                        .thenCompose(begun -> assignor.join(group, Processes.Registration.of(options, name), events))
+                        .thenCompose(begun -> assignor.join(group, Processes.Registration.of(options, name, clock.nowMs()), events))
                         .thenApply(
                                 assigned -> new JdbcMember(name, group, options, assignor, failed, assigned, wanted)));
     }

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -33,7 +34,7 @@ final class JdbcMember implements GroupMember {
     private final PartitionAssignor assignor;
     private final FailureRouter failed;
     private final Map<String, GroupTopic> topics;
-    private final Map<String, LaneLeases> inLane = new HashMap<>();
+    private final Map<String, MemberReceives> receives = new HashMap<>();
     private final Map<String, Predicate<MessageRow>> wanted;
     private volatile boolean closed;
 
@@ -53,9 +54,11 @@ final class JdbcMember implements GroupMember {
         this.failed = failed;
         this.topics = new HashMap<>(topics);
         this.wanted = Map.copyOf(wanted);
-        options.lane()
-                .ifPresent(lane -> topics.forEach(
-                        (topic, each) -> inLane.put(topic, each.lanes().join(lane))));
+        topics.forEach((topic, each) -> receives.put(
+                topic,
+                options.lane()
+                        .<MemberReceives>map(each.lanes()::join)
+                        .orElseGet(() -> each.lanes().joinRegular(FilterText.of(Objects.requireNonNull(options.topics().get(topic)))))));
     }
 
     @Override
@@ -84,15 +87,13 @@ final class JdbcMember implements GroupMember {
             return CompletableFuture.failedFuture(
                     new ClosedException("the member of '" + options.group() + "' has left"));
         }
-        GroupTopic topic = topics.get(request.topic());
+        MemberReceives topic = receives.get(request.topic());
         Predicate<MessageRow> filter = wanted.get(request.topic());
         if (topic == null || filter == null) {
             return CompletableFuture.failedFuture(new InvalidRequestException(
                     "topic: '" + request.topic() + "' (expected: one of " + topics.keySet() + ")"));
         }
-        LaneLeases ofLane = inLane.get(request.topic());
-        MemberLeases leases = ofLane == null ? topic.leases() : ofLane;
-        CompletableFuture<List<LeasedMessage>> received = leases.receive(
+        CompletableFuture<List<LeasedMessage>> received = topic.receive(
                 request, filter, options.ordered() || failed.current(group).isOrdered());
         CompletableFuture<List<LeasedMessage>> result = new CompletableFuture<>();
         var unused = received.thenCompose(all -> afterExpiries(all, request.attemptsMax()))
@@ -199,7 +200,7 @@ final class JdbcMember implements GroupMember {
     public void close() {
         if (!closed) {
             closed = true;
-            inLane.values().forEach(LaneLeases::close);
+            receives.values().forEach(MemberReceives::close);
             assignor.leave(name, topics);
         }
     }

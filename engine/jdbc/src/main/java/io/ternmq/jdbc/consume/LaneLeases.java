@@ -19,15 +19,15 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Leases the messages that are offered to a canary lane, on behalf of one local member. Each operation runs SQL.
+ * Leases the messages that are offered to a lane, on behalf of one local member. Each operation runs SQL.
  * Thread-safe.
  */
-final class LaneLeases implements MemberLeases {
+final class LaneLeases implements MemberReceives, MemberLeases {
 
     /** The lease id of a released offer whose last attempt expired. No delivery has this id. */
     private static final long EXPIRED_LEASE = -1;
@@ -41,7 +41,7 @@ final class LaneLeases implements MemberLeases {
     private final Queue<Pending> pending = new ConcurrentLinkedQueue<>();
 
     /**
-     * The receipt handle of a message that a member of a canary lane has leased.
+     * The receipt handle of a message that a member of a lane has leased.
      *
      * @param lease the id of this delivery
      */
@@ -77,8 +77,14 @@ final class LaneLeases implements MemberLeases {
                 this::serve);
     }
 
+    GroupTopic topic() {
+        return topic;
+    }
+
     void wake() {
-        poll.wake();
+        if (!pending.isEmpty()) {
+            poll.wake();
+        }
     }
 
     @Override
@@ -116,20 +122,19 @@ final class LaneLeases implements MemberLeases {
         return outcome;
     }
 
-    /** Returns whether any message was offered to the canary lane. */
+    /** Returns whether any message was offered to the lane. */
     private boolean serve(Connection connection, JdbcTopic known, Pending receive) throws SQLException {
         int group = topic.group().id();
         Duration invisible = receive.request().invisible();
-        // an ordered receive takes messages of one ordering group, and each ordering group offers only one message at a
-        // time
-        int countMax = receive.ordered() ? 1 : receive.request().countMax();
+        // each ordering group offers only one message at a time
+        int countMax = receive.ordered() && receive.request().perKeyMax() == 0 ? 1 : receive.request().countMax();
         List<Offer> visible = context.offers().visible(connection, group, known, lane, countMax);
         if (visible.isEmpty()) {
             return false;
         }
         List<Offer> expired = context.offers().expired(connection, group, visible);
         int attemptsMax = context.topics().current(topic.group()).attempts();
-        long lease = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+        long lease = OfferRows.newLease();
         Instant until = context.time().instant().plus(invisible);
         List<LeasedMessage> messages = new ArrayList<>();
         for (Offer offer : context.offers().lease(connection, group, visible, lease, invisible.toMillis())) {
@@ -160,9 +165,9 @@ final class LaneLeases implements MemberLeases {
         }
         // release the messages if the receive has timed out or was cancelled
         if (!messages.isEmpty() && !receive.result().complete(messages)) {
-            messages.forEach(each -> {
-                CompletableFuture<Void> unused = release(each);
-            });
+            for (LeasedMessage each : messages) { // here, because a session that is closing accepts no more work
+                context.offers().settle(connection, group, released(each), lease, leaseAfterRelease(each));
+            }
         }
         return true;
     }
@@ -185,16 +190,32 @@ final class LaneLeases implements MemberLeases {
     @Override
     public CompletableFuture<Void> ack(LeasedMessage lease) {
         return settle(lease, changed(handle(lease).offer(), 0, LateAcks.ACKED), 0)
-                .thenRun(onSettled);
+                .thenRun(this::onAcked);
+    }
+
+    @Override
+    public CompletableFuture<Void> ackDeadLettered(LeasedMessage lease, DeadLetterCopy copy) {
+        return settle(lease, changed(handle(lease).offer(), 0, LateAcks.ACKED), 0, copy)
+                .thenRun(this::onAcked);
+    }
+
+    /** The next message of the ordering group may be offered now. */
+    private void onAcked() {
+        onSettled.run();
+        wake();
     }
 
     @Override
     public CompletableFuture<Void> release(LeasedMessage lease) {
-        return settle(
-                        lease,
-                        changed(handle(lease).offer(), -1, context.time().nowMs()),
-                        lease.expiry() == LeaseExpiry.NONE ? 0 : EXPIRED_LEASE)
-                .thenRun(poll::wake);
+        return settle(lease, released(lease), leaseAfterRelease(lease)).thenRun(poll::wake);
+    }
+
+    private Offer released(LeasedMessage lease) {
+        return changed(handle(lease).offer(), -1, context.time().nowMs());
+    }
+
+    private static long leaseAfterRelease(LeasedMessage lease) {
+        return lease.expiry() == LeaseExpiry.NONE ? 0 : EXPIRED_LEASE;
     }
 
     @Override
@@ -221,16 +242,17 @@ final class LaneLeases implements MemberLeases {
     }
 
     private CompletableFuture<Void> settle(LeasedMessage lease, Offer offer, long nextLease) {
+        return settle(lease, offer, nextLease, null);
+    }
+
+    private CompletableFuture<Void> settle(LeasedMessage lease, Offer offer, long nextLease, @Nullable DeadLetterCopy copy) {
         return context.reading()
-                .submitChange(
-                        "acknowledging a message of '" + topic.topic() + "'",
-                        connection -> context.offers()
-                                .settle(
-                                        connection,
-                                        topic.group().id(),
-                                        offer,
-                                        handle(lease).lease(),
-                                        nextLease))
+                .submitChange("acknowledging a message of '" + topic.topic() + "'", connection -> {
+                    if (copy != null) {
+                        copy.requireNotLost(connection, context.log());
+                    }
+                    return context.offers().settle(connection, topic.group().id(), offer, handle(lease).lease(), nextLease);
+                })
                 .thenAccept(isCurrent -> {
                     if (!isCurrent) {
                         throw MemberLeases.leaseLost(lease);
@@ -239,7 +261,8 @@ final class LaneLeases implements MemberLeases {
     }
 
     /** Completes all pending receives with no messages. */
-    void close() {
+    @Override
+    public void close() {
         pending.forEach(this::end);
         onClosed.accept(this);
     }

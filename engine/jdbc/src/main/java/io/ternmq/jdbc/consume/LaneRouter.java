@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.jdbc.consume.AdaptivePoll.Outcome;
+import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.topic.Group;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -9,10 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
- * Routes each message of this process's partitions either to a canary lane or to the group's regular members. A message
- * stays in its partition's in-flight window while a lane handles it, which preserves order across lanes. No SQL runs
+ * Routes each message of this process's partitions to a canary lane, to {@linkplain FilterLanes another filter's lane}
+ * or to the local regular members. A message stays in its partition's in-flight window while a lane handles it, which preserves order across lanes. No SQL runs
  * unless a lane has consumers or a message names a lane. Thread-safe.
  */
 final class LaneRouter {
@@ -21,7 +23,12 @@ final class LaneRouter {
     private final GroupTopic.Context context;
     private final AdaptivePoll poll;
     private final Set<LaneLeases> local = ConcurrentHashMap.newKeySet();
+    private final Set<RegularReceives> regular = ConcurrentHashMap.newKeySet();
     private volatile boolean hasOpenLanes;
+    private volatile FilterLanes filters = FilterLanes.NONE;
+
+    /** Confined to the session thread. */
+    private Function<MessageRow, String> filterLane = filters.compile();
 
     LaneRouter(GroupTopic topic, GroupTopic.Context context) {
         this.topic = topic;
@@ -34,16 +41,32 @@ final class LaneRouter {
         return hasOpenLanes;
     }
 
-    /** Returns the leases for a local member of a canary lane. The member must close the result. */
+    boolean hasLane(String filter) {
+        return filters.others().containsKey(filter);
+    }
+
+    /** Returns the leases for a local member of a lane. The member must close the result. */
     LaneLeases join(String lane) {
         LaneLeases leases = new LaneLeases(topic, lane, context, poll::wake, local::remove);
         local.add(leases);
         return leases;
     }
 
+    /** Returns the receives for a local regular member. The member must close the result. */
+    RegularReceives joinRegular(String filter) {
+        RegularReceives receives = new RegularReceives(topic, filter, regular::remove);
+        regular.add(receives);
+        return receives;
+    }
+
     /** Called after each heartbeat, with whether any canary lane has a live consumer. */
-    void onHeartbeat(boolean isAnyLaneOpen) {
-        hasOpenLanes = isAnyLaneOpen;
+    void onHeartbeat(boolean isAnyLaneOpen, FilterLanes newFilters) {
+        if (!newFilters.equals(filters)) {
+            filters = newFilters;
+            filterLane = newFilters.compile();
+            regular.forEach(RegularReceives::onFiltersChanged);
+        }
+        hasOpenLanes = isAnyLaneOpen || !newFilters.others().isEmpty();
         onChange(false);
     }
 
@@ -62,6 +85,7 @@ final class LaneRouter {
         Group group = topic.group();
         Map<String, Boolean> open =
                 new HashMap<>(context.processes().openLanes(connection, group.name(), topic.topic()));
+        open.putAll(filters.open());
         if (context.topics().current(group).isOrdered()) {
             open.replaceAll((lane, isOrdered) -> true);
         }
@@ -69,7 +93,7 @@ final class LaneRouter {
         List<Integer> parts =
                 windows.keySet().stream().map(PartitionCursor::part).toList();
         List<OfferRows.Offer> offers = context.offers().of(connection, group.id(), parts);
-        LaneRouting routing = new LaneRouting(open, offers, context.time().nowMs());
+        LaneRouting routing = new LaneRouting(open, filterLane, offers, context.time().nowMs());
         boolean isWaiting;
         synchronized (topic) {
             windows.forEach(routing::route);

@@ -9,17 +9,18 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
- * One pass of canary routing. It reconciles each partition's in-flight window with the offers, which are the rows that
- * pass messages to canary lanes. It keeps no other state, so no recovery is needed after a failed write or an owner
+ * One pass of routing. It reconciles each partition's in-flight window with the offers, which are the rows that
+ * pass messages to lanes. It keeps no other state, so no recovery is needed after a failed write or an owner
  * change. Not thread-safe; the caller holds the lock.
  */
 final class LaneRouting {
 
     /**
-     * The maximum number of messages per partition that wait for canary lanes. Further messages go to the regular
-     * consumers, so that those never stall.
+     * The maximum number of messages per partition that wait for lanes. Further messages of a canary lane go to the
+     * regular consumers, so that those never stall. Those of a filter's lane stay in the window.
      */
     static final int ROUTED_MAX = PartitionCursor.UNACKED_MAX / 2;
 
@@ -31,16 +32,21 @@ final class LaneRouting {
 
     final List<Offer> added = new ArrayList<>();
 
-    /** The canary lane offers to delete. Each is acknowledged or obsolete, or its lane has no consumers left. */
+    /** The offers to delete. Each is acknowledged or obsolete, or its lane has no consumers left. */
     final List<Offer> removed = new ArrayList<>();
 
     private final Map<String, Boolean> open;
     private final Map<Integer, Map<Long, Offer>> stored = new HashMap<>();
+    private final Function<MessageRow, String> filterLane;
     private final long nowMs;
 
-    /** @param open the canary lanes that have consumers, each with whether it is consumed in order */
-    LaneRouting(Map<String, Boolean> open, List<Offer> offers, long nowMs) {
+    /**
+     * @param open the lanes that have consumers, each with whether it is consumed in order
+     * @param filterLane see {@link FilterLanes#compile}
+     */
+    LaneRouting(Map<String, Boolean> open, Function<MessageRow, String> filterLane, List<Offer> offers, long nowMs) {
         this.open = open;
+        this.filterLane = filterLane;
         this.nowMs = nowMs;
         offers.forEach(offer ->
                 stored.computeIfAbsent(offer.part(), part -> new HashMap<>()).put(offer.pos(), offer));
@@ -70,7 +76,7 @@ final class LaneRouting {
             isEarlierUnknown |= each.orderingGroup == null;
             if (offer != null) {
                 follow(each, offer);
-            } else if (!each.lane.isEmpty() && !each.isForeign && each.dueMs <= nowMs) {
+            } else if (!each.isForeign && each.dueMs <= nowMs) {
                 decide(cursor.part(), each, routed < ROUTED_MAX, isFirstOfGroup);
             }
             MessageRow row = each.row;
@@ -102,7 +108,11 @@ final class LaneRouting {
     }
 
     private void decide(int part, UnackedMessage message, boolean hasCapacity, boolean isFirstOfGroup) {
-        Boolean isOrdered = open.get(message.lane);
+        if (message.row != null) {
+            message.filterLane = filterLane.apply(message.row);
+        }
+        String lane = open.containsKey(message.lane) ? message.lane : message.filterLane;
+        Boolean isOrdered = open.get(lane);
         if (isOrdered == null || !hasCapacity) {
             message.route = Route.BASE;
             return;
@@ -110,7 +120,7 @@ final class LaneRouting {
         message.lease = 0;
         message.route = isOrdered && !isFirstOfGroup ? Route.WAITING : Route.OFFERED;
         if (message.route == Route.OFFERED) {
-            added.add(new Offer(part, message.pos, message.lane, message.attempts, nowMs));
+            added.add(new Offer(part, message.pos, lane, message.attempts, nowMs));
         }
     }
 }

@@ -2,23 +2,12 @@ package io.ternmq.jdbc.consume;
 
 import io.ternmq.LeaseLostException;
 import io.ternmq.TernMQException;
-import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
-import io.ternmq.jdbc.message.MessageRow;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 
-/**
- * Leases the messages of one topic to a group's local members: either to the regular members, or to the members of one
- * canary lane.
- */
+/** Settles the leases of one topic's messages: those from this process's partitions, or those from one lane. */
 interface MemberLeases {
-
-    /** @param wanted the member's filter; a message that it rejects counts as consumed */
-    CompletableFuture<List<LeasedMessage>> receive(
-            GroupMember.LeaseRequest request, Predicate<MessageRow> wanted, boolean ordered);
 
     CompletableFuture<Void> ack(LeasedMessage lease);
 

@@ -8,12 +8,13 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Accesses {@code tern_offer}. Through this table, the owner of a partition passes messages to canary lane consumers in
+ * Accesses {@code tern_offer}. Through this table, the owner of a partition passes messages to the members of a lane in
  * any process. Immutable; runs on the thread that holds the connection.
  */
 record OfferRows(Dialect dialect) {
@@ -23,7 +24,7 @@ record OfferRows(Dialect dialect) {
     private static final String SELECT = "SELECT part, pos, lane, attempt, until FROM tern_offer WHERE grp = ? AND ";
 
     /**
-     * A message that is offered to a canary lane.
+     * A message that is offered to a lane.
      *
      * @param attempt the delivery count
      * @param untilMs the time until which it is invisible, or {@link LateAcks#ACKED}
@@ -32,6 +33,10 @@ record OfferRows(Dialect dialect) {
         private static Offer of(ResultSet row) throws SQLException {
             return new Offer(row.getInt(1), row.getLong(2), row.getString(3), row.getInt(4), row.getLong(5));
         }
+    }
+
+    static long newLease() {
+        return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     }
 
     boolean exists() {

@@ -45,7 +45,8 @@ final class PartitionAssignor {
 
     /**
      * A process that owns fewer partitions than its share tries again after this delay. By then, another process
-     * should have released some.
+     * should have released some. While filters differ, every process looks as often, because the messages of a partition
+     * without an owner are skipped if their filter's last member stops meanwhile.
      */
     private static final Duration REBALANCE_RETRY = Duration.ofSeconds(1);
 
@@ -70,7 +71,7 @@ final class PartitionAssignor {
     private final Map<String, Long> revokedAtMs = new HashMap<>();
     private final Map<StrayClaim, Long> straySinceMs = new HashMap<>();
     /** The groups that wait for {@link #REBALANCE_RETRY}. */
-    private final Set<String> belowShare = ConcurrentHashMap.newKeySet();
+    private final Set<String> unsettled = ConcurrentHashMap.newKeySet();
 
     private final CheckpointPace pace = new CheckpointPace();
     private final AtomicBoolean isCheckpointPending = new AtomicBoolean();
@@ -140,6 +141,9 @@ final class PartitionAssignor {
                     }
                     processes.refresh(connection);
                     processes.requireSameFilters(member);
+                    if (processes.needsFilterLane(member)) {
+                        ProcessIds.requireAllOnVersion3(connection, dialect, "different filters in one group");
+                    }
                     return true;
                 })
                 .thenCompose(same -> register(group, member, events));
@@ -159,7 +163,7 @@ final class PartitionAssignor {
             members.put(member.name(), new Member(member, events));
             groupTopic.forEach((topic, each) -> {
                 consumed.put(key(group.name(), topic), each);
-                each.joined(member.topics().getOrDefault(topic, ""));
+                each.joined(member.filter(topic));
             });
         }
         return session.submit("joining a group", connection -> rebalance(connection, Set.of(group.name())))
@@ -305,9 +309,9 @@ final class PartitionAssignor {
         });
     }
 
-    private void retryBelowShare() {
-        Set<String> groups = Set.copyOf(belowShare);
-        belowShare.removeAll(groups);
+    private void rebalanceUnsettled() {
+        Set<String> groups = Set.copyOf(unsettled);
+        unsettled.removeAll(groups);
         if (!groups.isEmpty()) {
             CompletableFuture<Boolean> unused =
                     session.submit("claiming partitions", connection -> rebalance(connection, groups));
@@ -330,10 +334,11 @@ final class PartitionAssignor {
             if (isWantedGroup.test(group)) {
                 followCatalog(connection, each);
                 each.setOtherFilters(processes.otherFilters(group, each.topic()));
-                if (balance(connection, each) && !closed && belowShare.add(group)) {
-                    context.time().later(REBALANCE_RETRY, this::retryBelowShare);
+                FilterLanes lanes = processes.filterLanes(group, each.topic());
+                if ((balance(connection, each) || !lanes.others().isEmpty()) && !closed && unsettled.add(group)) {
+                    context.time().later(REBALANCE_RETRY, this::rebalanceUnsettled);
                 }
-                each.lanes().onHeartbeat(processes.hasOpenLanes(group, each.topic()));
+                each.lanes().onHeartbeat(processes.hasOpenLanes(group, each.topic()), lanes);
                 each.applyLateAcks();
                 each.serve(); // resume delivery, which is paused while heartbeats fail
             }
@@ -476,6 +481,7 @@ final class PartitionAssignor {
         }
         PartitionCursor cursor =
                 new PartitionCursor(claimed.checkpoint(), range.begin(), range.end(), claimed.checkpointMs());
+        cursor.inheritOffers(context.offers().of(connection, groupTopic.group().id(), List.of(part.id())));
         groupTopic.claimed(part, cursor, validator.startingAt(connection, part, cursor.next(), ReadHistory.NONE));
         checkpoint(connection, groupTopic);
         return true;
@@ -555,8 +561,7 @@ final class PartitionAssignor {
                 groupTopic.pendingCheckpoints(isFiltered ? 0 : pace.aheadMs());
         try {
             if (isFiltered && !pending.isEmpty()) {
-                groupTopic.setOtherFilters(
-                        processes.otherFilters(connection, groupTopic.group().name(), groupTopic.topic()));
+                followFilters(connection, groupTopic);
             }
             dropDiverged(
                     connection,
@@ -588,6 +593,15 @@ final class PartitionAssignor {
         }
         if (!changed.isEmpty()) {
             groupTopic.serve();
+        }
+    }
+
+    /** A new filter's messages do not wait for the next heartbeat. */
+    private void followFilters(Connection connection, GroupTopic groupTopic) throws SQLException {
+        String group = groupTopic.group().name();
+        if (groupTopic.setOtherFilters(processes.otherFilters(connection, group, groupTopic.topic())) && !closed) {
+            unsettled.add(group);
+            context.time().later(Duration.ZERO, this::rebalanceUnsettled);
         }
     }
 

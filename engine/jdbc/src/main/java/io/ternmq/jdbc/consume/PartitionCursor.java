@@ -8,8 +8,10 @@ import io.ternmq.protocol.partition.Unfinished;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,10 @@ final class PartitionCursor {
     private final WindowParking parking = new WindowParking(unacked, parked);
     private final Deque<MessageRow> prefetched = new ArrayDeque<>();
     private final Deque<Long> deadLettered = new ArrayDeque<>(0);
+
+    /** The ordering groups of the offered messages; null stands for one that is not loaded yet. */
+    private final Set<@Nullable String> offeredKeys = new HashSet<>();
+
     private long prefetchedBytes;
     private long committed;
     private long next;
@@ -159,14 +165,30 @@ final class PartitionCursor {
         number = newNumber;
     }
 
-    /** Keeps the messages that other processes want in the window, for the partition's next owner. */
+    /** Keeps the messages that other processes want in the window, for their lane or the next owner. */
     void setWantedElsewhere(Predicate<MessageRow> filter) {
         wantedElsewhere = filter;
     }
 
-    /** Returns whether an ordered consumer must wait for the earlier messages of this one's key in other partitions. */
+    /** Leaves the messages that a previous owner has offered to their lanes, whose members may be handling them. */
+    void inheritOffers(List<OfferRows.Offer> offers) {
+        for (OfferRows.Offer offer : offers) {
+            UnackedMessage message = unacked.get(offer.pos());
+            if (message != null) {
+                message.route = UnackedMessage.Route.OFFERED;
+            }
+            needsRouting = true;
+        }
+        onRouted();
+    }
+
+    /**
+     * Returns whether an ordered consumer must wait for other messages of this one's key: earlier ones in other
+     * partitions, or a later one that the previous owner offered before a crash lost this one's acknowledgement.
+     */
     boolean isHeld(UnackedMessage message) {
-        return !gate.isOpen() && gate.holds(number, message.pos, Unfinished.hash(message.orderingGroup));
+        return (message.mayBeDelivered && (offeredKeys.contains(message.orderingGroup) || offeredKeys.contains(null)))
+                || (!gate.isOpen() && gate.holds(number, message.pos, Unfinished.hash(message.orderingGroup)));
     }
 
     /** Returns the next offset to prefetch, or -1 if enough is buffered. */
@@ -466,6 +488,12 @@ final class PartitionCursor {
 
     void onRouted() {
         findDue();
+        offeredKeys.clear();
+        for (UnackedMessage each : unacked.values()) {
+            if (each.route == UnackedMessage.Route.OFFERED) {
+                offeredKeys.add(each.orderingGroup);
+            }
+        }
     }
 
     private Delivery deliver(UnackedMessage message, long nowMs, long invisibleMs) {

@@ -13,21 +13,20 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the live processes through their heartbeat rows. Runs on the thread that holds the connection, except for the
@@ -35,18 +34,16 @@ import org.slf4j.LoggerFactory;
  */
 final class Processes {
 
-    /** How a member takes part. It is stored as a topic's first filter, which earlier versions overwrite with the second. */
+    /**
+     * How a member takes part. It is stored as a topic's first filter, which earlier versions overwrite with the second:
+     * {@code STATUS@JOINED_MS@ORDERED}.
+     */
     enum Status {
         /** Of an earlier version, which skips the messages that only other members want. */
         LEGACY,
         ACTIVE,
         PAUSED
     }
-
-    private static final Logger LOG = LoggerFactory.getLogger(Processes.class);
-
-    /** The groups and topics whose filters were reported as taking turns. */
-    private final Set<String> takingTurns = ConcurrentHashMap.newKeySet();
 
     private final Dialect dialect;
     private final DatabaseClock clock;
@@ -62,7 +59,8 @@ final class Processes {
      *
      * @param topics its subscriptions, with each filter as {@link FilterText}
      * @param lane the canary lane; empty for a regular consumer
-     * @param ordered whether a member of a canary lane receives in order
+     * @param ordered whether it receives in order
+     * @param joinedMs by the database clock; 0 for a member of an earlier version
      */
     record Registration(
             String group,
@@ -71,9 +69,10 @@ final class Processes {
             Map<String, String> topics,
             String lane,
             boolean ordered,
-            Status status) {
+            Status status,
+            long joinedMs) {
 
-        static Registration of(MemberOptions options, String name) {
+        static Registration of(MemberOptions options, String name, long nowMs) {
             Map<String, String> filters = new HashMap<>();
             options.topics().forEach((topic, filter) -> filters.put(topic, FilterText.of(filter)));
             String lane =
@@ -84,12 +83,11 @@ final class Processes {
                     name,
                     filters,
                     lane,
-                    options.ordered() && !lane.isEmpty(),
-                    Status.ACTIVE);
+                    options.ordered(), Status.ACTIVE, nowMs);
         }
 
         Registration with(Status newStatus) {
-            return new Registration(group, mode, name, topics, lane, ordered, newStatus);
+            return new Registration(group, mode, name, topics, lane, ordered, newStatus, joinedMs);
         }
 
         private static List<Registration> parseAll(String text) {
@@ -102,20 +100,20 @@ final class Processes {
         private static Registration parse(String line) {
             String[] words = line.split(" ", 4);
             Map<String, String> topics = new TreeMap<>();
-            Status status = Status.LEGACY;
+            String[] details = {Status.LEGACY.name(), "0", "false"};
             for (String topic : words[3].split(",", -1)) {
                 int equals = topic.indexOf('=');
                 String first = topics.put(
                         topic.substring(0, equals),
                         URLDecoder.decode(topic.substring(equals + 1), StandardCharsets.UTF_8));
                 if (first != null) {
-                    status = first.equals(Status.PAUSED.name()) ? Status.PAUSED : Status.ACTIVE;
+                    details = first.split("@", -1);
                 }
             }
             String[] group = words[0].split("@", -1);
             String lane = group.length > 1 ? URLDecoder.decode(group[1], StandardCharsets.UTF_8) : "";
             return new Registration(
-                    group[0], MemberOptions.Mode.valueOf(words[1]), words[2], topics, lane, group.length > 2, status);
+                    group[0], MemberOptions.Mode.valueOf(words[1]), words[2], topics, lane, group.length > 2 || Boolean.parseBoolean(details[2]), Status.valueOf(details[0]), Long.parseLong(details[1]));
         }
 
         /**
@@ -125,7 +123,7 @@ final class Processes {
         private String text() {
             return group
                     + (lane.isEmpty() ? "" : '@' + URLEncoder.encode(lane, StandardCharsets.UTF_8))
-                    + (ordered ? "@ordered" : "")
+                    + (ordered && !lane.isEmpty() ? "@ordered" : "")
                     + ' '
                     + mode
                     + ' '
@@ -134,7 +132,7 @@ final class Processes {
                     + topics.keySet().stream()
                             .sorted()
                             .limit(1)
-                            .map(topic -> topic + '=' + status + ',')
+                            .map(topic -> topic + '=' + status + '@' + joinedMs + '@' + ordered + ',')
                             .collect(Collectors.joining())
                     + new TreeMap<>(topics)
                             .entrySet().stream()
@@ -142,6 +140,18 @@ final class Processes {
                                             + '='
                                             + URLEncoder.encode(each.getValue(), StandardCharsets.UTF_8))
                                     .collect(Collectors.joining(","));
+        }
+
+        String filter(String topic) {
+            return topics.getOrDefault(topic, "");
+        }
+
+        private boolean isActive(String wantedGroup, String topic) {
+            return isRegular(wantedGroup, topic) && status != Status.PAUSED;
+        }
+
+        private boolean isRegular(String wantedGroup, String topic) {
+            return shares(wantedGroup, topic) && lane.isEmpty();
         }
 
         private boolean shares(String wantedGroup, String topic) {
@@ -300,33 +310,49 @@ final class Processes {
      * the processes that have regular members, and paused ones only if all are. If there are none, the processes with
      * canary lane members are returned.
      *
-     * <p>Of different filters, the one that covers the others gets the partitions. Without such a filter they take turns.
+     * <p>Of different filters, only {@linkplain FilterLanes#owning one} gets partitions.
      */
     List<String> sharing(String group, String topic) {
-        Predicate<Registration> regular =
-                each -> each.shares(group, topic) && each.lane().isEmpty();
-        Predicate<Registration> active = regular.and(each -> each.status() != Status.PAUSED);
-        List<String> filters = filters(alive, active, topic);
-        if (filters.isEmpty()) {
-            List<String> paused = having(regular);
-            return paused.isEmpty() ? having(each -> each.shares(group, topic)) : paused;
+        String owning = filterLanes(group, topic).owning();
+        return Stream.<Predicate<Registration>>of(
+                        each -> each.isActive(group, topic) && owning.equals(each.filter(topic)),
+                        each -> each.isRegular(group, topic),
+                        each -> each.shares(group, topic))
+                .map(this::having)
+                .filter(ids -> !ids.isEmpty())
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    /**
+     * Divides a topic among the filters that no other covers. That of the oldest member owns the partitions, so they
+     * stay with the old version until a rolling deployment ends.
+     */
+    FilterLanes filterLanes(String group, String topic) {
+        Map<String, Boolean> widest = new LinkedHashMap<>();
+        alive.stream()
+                .flatMap(row -> row.members().stream())
+                .filter(each -> each.isActive(group, topic))
+                .sorted(Comparator.comparingLong(Registration::joinedMs))
+                .forEach(each -> widest.merge(each.filter(topic), each.ordered(), Boolean::logicalOr));
+        List<String> all = List.copyOf(widest.keySet());
+        widest.keySet().removeIf(filter -> all.stream()
+                .anyMatch(other -> FilterText.covers(other, filter) && !FilterText.covers(filter, other)));
+        if (widest.isEmpty()) {
+            return FilterLanes.NONE;
         }
-        List<String> widest = filters.stream()
-                .filter(filter -> filters.stream()
-                        .noneMatch(other -> FilterText.covers(other, filter) && !FilterText.covers(filter, other)))
-                .toList();
-        if (widest.size() == 1) {
-            takingTurns.remove(group + ' ' + topic);
-        } else if (takingTurns.add(group + ' ' + topic)) {
-            LOG.warn(
-                    "The filters {} of group '{}' take turns on topic '{}', so a backlog grows, and a filter's part of it is skipped"
-                            + " when its last consumer stops. Deploy a filter that includes them all first",
-                    widest,
-                    NameEscaping.unescape(group),
-                    NameEscaping.unescape(topic));
-        }
-        String chosen = widest.get(Math.floorMod(clock.nowMs() / lease.toMillis(), widest.size()));
-        return having(active.and(each -> chosen.equals(each.topics().get(topic))));
+        String owning = widest.keySet().iterator().next();
+        widest.remove(owning);
+        return new FilterLanes(owning, widest);
+    }
+
+    /** Returns whether a member and one of another process have filters of which neither covers the other. */
+    boolean needsFilterLane(Registration member) {
+        return member.topics().keySet().stream()
+                .filter(topic -> member.isRegular(member.group(), topic))
+                .anyMatch(topic -> otherFilters(member.group(), topic).stream()
+                        .anyMatch(other -> !FilterText.covers(other, member.filter(topic))
+                                && !FilterText.covers(member.filter(topic), other)));
     }
 
     /** Reads the different filters of a topic's regular members in the other processes. */
@@ -340,17 +366,11 @@ final class Processes {
     }
 
     private List<String> otherFilters(List<Row> rows, String group, String topic) {
-        return filters(
-                rows.stream().filter(row -> !row.id().equals(id)).toList(),
-                each -> each.shares(group, topic) && each.lane().isEmpty(),
-                topic);
-    }
-
-    private static List<String> filters(List<Row> rows, Predicate<Registration> member, String topic) {
         return rows.stream()
+                .filter(row -> !row.id().equals(id))
                 .flatMap(row -> row.members().stream())
-                .filter(member)
-                .map(each -> each.topics().getOrDefault(topic, ""))
+                .filter(each -> each.isRegular(group, topic))
+                .map(each -> each.filter(topic))
                 .distinct()
                 .sorted()
                 .toList();

@@ -52,6 +52,9 @@ final class UnackedMessage {
     /** The canary lane that the message was sent in. Empty if there is none, or if the message is not loaded yet. */
     String lane = "";
 
+    /** The {@linkplain FilterLanes lane of the filter} that wants it, as of the last routing with its content. */
+    String filterLane = "";
+
     Route route = Route.BASE;
 
     /** Whether the message still has to pass the filter of the regular (non-canary) members. */
@@ -62,14 +65,14 @@ final class UnackedMessage {
 
     private KeySelection.@Nullable Run run;
 
-    /** Which consumers may receive a message. A message without a canary lane always goes to the regular consumers. */
+    /** Which consumers may receive a message. */
     enum Route {
         BASE,
         /** Not decided yet, because the message's canary lane may have just got its first consumer. */
         UNDECIDED,
-        /** The message goes to its canary lane, but must wait for the earlier messages of its ordering group. */
+        /** The message goes to a lane, but must wait for the earlier messages of its ordering group. */
         WAITING,
-        /** The message has been offered to its canary lane through a row in {@code tern_offer}. */
+        /** The message has been offered to a lane through a row in {@code tern_offer}. */
         OFFERED
     }
 
@@ -102,7 +105,7 @@ final class UnackedMessage {
             orderingGroup = loaded.orderingGroup();
             key = Unfinished.hash(orderingGroup);
             lane = loaded.lane();
-            route = lane.isEmpty() ? Route.BASE : Route.UNDECIDED;
+            route = lane.isEmpty() || route == Route.OFFERED ? route : Route.UNDECIDED;
         }
         row = loaded;
     }

@@ -38,7 +38,8 @@ final class SignedLeases {
                         id.attempt(),
                         id.takenMs(),
                         id.dueMs(),
-                        id.storedMs())
+                        id.storedMs(),
+                        id.offerLease())
                 .map(String::valueOf)
                 .collect(Collectors.joining(" "))
                 .getBytes(StandardCharsets.UTF_8));
@@ -62,7 +63,8 @@ final class SignedLeases {
                 Integer.parseInt(fields[5]),
                 Long.parseLong(fields[6]),
                 Long.parseLong(fields[7]),
-                fields.length > 8 ? Long.parseLong(fields[8]) : DetachedLeases.Id.STORED_MS_UNKNOWN);
+                fields.length > 8 ? Long.parseLong(fields[8]) : DetachedLeases.Id.STORED_MS_UNKNOWN,
+                fields.length > 9 ? Long.parseLong(fields[9]) : 0);
     }
 
     private String sign(String encoded) {

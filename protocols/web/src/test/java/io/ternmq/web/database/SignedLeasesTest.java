@@ -15,7 +15,7 @@ class SignedLeasesTest {
     void aLeaseOfAnEarlierVersionHasNoStoreTime() {
         assertThat(new SignedLeases("one").parse("YmlsbGluZyBvcmRlcnMgMSAyIDMgNCA1IDY.Q7kV_kLFxskavQYGIJ-FdQ"))
                 .isEqualTo(new DetachedLeases.Id(
-                        "billing", "orders", 1, 2, 3, 4, 5, 6, DetachedLeases.Id.STORED_MS_UNKNOWN));
+                        "billing", "orders", 1, 2, 3, 4, 5, 6, DetachedLeases.Id.STORED_MS_UNKNOWN, 0));
     }
 
     @Test
@@ -32,7 +32,8 @@ class SignedLeasesTest {
                     random.nextInt(),
                     random.nextLong(),
                     random.nextLong(),
-                    random.nextLong());
+                    random.nextLong(),
+ random.nextLong());
             String text = leases.format(id);
             StringBuilder changed = new StringBuilder(text);
             int at = random.nextInt(text.length());

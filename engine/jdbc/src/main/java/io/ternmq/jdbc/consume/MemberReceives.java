@@ -1,0 +1,17 @@
+package io.ternmq.jdbc.consume;
+
+import io.ternmq.engine.GroupMember.LeaseRequest;
+import io.ternmq.engine.LeasedMessage;
+import io.ternmq.jdbc.message.MessageRow;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/** Where one local member receives the messages of one topic. */
+interface MemberReceives {
+
+    /** @param wanted the member's filter */
+    CompletableFuture<List<LeasedMessage>> receive(LeaseRequest request, Predicate<MessageRow> wanted, boolean ordered);
+
+    void close();
+}
