@@ -68,7 +68,7 @@ class EngineModelTest {
             Map.of(ServerSetting.SHARDS, "3", ServerSetting.BROKER_PORT, "14480", ServerSetting.GRPC_ENABLED, "false"));
 
     enum Kind {
-        DELIVERY(2, 14),
+        DELIVERY(2, 14, 16),
         LOG(1, 1002),
         DEAD_LETTERS(1),
         /** Deliveries with crashes, transaction checks and handlers that outlast their leases. */

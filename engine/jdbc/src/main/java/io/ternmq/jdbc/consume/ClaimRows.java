@@ -76,7 +76,14 @@ record ClaimRows(Dialect dialect) {
         dialect.update(connection, update, group, part, epoch);
     }
 
-    /** Like {@link #release}, and makes the next owner deliver everything from the offset on. */
+    /** Releases a partition with its final checkpoint, unless its epoch has changed. */
+    void release(Connection connection, ClaimCheckpoint last) throws SQLException {
+        String update = "UPDATE tern_claim SET done = ?, mark = ?, open = ?, noted = $now, owner = NULL,"
+                + " epoch = epoch + 1 WHERE grp = ? AND part = ? AND epoch = ?";
+        dialect.update(connection, update, last.committed(), last.limit(), last.unacked(), last.group(), last.part(), last.epoch());
+    }
+
+    /** Releases a partition, and makes the next owner deliver everything from the offset on. */
     void rewind(Connection connection, int group, int part, long epoch, long offset) throws SQLException {
         dialect.mergeCheckpoint(connection, group, part);
         String update = "UPDATE tern_claim SET mark = LEAST(done, ?), done = LEAST(done, ?), open = '', owner = NULL,"

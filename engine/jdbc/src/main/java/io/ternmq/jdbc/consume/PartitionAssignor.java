@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -68,6 +69,9 @@ final class PartitionAssignor {
     private final Duration heartbeatInterval;
     private final Map<String, GroupTopic> consumed = new ConcurrentHashMap<>();
     private final Map<String, Member> members = new ConcurrentHashMap<>();
+    /** These stay in the heartbeat until their partitions are released. Others would take those for stray claims. */
+    private final Map<String, Member> leaving = new ConcurrentHashMap<>();
+
     private final Map<String, Long> revokedAtMs = new HashMap<>();
     private final Map<StrayClaim, Long> straySinceMs = new HashMap<>();
     /** The groups that wait for {@link #REBALANCE_RETRY}. */
@@ -78,6 +82,7 @@ final class PartitionAssignor {
     /** The other processes' members of which the local ones were last told, by group. Session thread only. */
     private Map<String, Set<String>> notified = Map.of();
 
+    private volatile CompletableFuture<Boolean> lastHeartbeat = CompletableFuture.completedFuture(true);
     private volatile boolean closed;
 
     /** A claim of a live process that does not consume the partition. */
@@ -105,10 +110,12 @@ final class PartitionAssignor {
 
     private void heartbeatLoop() {
         if (!closed) {
-            CompletableFuture<Boolean> unused = heartbeat().exceptionally(failure -> {
-                LOG.warn("Failed to write the heartbeat to the database, retrying: {}", failure.toString());
-                return false;
-            });
+            if (lastHeartbeat.isDone()) { // on a slow database, they would pile up ahead of all other work
+                lastHeartbeat = heartbeat().exceptionally(failure -> {
+                    LOG.warn("Failed to write the heartbeat to the database, retrying: {}", failure.toString());
+                    return false;
+                });
+            }
             context.time().later(heartbeatInterval, this::heartbeatLoop);
         }
     }
@@ -183,7 +190,11 @@ final class PartitionAssignor {
 
     /** Removes a member. The member's in-flight messages stay invisible until their leases expire. */
     void leave(String name, Map<String, GroupTopic> of) {
-        Member left = members.remove(name);
+        Member left = members.get(name);
+        if (left != null) {
+            leaving.put(name, left);
+            members.remove(name);
+        }
         List<GroupTopic> abandoned = new ArrayList<>();
         synchronized (consumed) {
             for (GroupTopic each : of.values()) {
@@ -197,10 +208,12 @@ final class PartitionAssignor {
                     for (GroupTopic each : abandoned) {
                         releaseAll(connection, each);
                     }
-                    processes.heartbeat(connection, joined());
+                    leaving.remove(name);
+                    writeHeartbeat(connection);
                     return true;
                 })
                 .exceptionally(failure -> {
+                    leaving.remove(name);
                     LOG.warn(
                             "Failed to release partitions; other processes take them over after the heartbeat timeout",
                             failure);
@@ -221,12 +234,9 @@ final class PartitionAssignor {
     }
 
     private void releaseAll(Connection connection, GroupTopic abandoned) throws SQLException {
-        for (int part : abandoned.epochs().keySet()) {
-            release(connection, abandoned, part);
-        }
-        for (int part : abandoned.revoked().keySet()) {
-            release(connection, abandoned, part);
-        }
+        List<Integer> parts = new ArrayList<>(abandoned.epochs().keySet());
+        parts.addAll(abandoned.revoked().keySet());
+        release(connection, abandoned, parts);
         abandoned.close();
     }
 
@@ -321,8 +331,7 @@ final class PartitionAssignor {
     private boolean heartbeat(
             Connection connection, Predicate<String> isWantedGroup, Session.Work<Boolean> refreshTopics)
             throws SQLException {
-
-        processes.heartbeat(connection, joined());
+        writeHeartbeat(connection);
         boolean unused = refreshTopics.run(connection);
         for (Processes.Registration each : joined()) {
             if (each.mode() != MemberOptions.Mode.LEASED && isWantedGroup.test(each.group())) {
@@ -345,6 +354,19 @@ final class PartitionAssignor {
         }
         notifyIfChanged();
         return true;
+    }
+
+    private void writeHeartbeat(Connection connection) throws SQLException {
+        Map<String, Member> all = new TreeMap<>(members);
+        all.putAll(leaving);
+        processes.heartbeat(connection, all.values().stream().map(Member::joined).toList());
+    }
+
+    /** Moving many partitions can take longer than the lease, and the regular heartbeat waits behind it. */
+    private void keepAlive(Connection connection) throws SQLException {
+        if (context.time().holdsLease() && context.time().clock().sampleAgeMs() > heartbeatInterval.toMillis()) {
+            writeHeartbeat(connection);
+        }
     }
 
     private void notifyIfChanged() {
@@ -484,6 +506,7 @@ final class PartitionAssignor {
         cursor.inheritOffers(context.offers().of(connection, groupTopic.group().id(), List.of(part.id())));
         groupTopic.claimed(part, cursor, validator.startingAt(connection, part, cursor.next(), ReadHistory.NONE));
         checkpoint(connection, groupTopic);
+        keepAlive(connection);
         return true;
     }
 
@@ -507,7 +530,7 @@ final class PartitionAssignor {
                             isLeft = true;
                         } else {
                             revokedAtMs.remove(key);
-                            release(connection, groupTopic, revoked.getKey());
+                            release(connection, groupTopic, List.of(revoked.getKey()));
                         }
                     }
                     return isLeft;
@@ -521,11 +544,14 @@ final class PartitionAssignor {
     }
 
     /** In-flight messages are checkpointed with their leases, so that the next owner does not redeliver them early. */
-    private void release(Connection connection, GroupTopic groupTopic, int part) throws SQLException {
-        dropDiverged(connection, groupTopic, List.of(part));
-        ClaimCheckpoint last = groupTopic.giveUp(part);
-        if (last != null && dialect.checkpoint(connection, List.of(last))[0]) {
-            rows.release(connection, last.group(), part, last.epoch());
+    private void release(Connection connection, GroupTopic groupTopic, List<Integer> parts) throws SQLException {
+        dropDiverged(connection, groupTopic, parts);
+        for (int part : parts) {
+            ClaimCheckpoint last = groupTopic.giveUp(part);
+            if (last != null) {
+                rows.release(connection, last);
+            }
+            keepAlive(connection);
         }
     }
 
@@ -644,7 +670,7 @@ final class PartitionAssignor {
 
     void close() {
         closed = true;
-        CompletableFuture<Boolean> leaving = session.submit("leaving", connection -> {
+        CompletableFuture<Boolean> left = session.submit("leaving", connection -> {
             for (GroupTopic each : consumed.values()) {
                 releaseAll(connection, each);
             }
@@ -652,7 +678,7 @@ final class PartitionAssignor {
             return true;
         });
         try {
-            leaving.orTimeout(LEAVING_SECONDS_MAX, TimeUnit.SECONDS).join();
+            left.orTimeout(LEAVING_SECONDS_MAX, TimeUnit.SECONDS).join();
         } catch (CompletionException e) {
             LOG.warn(
                     "Failed to release partitions; other processes take them over after the heartbeat timeout: {}",
