@@ -2,11 +2,11 @@ package io.ternmq.cli.message;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.async.ByteArrayFeeder;
+import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import io.ternmq.InvalidRequestException;
 import java.io.ByteArrayOutputStream;
@@ -89,6 +89,8 @@ final class JsonInput implements MessageBodies {
             do {
                 token = nextToken(parser);
             } while (token == JsonToken.START_ARRAY || token == JsonToken.END_ARRAY);
+        } catch (JsonEOFException end) {
+            throw cutOff(lineNumber, "the input ends before the ']' of its array", end);
         } catch (JsonProcessingException malformed) {
             throw noMessage(lineNumber, malformed);
         }
@@ -98,6 +100,10 @@ final class JsonInput implements MessageBodies {
             recordLine = firstLine;
             return object;
         } catch (JsonProcessingException malformed) {
+            // A cut within a token shows as an error at the line's end.
+            if (malformed instanceof JsonEOFException || parser.getNonBlockingInputFeeder().needMoreInput()) {
+                throw cutOff(firstLine, "the message breaks off at the end of line " + lineNumber, malformed);
+            }
             throw noMessage(firstLine, malformed);
         }
     }
@@ -127,7 +133,7 @@ final class JsonInput implements MessageBodies {
                     if (parser.getParsingContext().inRoot()) {
                         return null;
                     }
-                    throw new JsonParseException(parser, "Unexpected end of input");
+                    throw new JsonEOFException(parser, null, "Unexpected end of input");
                 }
                 lineNumber = lines.lineNumber();
                 feed(parser, line);
@@ -141,6 +147,11 @@ final class JsonInput implements MessageBodies {
         byte[] terminated = Arrays.copyOf(line, line.length + 1);
         terminated[line.length] = '\n';
         ((ByteArrayFeeder) parser.getNonBlockingInputFeeder()).feedInput(terminated, 0, terminated.length);
+    }
+
+    private static InvalidRequestException cutOff(long line, String where, JsonProcessingException cause) {
+        return new InvalidRequestException(
+                "line " + line + ": " + where + " (expected: complete JSON; was the file cut off?)", cause);
     }
 
     private static InvalidRequestException noMessage(long line, JsonProcessingException cause) {

@@ -42,25 +42,31 @@ class JsonInputTest {
     void aTruncatedRecordIsRejectedWithItsLine() {
         for (int length = 1; length < RECORD.length(); length++) {
             String cut = RECORD.substring(0, length);
-            assertRejected("\n" + cut + "\n" + RECORD, 2, 0);
-            assertRejected("[\n" + RECORD + ",\n" + cut, 3, 1);
+            assertRejected("\n" + cut + "\n" + RECORD, "line 2: ", 0);
+            assertRejected("[\n" + RECORD + ",\n" + cut, "line 3: the message breaks off at the end of line 3", 1);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"nu", "tru", "-", "1.", "12", "\"\\u00"})
+    void aCutWithinAnyValueIsExplained(String value) {
+        assertRejected(RECORD + "\n{\n\"body\": " + value, "line 2: the message breaks off at the end of line 3", 1);
     }
 
     @Test
     void aFirstRecordWithoutItsStartIsRejected() {
-        assertRejected(RECORD.substring(3) + "\n" + RECORD, 1, 0);
+        assertRejected(RECORD.substring(3) + "\n" + RECORD, "line 1: no message", 0);
     }
 
     @Test
     void anArrayWithoutItsEndIsRejected() {
-        assertRejected("[\n" + RECORD, 2, 1);
+        assertRejected("[\n" + RECORD, "line 2: the input ends before the ']'", 1);
     }
 
-    private void assertRejected(String input, int line, int recordsBefore) {
+    private void assertRejected(String input, String start, int recordsBefore) {
         assertThatThrownBy(() -> read(input), "%s", input)
                 .isInstanceOf(InvalidRequestException.class)
-                .hasMessageStartingWith("line " + line + ": no message");
+                .hasMessageStartingWith(start);
         assertThat(read).hasSize(recordsBefore);
     }
 
