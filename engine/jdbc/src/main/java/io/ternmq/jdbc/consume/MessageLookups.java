@@ -41,14 +41,27 @@ final class MessageLookups {
         }
         List<Long> positions = missing.stream().map(message -> message.pos).toList();
         run(partition, (connection, part) -> {
-            Map<Long, @Nullable MessageRow> rows = new HashMap<>();
-            for (long pos : positions) {
-                rows.put(pos, context.log().one(connection, part, pos));
-            }
+            Map<Long, MessageRow> rows = read(connection, part, positions);
             long readMs = context.time().nowMs(); // a lease that ends later may have been renewed since
             var lateAcks = context.lateAcks().find(connection, topic.group().id(), part.id(), positions);
             return () -> positions.forEach(pos -> lookedUp(cursor, pos, rows.get(pos), lateAcks.get(pos), readMs));
         });
+    }
+
+    /** Reads consecutive offsets with one statement. The result lacks deleted messages. */
+    private Map<Long, MessageRow> read(Connection connection, JdbcPartition part, List<Long> positions) throws SQLException {
+        Map<Long, MessageRow> rows = new HashMap<>();
+        for (int i = 0; i < positions.size(); i++) {
+            long from = positions.get(i);
+            if (from >= part.begin() && !rows.containsKey(from)) {
+                int count = 1;
+                while (i + count < positions.size() && positions.get(i + count) == from + count) {
+                    count++;
+                }
+                context.log().read(connection, new FetchRange(part, from, count)).forEach(row -> rows.put(row.pos(), row));
+            }
+        }
+        return rows;
     }
 
     /** Reads the next messages of a parked key that needs them, unless the partition has a lookup running. */
