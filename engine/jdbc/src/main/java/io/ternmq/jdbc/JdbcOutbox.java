@@ -11,6 +11,7 @@ import io.ternmq.TernMQ;
 import io.ternmq.TernMQException;
 import io.ternmq.TopicSettings;
 import io.ternmq.admin.NameEscaping;
+import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.engine.TransactionOutbox;
@@ -33,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 final class JdbcOutbox implements TransactionOutbox {
 
     private static final String HANDLE_PREFIX = "outbox ";
-    private static final int CONCURRENCY = 32;
-    private static final int BATCH_SIZE = 32;
+    private static final int CONCURRENCY = 6;
+    private static final int BATCH_SIZE = GroupMember.RECEIVE_MAX;
     private static final Duration LEASE = Duration.ofSeconds(20);
 
     /** An older backlog is a problem even if this process sees no failure. */

@@ -26,10 +26,14 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -199,6 +203,34 @@ class ServerOutboxTest {
                 found.tag(),
                 found.lane(),
                 found.priority());
+    }
+
+    @Test
+    void rejectionsAmongManyKeysLoseAndRepeatNothingElse() throws SQLException {
+        try (TernMQ mq = open(SERVER.queue(), DatabaseKind.POSTGRESQL, "mixed");
+                Connection connection = begin(DatabaseKind.POSTGRESQL)) {
+            mq.admin().putTopic("stock", 1, Map.of("cleanup.policy", "COMPACTION"));
+            var random = new Random(1);
+            Map<String, List<String>> expected = new HashMap<>();
+            for (int i = 0; i < 120; i++) {
+                String shop = "shop" + random.nextInt(1 + random.nextInt(40));
+                Message keyless = Message.to("stock").orderingGroup(shop).body("1");
+                if (random.nextInt(10) == 0) {
+                    mq.joining(connection).send(keyless);
+                } else {
+                    expected.computeIfAbsent(shop, any -> new ArrayList<>())
+                            .add(mq.joining(connection).send(keyless.key("item" + i)).id());
+                }
+            }
+            connection.commit();
+
+            await().atMost(PATIENCE).untilAsserted(() -> {
+                Map<String, List<String>> relayed = mq.admin().messages("stock").browse(MessageSelection.ALL)
+                        .sorted(Comparator.comparingLong(ReceivedMessage::offset))
+                        .collect(Collectors.groupingBy(each -> each.orderingGroup().orElseThrow(), Collectors.mapping(ReceivedMessage::id, Collectors.toList())));
+                assertThat(relayed).isEqualTo(expected);
+            });
+        }
     }
 
     @Test

@@ -86,19 +86,15 @@ record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements Membe
         JdbcLeaseHandle handle = (JdbcLeaseHandle) lease.handle();
         boolean mayFree;
         synchronized (topic) {
-            // An ack unblocks other messages only if the window was full, keys are parked or an ordered receive is
-            // pending.
-            mayFree = lateAck.untilMs() != LateAcks.ACKED
-                    || handle.cursor().isFull()
-                    || handle.cursor().hasParked()
-                    || topic.hasOrderedReceive();
             if (topic.owns(handle.cursor())) {
                 UnackedMessage message = handle.cursor().held(handle.pos(), handle.lease());
                 if (message == null) {
                     return CompletableFuture.failedFuture(MemberLeases.leaseLost(lease));
                 }
-                // The key stays blocked until its whole run is acknowledged, so skip the scan of the window.
-                mayFree &= lateAck.untilMs() != LateAcks.ACKED || !message.sharesRun();
+                // Most acks unblock nothing, and skip the scan of the windows.
+                mayFree = lateAck.untilMs() != LateAcks.ACKED
+                        || handle.cursor().isFull()
+                        || (!message.sharesRun() && (message.hasSuccessor || handle.cursor().hasParked()));
                 settlement.apply(handle.cursor(), message);
             } else if (isExpired(handle)) {
                 return CompletableFuture.failedFuture(MemberLeases.leaseLost(lease));

@@ -408,10 +408,6 @@ final class GroupTopic {
         }
     }
 
-    synchronized boolean hasOrderedReceive() {
-        return pendingReceives.stream().anyMatch(PendingReceive::ordered);
-    }
-
     private synchronized void removePending(PendingReceive receive) {
         pendingReceives.remove(receive);
     }

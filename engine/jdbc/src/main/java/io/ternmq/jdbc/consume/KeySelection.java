@@ -14,6 +14,7 @@ final class KeySelection {
 
     private final int perKeyMax;
     private final Map<String, Run> runs = new HashMap<>();
+    private final Map<String, UnackedMessage> latest = new HashMap<>();
     private boolean hasKey;
     private boolean isComplete;
 
@@ -34,6 +35,10 @@ final class KeySelection {
      */
     boolean offer(UnackedMessage message, boolean isFree) {
         String key = Objects.requireNonNull(message.orderingGroup);
+        UnackedMessage previous = latest.put(key, message);
+        if (previous != null) {
+            previous.hasSuccessor = true;
+        }
         Run run = runs.get(key);
         if (run == BLOCKED || (run == null && hasKey && perKeyMax == 0)) {
             return false;

@@ -63,6 +63,9 @@ final class UnackedMessage {
     /** Whether only the filter of another process matches the message. */
     boolean isForOthers;
 
+    /** Whether an ordered receive has seen a later message of its ordering group. */
+    boolean hasSuccessor;
+
     private KeySelection.@Nullable Run run;
 
     /** Which consumers may receive a message. */

@@ -77,6 +77,9 @@ public final class OutboxRelay {
     private boolean isSubmitted;
     private boolean isFailing;
 
+    /** Whether a poll will begin soon. Senders then skip the lock, for which the relay would have to queue behind them. */
+    private volatile boolean isExpected;
+
     /**
      * @param onStored called when messages have been moved to the log
      * @param pauseMax the maximum poll interval
@@ -101,9 +104,14 @@ public final class OutboxRelay {
     }
 
     /** Polls soon and frequently for a while, because a message was sent that is due immediately. */
-    public synchronized void expect() {
-        pause = FIRST_PAUSE;
-        scheduleAtMost(pause);
+    public void expect() {
+        if (!isExpected) {
+            synchronized (this) {
+                pause = FIRST_PAUSE;
+                scheduleAtMost(pause);
+                isExpected = true;
+            }
+        }
     }
 
     /**
@@ -141,6 +149,7 @@ public final class OutboxRelay {
     private void poll() {
         synchronized (this) {
             isSubmitted = false;
+            isExpected = false;
         }
         Duration nextPass = FAILURE_PAUSE;
         try {

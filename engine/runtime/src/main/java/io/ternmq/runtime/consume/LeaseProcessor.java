@@ -87,7 +87,8 @@ final class LeaseProcessor {
             if (first.isOverdue()) {
                 overdueCount.decrementAndGet();
             }
-            handlerInvoker.withFailureMdc(() -> settleAfter(failure, messages));
+            List<List<HeldMessage>> runs = topic.mixesKeys() ? KeyRuns.split(messages) : List.of(messages);
+            handlerInvoker.withFailureMdc(() -> runs.forEach(run -> settleAfter(failure, run)));
             if (failure instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
             }

@@ -263,7 +263,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
     }
 
     private HeldMessage firstOfRun(List<HeldMessage> messages, HeldMessage message) {
-        return pieces(messages).stream()
+        return runs(messages).stream()
                 .filter(run -> run.contains(message))
                 .findFirst()
                 .orElseThrow()
@@ -343,7 +343,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
      */
     private List<List<HeldMessage>> pieces(List<HeldMessage> messages) {
         if (plan.ordered()) {
-            return member.ordersByKey() ? KeyRuns.split(messages) : List.of(messages);
+            return mayMixKeys(messages) ? List.of(messages) : runs(messages);
         }
         int countMax = topic.countMax();
         int pieceCount = (messages.size() + countMax - 1) / countMax;
@@ -360,6 +360,16 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
                 return pieceCount;
             }
         };
+    }
+
+    private List<List<HeldMessage>> runs(List<HeldMessage> messages) {
+        return member.ordersByKey() ? KeyRuns.split(messages) : List.of(messages);
+    }
+
+    /** A handler names its failures by id, so messages of different keys must not share one. */
+    private boolean mayMixKeys(List<HeldMessage> messages) {
+        return topic.mixesKeys()
+                && messages.stream().map(each -> each.message().id()).distinct().count() == messages.size();
     }
 
     private void backOff(Throwable failure) {
