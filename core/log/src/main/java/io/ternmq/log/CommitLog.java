@@ -22,6 +22,7 @@ import io.ternmq.log.fault.LogFailureLatch;
 import io.ternmq.log.fault.LogListener;
 import io.ternmq.log.fault.LogOpenException;
 import io.ternmq.log.index.Marker;
+import io.ternmq.log.index.MovedMarker;
 import io.ternmq.log.index.PositionRanges;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.log.index.QueueTransactions;
@@ -136,6 +137,7 @@ public final class CommitLog implements AutoCloseable {
     private final Scrubber scrubber;
     private final CheckpointWriter checkpointWriter;
     private final Maintenance maintenance;
+    private final CopyHold copyHold = new CopyHold();
     private final CommandOffsets offsets = new CommandOffsets();
     /** Checkpointing and compaction take turns to write. True while it is the checkpoint's turn. */
     private boolean checkpointsTurn;
@@ -145,6 +147,9 @@ public final class CommitLog implements AutoCloseable {
 
     /** The markers of the current command, by position. */
     private final Map<Long, Marker> markers = new TreeMap<>();
+
+    /** The markers that the current command has moved, by position. */
+    private final Map<Long, MovedMarker> movedMarkers = new TreeMap<>();
 
     private boolean isCheckpointRequested;
     private int spillBytes = SPILL_BYTES;
@@ -468,6 +473,15 @@ public final class CommitLog implements AutoCloseable {
         offsets.appended(queueNo, marker.offset(), 1);
     }
 
+    /** Like {@link #appendMoved}, for a marker. Needs {@link Feature#FREED_RANGES}. No message may follow in the command. */
+    public void appendMovedMarker(MovedMarker marker) {
+        checkLimits(null, CommandLimits.controlBytes(MovedMarker.BYTES));
+        checkpointsTurn = true;
+        movedMarkers.put(
+                entries.appendControl(RecordKind.MOVED_MARKER, new UnsafeBuffer(marker.encode()), 0, MovedMarker.BYTES),
+                marker);
+    }
+
     /** Applies what has waited until its record was durable, and returns whether no move is left. */
     private boolean settleMoves() {
         long safePosition = Math.min(flusher.flushedPosition(), bounds.committedPosition());
@@ -506,6 +520,7 @@ public final class CommitLog implements AutoCloseable {
         entries.dropCommand();
         removals.clear();
         markers.clear();
+        movedMarkers.clear();
         offsets.clear();
     }
 
@@ -516,6 +531,10 @@ public final class CommitLog implements AutoCloseable {
             if (!markers.isEmpty()) {
                 markers.forEach((position, marker) -> indexes.queues().appendMarker(marker, position));
                 markers.clear();
+            }
+            if (!movedMarkers.isEmpty()) {
+                movedMarkers.forEach((position, marker) -> indexes.queues().moveMarker(marker, position));
+                movedMarkers.clear();
             }
         } catch (UncheckedIOException e) {
             throw logFailureLatch.fail("write of an index", e);
@@ -703,6 +722,10 @@ public final class CommitLog implements AutoCloseable {
         if (entries.pendingBytes() > 0 && !spill()) {
             return false;
         }
+        if (deferredDeletion.waitsForCheckpoint() && !hasHeadroom(bytes.remaining())) {
+            // A replica cannot reject entries, and once its disk is full, it cannot write the checkpoint that frees it.
+            boolean unused = checkpointNow(lastTimeMs());
+        }
         if (applier == null) {
             applier = new ReplicatedEntryApplier(
                     entries, files, new EntryLocator(flusher::logId), indexes, state, flusher.logId());
@@ -784,6 +807,18 @@ public final class CommitLog implements AutoCloseable {
     public long skipDeleted(long position) {
         return Math.max(
                 position, Math.min(deferredDeletion.released().skip(position), checkpoints.newestReplayPosition()));
+    }
+
+    /** Call when another replica reads the log from a position on. Thread-safe. */
+    public void holdForCopy(long position) {
+        copyHold.renew(Math.min(
+                checkpoints.newestReplayPosition(),
+                Math.max(position, bounds.deleted().end())));
+    }
+
+    /** Returns from where on a replica that is catching up needs every entry, or {@link Long#MAX_VALUE}. */
+    public long copiedFromPosition(long nowMs) {
+        return copyHold.position(sizeBytes(), nowMs);
     }
 
     /** Returns the file name of the newest checkpoint, or null if there is none. Thread-safe. */

@@ -170,6 +170,8 @@ final class ReplicatedEntryApplier {
                 indexes.removals().add(view.position());
             } else if (view.kind() == RecordKind.MARKER) {
                 indexes.queues().appendMarker(view.marker(), view.recordPosition());
+            } else if (view.kind() == RecordKind.MOVED_MARKER) {
+                indexes.queues().moveMarker(view.movedMarker(), view.recordPosition());
             } else if (view.kind() <= RecordKind.OWNER_MAX) {
                 int payload = view.recordIndex() + ControlRecordLayout.PAYLOAD;
                 int payloadBytes = view.recordBytes() - ControlRecordLayout.PAYLOAD;

@@ -5,13 +5,13 @@ import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.append.CommandTooLargeException;
 import io.ternmq.log.fault.LogFailedException;
 import io.ternmq.log.index.Marker;
+import io.ternmq.log.index.MovedMarker;
 import io.ternmq.log.index.Removal;
 import io.ternmq.protocol.batch.BatchSummary;
 import io.ternmq.protocol.legacy.LegacyNames;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.upgrade.FeatureLevel;
@@ -297,7 +297,7 @@ final class Batch implements Decision, StagedChanges.Target {
         if (!admitsChange(command)) {
             return false;
         }
-        if (!log.hasSpace(wantedBytes, false) && !fitsAsAuditEntry(command, wantedBytes)) {
+        if (!log.hasSpace(wantedBytes, false)) {
             command.reject(
                     ErrorCode.DISK_FULL,
                     log.storageName() + ": full except for the reserve (free some space for " + wantedBytes
@@ -305,15 +305,6 @@ final class Batch implements Decision, StagedChanges.Target {
             return false;
         }
         return true;
-    }
-
-    /** An audit entry may use the reserve, like the change that it records. */
-    private boolean fitsAsAuditEntry(Command command, long wantedBytes) {
-        Topic audit = state.topics().get(Names.AUDIT_TOPIC);
-        return audit != null
-                && command instanceof AppendCommand append
-                && append.isFor(audit.queueNo(0))
-                && hasSpace(wantedBytes + RECORDS_BYTES);
     }
 
     @Override
@@ -467,6 +458,12 @@ final class Batch implements Decision, StagedChanges.Target {
     public void moveBatch(MessageRecord batch, BatchSummary summary, int queueNo) {
         long unused = log.appendMovedBatch(batch, queueNo, summary, FormerPosition.aliases(batch));
         bytes += batch.length();
+    }
+
+    @Override
+    public void moveMarker(MovedMarker marker) {
+        log.appendMovedMarker(marker);
+        bytes += MovedMarker.BYTES;
     }
 
     @Override

@@ -165,6 +165,11 @@ final class RetentionTask {
         return freesRanges() ? segments.deadBytes() : pace.deadBytes();
     }
 
+    /** See {@link Expiry#admitsSweep}. */
+    boolean admitsSweep(int queueNo) {
+        return expiry.admitsSweep(queueNo);
+    }
+
     /** Returns when the next step is due, in epoch milliseconds. */
     long nextMs() {
         return Math.min(Math.min(nextMs, cleaner.nextMs()), expiry.nextMs());

@@ -177,7 +177,7 @@ final class ShardLoop {
                 leases,
                 retentionTask,
                 new DeletionSweep(log, state, timed, transactions),
-                new AbortedSweep(log, state.producerTransactions()),
+                new AbortedSweep(log, state, retentionTask::admitsSweep),
                 new Upgrade(state, conversions()));
         this.memory = new ShardMemory(opened, progress, claims, waiters, leases);
         this.epochs =

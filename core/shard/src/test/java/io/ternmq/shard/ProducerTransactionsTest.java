@@ -416,8 +416,9 @@ class ProducerTransactionsTest {
         shard.run(400 * HOUR_MS);
         shard.restart();
         assertThat(shard.log().startPosition()).isPositive();
-        assertThat(readUncommitted()).isEqualTo(isKeptForever ? List.of("a", "b", "c") : List.of());
-        assertThat(abortedRangeCount()).isZero();
+        assertThat(readUncommitted()).isEqualTo(isKeptForever ? List.of("a", "b", "x", "y", "c") : List.of());
+        assertThat(shard.read(TOPIC)).doesNotContain("x", "y");
+        assertThat(abortedRangeCount()).isEqualTo(isKeptForever ? 1 : 0);
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SegmentCleanerTest {
     private static final long MINUTE_MS = 60_000;
@@ -92,6 +94,55 @@ class SegmentCleanerTest {
             assertThat(ownDisk.paths()).doesNotContainAnyElementsOf(files.subList(1, files.size()));
             assertThat(own.read("kept")).hasSize(36);
         }
+    }
+
+    /** As in a busy cluster, where each round waits for a quorum, and clients fill the next one meanwhile. */
+    @Test
+    void freeingKeepsUpWithRoundsThatEachWriteHalfASegment() throws IOException {
+        int segmentBytes = 512 * 1024;
+        var ownDisk = new FaultyDisk(2);
+        ownDisk.capacity(48 << 20);
+        LogSettings settings = RetentionSimulation.SETTINGS.withSizes(segmentBytes, 0, 4_096);
+        try (var own = new ShardFixture(ownDisk::root, settings)) {
+            var follower = new SimulatedFollower(2, settings, own, ownDisk);
+            follower.disk().capacity(48 << 20);
+            own.ask(ShardFixture.put("archive", 1, Map.of("retention.time", "forever")));
+            own.ask(ShardFixture.put("clicks", 1, Map.of("retention.time", "1s")));
+
+            for (int round = 0; round < 400; round++) {
+                var sent = own.send("clicks", 0, "x".repeat(segmentBytes / 2 - 8_000), Map.of());
+                own.send("archive", 0, "kept", Map.of());
+                own.clock.advance(200);
+                int unused = own.shard().doWork();
+                own.maintain();
+                assertThat(sent.stored).as("the send of round %d", round).isTrue();
+                follower.catchUpWithoutBackgroundWork();
+            }
+
+            assertThat(own.read("archive")).hasSize(400);
+            follower.close();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theSegmentsThatAReplicaCopiesStayUnlessSpaceIsShort(boolean isShort) {
+        keepArchiveBesideClicks();
+        long position = shard.log().endPosition();
+        shard.log().holdForCopy(position);
+        IntStream.range(0, 500).forEach(i -> shard.send("clicks", BODY));
+        if (isShort) {
+            disk.capacity(disk.usedBytes() + RetentionSimulation.SETTINGS.reserveBytes());
+        }
+
+        for (int i = 0; i < 10; i++) {
+            shard.log().holdForCopy(position);
+            shard.run(MINUTE_MS / 2);
+        }
+
+        assertThat(shard.log().deleted().end() > position).isEqualTo(isShort);
+        shard.run(3 * MINUTE_MS);
+        assertThat(shard.log().sizeBytes()).isLessThan(position + 3 * SEGMENT_BYTES);
     }
 
     private void keepArchiveBesideClicks() {

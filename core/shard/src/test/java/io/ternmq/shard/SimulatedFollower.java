@@ -90,6 +90,20 @@ final class SimulatedFollower {
         follower.publishAll();
     }
 
+    /** Appends the leader's entries faster than the log's background thread works, which runs only on a full disk. */
+    void catchUpWithoutBackgroundWork() throws IOException {
+        CommitLog log = follower.log();
+        ByteBuffer bytes = ByteBuffer.allocate(1 << 20);
+        while (shard.log().copyBytes(log.endPosition(), bytes.clear()) >= 0) {
+            bytes.flip();
+            while (!log.appendReplicated(bytes)) {
+                assertThat(log.maintain()).as("the follower can free space").isTrue();
+            }
+            log.fsync();
+            int unused = log.workOnCheckpoint(shard.clock.time());
+        }
+    }
+
     private void copyFiles(CommitLog leader) throws IOException {
         LogDirectory from = disk.root();
         LogDirectory to = followerDisk.root();

@@ -15,6 +15,8 @@ final class StorageModel {
     /** The most that a message takes in the log besides its key and body, as a single record with its row. */
     private static final int OVERHEAD_BYTES = 260;
 
+    private static final int MARKER_BYTES = 56;
+
     /** The state of a message's transaction. A plain message is committed. */
     enum State {
         OPEN,
@@ -44,9 +46,14 @@ final class StorageModel {
     /** What a reader gets; {@code fields} is everything else that a move must preserve. */
     record Read(String key, String body, String fields) {}
 
+    /** The end of a transaction. */
+    record Marker(long producerId, boolean isCommit, long timeMs) {}
+
     final String topic;
     private final Policy policy;
     private final NavigableMap<Long, Message> messages = new TreeMap<>();
+    private final NavigableMap<Long, Marker> markers = new TreeMap<>();
+    private long endOffset;
     private final Map<Long, Read> seen = new HashMap<>();
 
     StorageModel(String topic, Policy policy) {
@@ -63,6 +70,14 @@ final class StorageModel {
                 .as("offsets of %s from %d on", topic, offset)
                 .isEmpty();
         messages.put(offset, message);
+        endOffset = offset + 1;
+    }
+
+    /** Call before the requests get their outcome. */
+    void endTransaction(Marker marker) {
+        if (stable().size() < messages.size()) {
+            markers.put(endOffset++, marker);
+        }
     }
 
     void purge() {
@@ -81,7 +96,11 @@ final class StorageModel {
 
     /** Returns the keys that a lookup must find. */
     List<String> keys() {
-        return stable().values().stream().map(Message::key).distinct().toList();
+        return stable().values().stream()
+                .filter(message -> message.request().state == State.COMMITTED)
+                .map(Message::key)
+                .distinct()
+                .toList();
     }
 
     /** Returns the messages before the first open one. */
@@ -101,10 +120,11 @@ final class StorageModel {
      * @param isSettled whether retention and compaction have had the time to finish
      */
     void check(Map<Long, Read> found, long nowMs, boolean isSettled) {
-        messages.values().removeIf(message -> message.request().state == State.ABORTED);
+
         NavigableMap<Long, Message> stable = stable();
         assertThat(found.keySet().stream()
-                        .filter(offset -> !stable.containsKey(offset))
+                        .filter(offset -> !stable.containsKey(offset)
+                                || stable.get(offset).request().state == State.ABORTED)
                         .limit(5))
                 .as("deleted or uncommitted offsets of %s", topic)
                 .isEmpty();
@@ -116,6 +136,9 @@ final class StorageModel {
             Message message = stable.get(offset);
             Read read = found.get(offset);
             laterBytes += laterRequests.add(message.request()) ? message.request().bytes : 0;
+            if (message.request().state == State.ABORTED) {
+                continue;
+            }
             boolean isObsolete = (policy.compacts()
                             && (!laterKeys.add(message.key()) || message.body().isEmpty()))
                     || nowMs - message.request().storedMs > policy.timeMs();
@@ -134,6 +157,44 @@ final class StorageModel {
         }
     }
 
+    /**
+     * Compares what a reader of open and aborted messages got. Call after {@link #check}.
+     *
+     * @param isExact whether only compaction and the start offset may hide an aborted message or a marker
+     */
+    void checkUncommitted(Map<Long, Read> found, Map<Long, Marker> foundMarkers, long startOffset, boolean isExact) {
+        found.forEach((offset, read) -> {
+            Message message = messages.get(offset);
+            require(message != null, offset, "has returned for read_uncommitted");
+            require(read.key().equals(message.key()) && read.body().equals(message.body()), offset, "is wrong");
+            require(read.equals(seen.computeIfAbsent(offset, any -> read)), offset, "has changed");
+        });
+        foundMarkers.forEach(
+                (offset, marker) -> require(marker.equals(markers.get(offset)), offset, "is a wrong marker"));
+        boolean keepsAll = isExact && !policy.compacts();
+        messages.forEach((offset, message) -> require(
+                found.containsKey(offset)
+                        || (message.request().state == State.ABORTED && (!keepsAll || offset < startOffset)),
+                offset,
+                "was lost for read_uncommitted"));
+        messages.keySet().retainAll(found.keySet());
+        markers.headMap(startOffset).clear();
+        for (long offset : markers.keySet()) {
+            boolean isNeeded =
+                    keepsAll || (isExact && messages.containsKey(offset - 1) && messages.containsKey(offset + 1));
+            require(!isNeeded || foundMarkers.containsKey(offset), offset, "has lost its marker");
+        }
+    }
+
+    /** Call when retention and compaction have had the time to finish. */
+    void checkAbortedAreDeleted(long nowMs) {
+        stable().forEach((offset, message) -> require(
+                message.request().state != State.ABORTED
+                        || (!policy.compacts() && nowMs - message.request().storedMs <= policy.timeMs()),
+                offset,
+                "was aborted and never deleted"));
+    }
+
     private void require(boolean condition, long offset, String problem) {
         if (!condition) {
             throw new AssertionError("offset " + offset + " of " + topic + " " + problem);
@@ -150,8 +211,9 @@ final class StorageModel {
                                 + message.key().length()
                                 + message.body().length(),
                         Long::sum));
-        return singly.entrySet().stream()
-                .mapToLong(each -> Math.min(each.getKey().bytes, each.getValue()))
-                .sum();
+        return (long) MARKER_BYTES * markers.size()
+                + singly.entrySet().stream()
+                        .mapToLong(each -> Math.min(each.getKey().bytes, each.getValue()))
+                        .sum();
     }
 }

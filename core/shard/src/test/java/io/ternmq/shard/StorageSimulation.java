@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.KeySearch;
 import io.ternmq.log.LogSettings;
+import io.ternmq.log.MarkerSink;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
@@ -19,6 +20,7 @@ import io.ternmq.log.storage.StorageFile;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.RecordSink;
+import io.ternmq.protocol.receive.TransactionMarker;
 import io.ternmq.protocol.send.ProducerSequence;
 import io.ternmq.protocol.send.ProducerTransaction;
 import io.ternmq.protocol.upgrade.FeatureLevel;
@@ -31,6 +33,7 @@ import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.dedup.ProducerBatchRule;
+import io.ternmq.shard.participant.MarkerOutcomes;
 import io.ternmq.shard.participant.Participant;
 import io.ternmq.shard.state.ErasureState;
 import io.ternmq.shard.transaction.TransactionEnd.Verdict;
@@ -48,6 +51,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -207,7 +211,7 @@ final class StorageSimulation implements AutoCloseable {
             case 0 -> purgeOrDelete(model);
             case 1, 2 -> restart();
             case 3 -> finalizeUpgrade();
-            case 4 -> endTransaction();
+            case 4, 38, 39 -> endTransaction();
             case 5, 40 -> sendTimed();
             case 41 -> cancelTimers();
             case 42 -> sendDelayed();
@@ -217,7 +221,7 @@ final class StorageSimulation implements AutoCloseable {
             case 47 -> interruptCopying();
             case 6 -> fillDisk();
             case 7, 8 -> follow();
-            case 9, 10, 11 -> send(model, level != FeatureLevel.V0_1);
+            case 9, 10, 11, 36, 37 -> send(model, level != FeatureLevel.V0_1);
             case 12, 13, 14, 15 -> flood();
             case 16, 17, 18, 19, 20, 21, 22, 23 -> advance();
             default -> send(model, false);
@@ -489,6 +493,8 @@ final class StorageSimulation implements AutoCloseable {
         program.add(commits ? "commit" : "abort");
         shard.<Boolean>ask(outcome ->
                 StateCommand.write(outcome, decision -> Participant.end(decision, 1, transactionNumber, commits, 0)));
+        var marker = new StorageModel.Marker(1, commits, shard.log().lastTimeMs());
+        models.values().forEach(model -> model.endTransaction(marker));
         open.forEach(request -> request.state = commits ? State.COMMITTED : State.ABORTED);
         open.clear();
         sequences.clear();
@@ -515,6 +521,11 @@ final class StorageSimulation implements AutoCloseable {
         for (String topic : models.keySet()) {
             assertThat(read(follower.log(), topic).equals(read(shard.log(), topic)))
                     .as("the follower agrees on %s", topic)
+                    .isTrue();
+            assertThat(readUncommitted(follower.log(), topic)
+                            .messages
+                            .equals(readUncommitted(shard.log(), topic).messages))
+                    .as("the follower agrees on %s for read_uncommitted", topic)
                     .isTrue();
         }
     }
@@ -550,16 +561,31 @@ final class StorageSimulation implements AutoCloseable {
     private void check(boolean isSettled) {
         models.forEach((topic, model) -> model.check(read(shard.log(), topic), shard.clock.time(), isSettled));
         models.forEach((topic, model) -> {
+            long start = shard.log()
+                    .queues()
+                    .minOffset(shard.shard().catalog().topic(topic).queueNo(0));
+            Content all = readUncommitted(shard.log(), topic);
+            model.checkUncommitted(all.messages, all.markers, start, !hadOlderLevel);
+            if (isSettled && !hadOlderLevel) {
+                model.checkAbortedAreDeleted(shard.clock.time());
+            }
             if (!hadOlderLevel && model.keepsStart()) {
-                long start = shard.log()
-                        .queues()
-                        .minOffset(shard.shard().catalog().topic(topic).queueNo(0));
                 assertThat(start).as("the start of %s", topic).isEqualTo(starts.computeIfAbsent(topic, any -> start));
             }
         });
     }
 
+    private record Content(Map<Long, Read> messages, Map<Long, StorageModel.Marker> markers) {}
+
+    private Content readUncommitted(CommitLog log, String topic) {
+        return read(log, topic, true);
+    }
+
     private Map<Long, Read> read(CommitLog log, String topic) {
+        return read(log, topic, false).messages;
+    }
+
+    private Content read(CommitLog log, String topic, boolean isUncommitted) {
         int queueNo = shard.shard().catalog().topic(topic).queueNo(0);
         Map<Long, Read> found = new HashMap<>();
         var record = new MessageRecord();
@@ -574,18 +600,23 @@ final class StorageSimulation implements AutoCloseable {
                     == null;
         };
         var result = new ReadResult(log.queues().minOffset(queueNo), 0, 0, 0, ReadResult.End.LIMIT);
+        var limits = new ReadLimits(1 << 20, 1 << 30, 1 << 20);
+        List<TransactionMarker> markers = new ArrayList<>();
+        MarkerSink markerSink = new MarkerOutcomes(log.reader()).sink(markers, limits.bytesMax(), scratch);
         while (result.end() == ReadResult.End.LIMIT) {
-            result = log.reader()
-                    .read(
-                            queueNo,
-                            result.nextOffset(),
-                            new ReadLimits(1 << 20, 1 << 30, 1 << 20),
-                            TagFilter.ALL,
-                            sink,
-                            scratch);
+            result = isUncommitted
+                    ? log.reader()
+                            .readWithMarkers(queueNo, result.nextOffset(), limits, true, sink, markerSink, scratch)
+                    : log.reader().read(queueNo, result.nextOffset(), limits, TagFilter.ALL, sink, scratch);
             assertThat(result.corruptCount()).isZero();
         }
-        return found;
+        return new Content(
+                found,
+                markers.stream()
+                        .collect(Collectors.toMap(
+                                TransactionMarker::offset,
+                                marker -> new StorageModel.Marker(
+                                        marker.producerId(), marker.isCommit(), marker.timeMs()))));
     }
 
     @Override

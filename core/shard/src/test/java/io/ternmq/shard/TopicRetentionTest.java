@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -441,8 +442,9 @@ class TopicRetentionTest {
         long committed = shard.read("events", 0, MessageRecord::position).get(0);
 
         for (int moves = 1; moves <= 8; moves++) {
-            long last = shard.read("events", 0, MessageRecord::position).get(0);
-            moveAll();
+            // A copy that fills up a segment of expired messages is moved again.
+            var positions = new TreeSet<Long>();
+            moveAll(() -> positions.addAll(shard.read("events", 0, MessageRecord::position)));
             if (moves % 2 == 0) {
                 disk.kill();
                 if (moves % 4 == 0) {
@@ -455,7 +457,7 @@ class TopicRetentionTest {
             }
 
             long current = shard.read("events", 0, MessageRecord::position).get(0);
-            assertThat(List.of(halfPosition, committed, last))
+            assertThat(List.of(halfPosition, committed, positions.lower(current)))
                     .as("after %d moves", moves)
                     .allMatch(former -> FormerPosition.follow(shard.shard().keys(), former) == current);
             assertThat(shard.read("events", 0, MessageRecord::preparedTransactionOffset))
@@ -532,12 +534,19 @@ class TopicRetentionTest {
 
     /** Makes retention delete all present segments. */
     private void moveAll() {
+        moveAll(() -> {});
+    }
+
+    private void moveAll(Runnable afterStep) {
         long end = shard.log().endPosition();
         if (shard.shard().catalog().topic("flood") == null) {
             shard.ask(ShardFixture.put("flood", 1, Map.of("retention.time", "1m")));
         }
         fill("flood", 100);
-        shard.run(5 * MINUTE_MS);
+        for (int step = 0; step < 30; step++) {
+            shard.run(MINUTE_MS / 6);
+            afterStep.run();
+        }
         assertThat(shard.log().startPosition()).isGreaterThan(end);
     }
 

@@ -12,6 +12,7 @@ import io.ternmq.log.index.QueueIndex;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.send.ProducerSequence;
 import io.ternmq.protocol.send.ProducerTransaction;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
@@ -29,18 +30,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tails and leases in queues with open and aborted transactions. */
 class TransactionReadersTest {
     private static final String TOPIC = "events";
 
-    private final FaultyDisk disk = new FaultyDisk(1);
-    private final ShardFixture shard =
-            new ShardFixture(disk::root, LogSettings.defaults().withSizes(1 << 20, 262_144, 65_536));
+    private static final LogSettings SETTINGS = LogSettings.defaults().withSizes(1 << 20, 262_144, 65_536);
+
+    private FaultyDisk disk = new FaultyDisk(1);
+    private ShardFixture shard = new ShardFixture(disk::root, SETTINGS);
     private final ReadScratch scratch = new ReadScratch();
     private final LogTail tail = TopicRetentionTest.newTail();
     private final List<String> tailed = new ArrayList<>();
@@ -191,8 +195,13 @@ class TransactionReadersTest {
         assertThat(tailAll()).isEqualTo(beginsLater ? List.of("last") : List.of("open", "open", "behind", "last"));
     }
 
-    @Test
-    void aFollowerHidesAnAbortedMessageWhoseMoveItAppliesAfterTheTrim() throws IOException {
+    @ParameterizedTest
+    @EnumSource(names = {"V0_2", "V0_3"})
+    void aFollowerHidesAnAbortedMessageWhoseMoveItAppliesAfterTheTrim(FeatureLevel level) throws IOException {
+        shard.close();
+        disk = new FaultyDisk(1);
+        shard = new ShardFixture(disk::root, SETTINGS, level);
+        topic = shard.topic(TOPIC, 3);
         var random = new Random(1);
 
         shard.ask(ShardFixture.put("clicks", 1, Map.of("retention.time", "1s")));
@@ -201,8 +210,7 @@ class TransactionReadersTest {
         for (int i = 0; i < 15; i++) {
             shard.send("clicks", "x".repeat(100_000));
         }
-        var follower =
-                new SimulatedFollower(1, LogSettings.defaults().withSizes(1 << 20, 262_144, 65_536), shard, disk);
+        var follower = new SimulatedFollower(1, SETTINGS, shard, disk);
         follower.catchUp(random);
         shard.run(180_000);
         assertThat(shard.log().startPosition()).isPositive();
@@ -215,8 +223,36 @@ class TransactionReadersTest {
         follower.close();
         shard.run(20_000);
         assertThat(shard.log().queues().firstAborted(topic.queueNo(0)))
-                .as("removed, for older replicas")
-                .isEqualTo(Long.MAX_VALUE);
+                .as("removed only for older replicas")
+                .isEqualTo(level == FeatureLevel.V0_2 ? Long.MAX_VALUE : 0);
+    }
+
+    @Test
+    void abortedMessagesCountTowardsASizeLimit() {
+        topic = shard.ask(ShardFixture.put(TOPIC, 3, Map.of("retention.time", "forever", "retention.size", "300000")));
+        for (int i = 0; i < 60; i++) {
+            new Transaction().send(0, "x".repeat(100_000), 1).end(false);
+        }
+
+        shard.run(300_000);
+
+        assertThat(shard.log().sizeBytes()).isLessThan(2L * SETTINGS.segmentBytes());
+    }
+
+    @Test
+    void compactionRemovesTheMarkersOfOverwrittenTransactions() {
+        shard.delete(TOPIC);
+        topic = shard.ask(ShardFixture.put(TOPIC, 1, Map.of("cleanup.policy", "compact", "segment.ms", "1000")));
+        for (int i = 0; i < 1_000; i++) {
+            new Transaction().send(0, "value " + i, 2).end(i % 10 != 0);
+        }
+
+        shard.run(60_000);
+
+        var entries = new IndexEntries(3_000);
+        int count = shard.log().queues().copyUncommitted(topic.queueNo(0), 0, entries.capacity(), entries);
+        assertThat(IntStream.range(0, count).filter(entries::isMarker).mapToLong(entries::offset))
+                .containsExactly(2_996L, 2_999L);
     }
 
     @Test

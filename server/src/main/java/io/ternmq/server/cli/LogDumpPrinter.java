@@ -3,6 +3,7 @@ package io.ternmq.server.cli;
 import io.ternmq.cli.terminal.Fields;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.log.index.Marker;
+import io.ternmq.log.index.MovedMarker;
 import io.ternmq.log.index.Removal;
 import io.ternmq.log.recovery.LogDump;
 import io.ternmq.protocol.message.MessageRecord;
@@ -118,6 +119,7 @@ final class LogDumpPrinter implements LogDump.Visitor {
             return switch (kind) {
                 case Removal.KIND -> Removal.decode(buffer, index, length).toString();
                 case Marker.KIND -> Marker.decode(buffer, index).toString();
+                case MovedMarker.KIND -> MovedMarker.decode(buffer, index).toString();
                 default -> ControlRecord.decode(kind, buffer, index, length).toString();
             };
         } catch (IllegalArgumentException unknown) {

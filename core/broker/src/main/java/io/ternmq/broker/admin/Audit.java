@@ -4,6 +4,7 @@ import io.ternmq.admin.AuditAdmin;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.StateCommands;
 import java.util.HashMap;
 import java.util.Map;
@@ -38,6 +39,8 @@ final class Audit {
             // Control characters are property separators. A key that contains one would make the send fail.
             properties.put(PropertyNames.KEYS, subject.replaceAll("\\p{Cntrl}", "?"));
         }
-        shard.producer().send(new ResendRequest(AuditAdmin.TOPIC, properties, line, 0, 0, shard.timeMs()));
+        shard.producer()
+                .send(new ResendRequest(AuditAdmin.TOPIC, properties, line, 0, 0, shard.timeMs())
+                        .with(AppendRule.FROM_RESERVE));
     }
 }

@@ -28,6 +28,7 @@ import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.lease.AwaitLeasable;
 import io.ternmq.shard.lease.FindLeasableQueues;
 import io.ternmq.shard.lease.LaneMember;
+import io.ternmq.shard.participant.MarkerOutcomes;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.tail.FoundRecord;
 import java.util.List;

@@ -82,7 +82,7 @@ final class Placement {
         if (request.topic().isCompacted()) {
             message.findKeyIn(request.queueNo());
         }
-        // Only a schedule supplies its own AppendRule. That rule prevents duplicates, so deduplication is skipped.
+        // Only the server supplies its own AppendRule, which then replaces deduplication.
         AppendRule alongside = writer.alongside();
         AppendRule rule =
                 alongside == AppendRule.NONE ? deduplicated(request, writer, message, AppendRule.NONE) : alongside;

@@ -94,6 +94,7 @@ public final class PeerService {
     public static ByteBuffer logBytes(CommitLog log, long position) throws IOException {
         ByteBuffer response =
                 ByteBuffer.allocate(Long.BYTES + PeerRequest.BYTES_MAX).position(Long.BYTES);
+        log.holdForCopy(position);
         long begin = log.copyBytes(position, response);
         if (begin >= 0) {
             return response.flip().putLong(0, begin);

@@ -45,10 +45,10 @@ public final class RatisSettings {
 
     private static final TimeUnit MS = TimeUnit.MILLISECONDS;
     /**
-     * The interval between Ratis snapshots. Each snapshot purges Raft entries, as far as {@code RaftLogRetention}
-     * allows.
+     * The least distance between a Ratis snapshot and the applied index at which the next is taken. Each snapshot purges
+     * Raft entries as far as {@code RaftLogRetention} allows, which on a full disk may be all but a few.
      */
-    private static final long SNAPSHOT_EVERY_BATCHES = 32;
+    private static final long SNAPSHOT_EVERY_BATCHES = 2;
 
     /**
      * Pairs of delay and count for reconnecting to a follower. Ratis' default policy backs off to 5 s, which leaves a

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -53,14 +54,20 @@ public final class LogStateMachine extends BaseStateMachine {
     private final PeerService peers;
     private final ClientId own;
     private final Events events;
-    private final RaftLogRetention retention = new RaftLogRetention();
+    private final RaftLogRetention retention;
     private volatile long configuredTerm;
     /** The last snapshot index reported to Ratis; never decreases. */
     private volatile long purgedIndex;
 
     /** @param own the only client id that may write */
     public LogStateMachine(
-            Replica replica, AppliedIndexTracker appliedIndexTracker, PeerService peers, ClientId own, Events events) {
+            Replica replica,
+            AppliedIndexTracker appliedIndexTracker,
+            PeerService peers,
+            ClientId own,
+            Events events,
+            LongSupplier freeDiskBytes) {
+        this.retention = new RaftLogRetention(freeDiskBytes);
         this.replica = replica;
         this.appliedIndexTracker = appliedIndexTracker;
         this.peers = peers;

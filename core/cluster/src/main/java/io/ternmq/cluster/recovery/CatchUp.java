@@ -107,6 +107,7 @@ public final class CatchUp {
         RaftGroup group = configured.getPeers().isEmpty() ? membership.get().group() : configured;
         List<RaftPeer> nodes = new ArrayList<>(Peers.without(group, settings.own()));
         nodes.sort(Comparator.comparing(node -> !node.getId().equals(first)));
+        ratis.purge(Long.MAX_VALUE); // the copy may need that space, which the leader's Raft log has given up
         replica.closeLog();
         try (var peers = new Peers(group, settings.identity())) {
             return logFetcher.run(LogSource.of(nodes, peers));

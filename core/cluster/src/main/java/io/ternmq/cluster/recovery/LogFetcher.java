@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.agrona.collections.MutableReference;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -130,7 +132,12 @@ public final class LogFetcher {
             throws IOException {
         NodeStatus source = transfer.status();
         AppliedIndex target = target(source, required);
-        Local local = Files.exists(directory.resolve("log")) ? append(transfer, source) : Local.OBSOLETE;
+        Local local = Local.OBSOLETE;
+        if (Files.exists(directory.resolve("log"))) {
+            var reached = new MutableReference<>(source);
+            local = append(transfer, source, reached::set);
+            target = target(reached.get(), required);
+        }
         if (local == Local.DIVERGENT && !replacesDivergent) {
             throw new UnusableSourceException("its log diverges from the local log");
         }
@@ -167,7 +174,8 @@ public final class LogFetcher {
                 + ", and this node needs position " + required.position() + " and index " + required.indexMin());
     }
 
-    private Local append(LogTransfer transfer, NodeStatus source) throws IOException {
+    /** @param onAppended gets the newest status of the source whose entries are on the local disk */
+    private Local append(LogTransfer transfer, NodeStatus source, Consumer<NodeStatus> onAppended) throws IOException {
         try (ShardLog own = host.open(source.logId())) {
             CommitLog log = own.log();
             long end = log.end().position();
@@ -187,8 +195,9 @@ public final class LogFetcher {
                         end == sourceEnd || appliedIndexTracker.flushed().index() >= 0;
                 return isCommitted && transfer.isContainedIn(log, source) ? Local.COMPLETE : Local.DIVERGENT;
             }
-            transfer.appendTo(log, sourceEnd);
+            NodeStatus reached = transfer.follow(log, source);
             log.fsync();
+            onAppended.accept(reached);
             return Local.COMPLETE;
         } catch (LogOpenException e) {
             LOG.error("This node's log cannot be opened: {}", e.getMessage());
@@ -237,10 +246,13 @@ public final class LogFetcher {
     private @Nullable String verifyCopy(NodeStatus source) throws IOException {
         try (ShardLog copy = host.open(source.logId())) {
             CommitLog log = copy.log();
-            return log.logId() == source.logId()
+            String problem = log.logId() == source.logId()
                             && log.end().position() >= source.end().position()
                     ? LogDamage.of(log)
                     : "the source's log was replaced during the copy";
+            // Without a checkpoint of its own, the next open would rebuild the indexes again.
+            boolean unused = problem == null && log.checkpointNow(log.lastTimeMs());
+            return problem;
         } catch (LogOpenException e) {
             return String.valueOf(e.getMessage());
         }

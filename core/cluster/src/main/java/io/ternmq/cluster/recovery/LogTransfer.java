@@ -165,6 +165,30 @@ final class LogTransfer {
         return replayPosition;
     }
 
+    /**
+     * Appends the source's entries up to a status, and then its newer ones for as long as that halves the lag. Raft can
+     * continue only from an index that the leader has not purged yet.
+     *
+     * @return the newest status that the log has reached
+     */
+    NodeStatus follow(CommitLog log, NodeStatus first) throws IOException {
+        NodeStatus reached = first;
+        for (long previousBytes = Long.MAX_VALUE; ; ) {
+            long bytes = reached.end().position() - log.end().position();
+            appendTo(log, reached.end().position());
+            if (bytes <= 0 || bytes > previousBytes / 2) {
+                return reached;
+            }
+            NodeStatus next = status();
+            if (next.logId() != first.logId()
+                    || next.flushed().index() <= reached.flushed().index()) {
+                return reached;
+            }
+            reached = next;
+            previousBytes = bytes;
+        }
+    }
+
     /** Appends the source's entries until the log reaches the position. */
     void appendTo(CommitLog log, long endPosition) throws IOException {
         ByteBuffer window = ByteBuffer.allocate(2 * PeerRequest.BYTES_MAX);

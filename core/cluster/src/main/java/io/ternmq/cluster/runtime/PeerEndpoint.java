@@ -120,7 +120,8 @@ public final class PeerEndpoint {
                         local.appliedIndex(),
                         peerService,
                         local.ratis().clientId(),
-                        raft));
+                        raft,
+                        local.disk()::freeBytes));
     }
 
     private String configuration(long index) {

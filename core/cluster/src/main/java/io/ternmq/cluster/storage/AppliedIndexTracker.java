@@ -15,6 +15,9 @@ public final class AppliedIndexTracker {
      */
     private static final long UNFLUSHED_BYTES_MAX = 4L * 1024 * 1024;
 
+    /** The index is persisted early after this many bytes, which take space in both logs until then. */
+    private static final long UNPERSISTED_BYTES_MAX = 2 * UNFLUSHED_BYTES_MAX;
+
     private final AppliedIndexFile file;
     private volatile AppliedIndex written;
     private volatile AppliedIndex flushed;
@@ -69,6 +72,9 @@ public final class AppliedIndexTracker {
         }
         if (Math.abs(written.position() - flushRequestedPosition) >= UNFLUSHED_BYTES_MAX) {
             flushRequestedPosition = written.position();
+            if (written.position() - flushed.position() >= UNPERSISTED_BYTES_MAX) {
+                nextMs = nowMs;
+            }
             log.fsyncInBackground();
         }
         if (nowMs >= nextMs || nowMs < nextMs - INTERVAL_MS) {

@@ -17,7 +17,7 @@ class LogStateMachineTest {
     void aCopiedLogBecomesTheSnapshotOnlyAtAReload(@TempDir Path directory) throws IOException {
         var tracker = new AppliedIndexTracker(new AppliedIndexFile(DiskDirectory.open(directory)));
         tracker.persist(new AppliedIndex(1, 9, 900));
-        var machine = new LogStateMachine(null, tracker, null, ClientId.randomId(), null);
+        var machine = new LogStateMachine(null, tracker, null, ClientId.randomId(), null, () -> Long.MAX_VALUE);
         machine.reinitialize();
 
         tracker.persist(new AppliedIndex(2, 373, 37_300));

@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Test;
 class RaftLogRetentionTest {
     private static final int MIB = 1024 * 1024;
 
-    private final RaftLogRetention kept = new RaftLogRetention();
+    private long freeBytes = Long.MAX_VALUE;
+    private final RaftLogRetention kept = new RaftLogRetention(() -> freeBytes);
 
     private void add(long from, long to, int sizeBytes) {
         for (long index = from; index <= to; index++) {
@@ -32,6 +33,14 @@ class RaftLogRetentionTest {
         assertThat(kept.purgeableIndex()).isEqualTo(99);
         add(101, 110, 100);
         assertThat(kept.purgeableIndex()).isEqualTo(100);
+    }
+
+    @Test
+    void keepsLessAsTheDiskFillsUp() {
+        add(0, 99, MIB);
+        freeBytes = 10L * RaftLogRetention.FREE_SPACE_DIVISOR * MIB;
+        kept.add(100, MIB);
+        assertThat(kept.purgeableIndex()).isEqualTo(90);
     }
 
     @Test

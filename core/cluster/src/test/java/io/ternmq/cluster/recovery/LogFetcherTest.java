@@ -249,6 +249,30 @@ class LogFetcherTest {
         assertThat(own.end()).isEqualTo(log.end());
     }
 
+    @Test
+    void aFetchEndsAtARecentIndexOfAGrowingSource() throws IOException {
+        StoredReplica own = node().apply(1, "a");
+        StoredReplica leader = node().apply(40, "a");
+        CommitLog log = open(leader);
+        own.beforeOpen = () -> leader.apply(log, 10, "a");
+
+        restore(own, leader.serve(log, () -> {}));
+
+        assertThat(own.tracker().flushed()).isEqualTo(leader.tracker().flushed());
+    }
+
+    @Test
+    void aCopyEndsWithACheckpointOfItsOwnIndexes() throws IOException {
+        StoredReplica own = node();
+        StoredReplica leader = node();
+        CommitLog log = open(leader.apply(20, "a").checkpoint().apply(1, "a"));
+
+        restore(own, leader.serve(log, () -> {}));
+
+        assertThat(open(own).recoveryReport().checkpointPosition())
+                .isEqualTo(log.end().position());
+    }
+
     /** The leader appends the next number of entries, of one KiB each, before each round. */
     @ParameterizedTest
     @CsvSource({"'32 16 8 2 1', 4", "'32 30 8', 2", "'2 32', 1"})

@@ -12,6 +12,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CheckpointProducer {
     private static final int SLICES_PER_CALL = 2;
+
+    /**
+     * A call produces one more slice for so many new bytes of the log. Even an empty state has hundreds of slices, a
+     * busy cluster writes a MiB between two calls, and no segment is freed before two checkpoints have passed it.
+     */
+    private static final int LOG_BYTES_PER_SLICE = 2 * 1024;
+
+    /** Limits how long the additional slices delay the next batch. */
+    private static final int BYTES_PER_CALL_MAX = 128 * 1024;
     /**
      * The number of checkpoint slices (sections) for the key index. Its slice is written first, because it must record
      * the extent of the key index at the start of the checkpoint.
@@ -27,6 +36,7 @@ public final class CheckpointProducer {
     private int timeSlices;
     private int written;
     private long lastPosition;
+    private long workedPosition;
     private long lastMs = Long.MIN_VALUE;
 
     public CheckpointProducer(Indexes indexes, CheckpointedState state) {
@@ -68,6 +78,7 @@ public final class CheckpointProducer {
     public void start(long nowMs, ChainLink next, FreedSpace space) {
         lastMs = nowMs;
         lastPosition = next.position();
+        workedPosition = lastPosition;
         indexes.queues().checkpointBegun(next.position());
         indexes.keys().seal();
         keySlice = new SliceOutput();
@@ -117,8 +128,15 @@ public final class CheckpointProducer {
         }
         int count = 0;
         int total = sliceCount();
-        while (count < SLICES_PER_CALL && written < total && current.hasCapacity()) {
-            current.put(slice(written, position));
+        long countMax = SLICES_PER_CALL + (position - workedPosition) / LOG_BYTES_PER_SLICE;
+        long bytes = 0;
+        workedPosition = position;
+        while (count < (bytes < BYTES_PER_CALL_MAX ? countMax : SLICES_PER_CALL)
+                && written < total
+                && current.hasCapacity()) {
+            CheckpointSlice slice = slice(written, position);
+            bytes += slice.bytes().length();
+            current.put(slice);
             written++;
             count++;
         }

@@ -1,14 +1,17 @@
 package io.ternmq.log.checkpoint;
 
 import io.ternmq.log.entry.ChainLink;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** A checkpoint in progress: the writer thread enqueues slices, and the maintenance thread writes them to the file. */
 public final class CheckpointTask {
-    /** The maximum number of checkpoint slices waiting to be written. This limits memory use. */
+    /** Once so many slices and so many bytes wait to be written, no more are produced. This limits memory use. */
     private static final int SLICES_MAX = 8;
+
+    private static final long BYTES_MAX = 512 * 1024;
 
     private enum Outcome {
         OPEN,
@@ -16,7 +19,8 @@ public final class CheckpointTask {
         FAILED
     }
 
-    private final BlockingQueue<CheckpointSlice> slices = new ArrayBlockingQueue<>(SLICES_MAX);
+    private final BlockingQueue<CheckpointSlice> slices = new LinkedBlockingQueue<>();
+    private final AtomicLong bytes = new AtomicLong();
     private final ChainLink replay;
     private final long startPosition;
     private final int format;
@@ -42,15 +46,20 @@ public final class CheckpointTask {
     }
 
     boolean hasCapacity() {
-        return slices.remainingCapacity() > 0;
+        return slices.size() < SLICES_MAX || bytes.get() < BYTES_MAX;
     }
 
     void put(CheckpointSlice slice) {
+        bytes.addAndGet(slice.bytes().length());
         slices.add(slice);
     }
 
     public @Nullable CheckpointSlice poll() {
-        return slices.poll();
+        CheckpointSlice slice = slices.poll();
+        if (slice != null) {
+            bytes.addAndGet(-slice.bytes().length());
+        }
+        return slice;
     }
 
     /** Marks that the last slice has been enqueued. */

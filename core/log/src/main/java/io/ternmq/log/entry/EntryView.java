@@ -4,6 +4,7 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
 
 import io.ternmq.log.fault.LogOpenException;
 import io.ternmq.log.index.Marker;
+import io.ternmq.log.index.MovedMarker;
 import io.ternmq.log.index.Removal;
 import io.ternmq.protocol.message.MessageRecord;
 import java.nio.ByteBuffer;
@@ -218,5 +219,10 @@ public final class EntryView {
     /** Decodes the current row's record, whose kind must be {@link RecordKind#MARKER}. */
     public Marker marker() {
         return Marker.decode(buffer(), recordIndex() + ControlRecordLayout.PAYLOAD);
+    }
+
+    /** Decodes the current row's record, whose kind must be {@link RecordKind#MOVED_MARKER}. */
+    public MovedMarker movedMarker() {
+        return MovedMarker.decode(buffer(), recordIndex() + ControlRecordLayout.PAYLOAD);
     }
 }

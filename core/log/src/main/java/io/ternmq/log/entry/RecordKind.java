@@ -1,6 +1,7 @@
 package io.ternmq.log.entry;
 
 import io.ternmq.log.index.Marker;
+import io.ternmq.log.index.MovedMarker;
 import io.ternmq.log.index.Removal;
 
 /** The record kinds. Kinds 1 to 127 are control records defined by the log's owner. */
@@ -25,6 +26,9 @@ public final class RecordKind {
 
     /** A transaction has ended in a queue. The log applies this itself, because it takes an offset. */
     public static final int MARKER = Marker.KIND;
+
+    /** Like {@link #MOVED}, for a marker. */
+    public static final int MOVED_MARKER = MovedMarker.KIND;
 
     private RecordKind() {}
 

@@ -134,7 +134,7 @@ public final class IndexEntries {
         return isHole(i) && crcs[i] == BlockLayout.MARKER;
     }
 
-    /** Returns whether the entry is a hole that compaction has left. */
+    /** Returns whether the entry is a hole that compaction or a deleted segment has left. */
     public boolean isRemoved(int i) {
         return isHole(i) && crcs[i] == BlockLayout.REMOVED;
     }
@@ -181,8 +181,9 @@ public final class IndexEntries {
                 return i - begin;
             }
             positions[i] = position;
-            sizes[i] = range.isDeleted(position) ? 0 : block.getInt(at + BlockLayout.SIZE, ByteOrder.BIG_ENDIAN);
-            crcs[i] = block.getInt(at + BlockLayout.CRC, ByteOrder.BIG_ENDIAN);
+            boolean isDeleted = range.isDeleted(position);
+            sizes[i] = isDeleted ? 0 : block.getInt(at + BlockLayout.SIZE, ByteOrder.BIG_ENDIAN);
+            crcs[i] = isDeleted ? BlockLayout.REMOVED : block.getInt(at + BlockLayout.CRC, ByteOrder.BIG_ENDIAN);
             tagHashes[i] = block.getInt(at + BlockLayout.TAG_HASH, ByteOrder.BIG_ENDIAN);
             at += BlockLayout.ENTRY_BYTES;
         }

@@ -295,6 +295,16 @@ public final class QueueIndex implements AutoCloseable {
         newestPosition = run.position() + run.count() - 1;
     }
 
+    /** Like {@link #move}, for a marker. */
+    public void moveMarker(MovedMarker marker, long position) {
+        move(marker.queueNo(), marker.offset(), position, 0, BlockLayout.MARKER, 0);
+    }
+
+    /** Like {@link #moveReplayed}, for a marker. */
+    public void moveMarkerReplayed(MovedMarker marker, long position) {
+        moveReplayed(marker.queueNo(), marker.offset(), position, 0, BlockLayout.MARKER, 0);
+    }
+
     /** Allocates what the index needs to move messages as one run. Returns false if the disk is full. */
     public boolean prepareMove(int queueNo, long offset, int count) {
         try {
@@ -481,8 +491,16 @@ public final class QueueIndex implements AutoCloseable {
         return views.copy(queueNo, fromOffset, countMax, dst);
     }
 
-    /** Like {@link #copy}, up to the {@link #highWatermark}: all messages that retention must preserve. */
-    public int copyLive(int queueNo, long fromOffset, int countMax, IndexEntries dst) {
+    /** Like {@link #copy}, including aborted messages. */
+    public int copyDecided(int queueNo, long fromOffset, int countMax, IndexEntries dst) {
+        long endOffset = maxOffset(queueNo);
+        int unused = views.copy(queueNo, fromOffset, countMax, dst);
+        dst.truncate(endOffset);
+        return dst.count();
+    }
+
+    /** Like {@link #copy}, up to the {@link #highWatermark}. */
+    public int copyUnaborted(int queueNo, long fromOffset, int countMax, IndexEntries dst) {
         QueueTransactions transactions = bounds.transactions(queueNo);
         int count = views.copy(queueNo, transactions.aborted().skip(fromOffset), countMax, dst);
         transactions.hideAbortedIn(dst);

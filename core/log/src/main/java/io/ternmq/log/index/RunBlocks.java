@@ -106,13 +106,13 @@ final class RunBlocks {
             if (run.position() >= range.end()) {
                 break;
             }
-            int size = range.isDeleted(run.position()) ? 0 : run.size();
+            boolean isDeleted = range.isDeleted(run.position());
             int i = at == NO_RUN ? 0 : slot - firstSlot(buffer, at);
             do {
-                if (isRemoved(buffer, block, slot++)) {
+                if (isRemoved(buffer, block, slot++) || isDeleted) {
                     dst.add(run.position() + i, 0, BlockLayout.REMOVED, 0);
                 } else {
-                    dst.add(run.position() + i, size, run.crc() + i, run.tagHash());
+                    dst.add(run.position() + i, run.size(), run.crc() + i, run.tagHash());
                 }
             } while (++i < run.count() && slot < fromSlot + countMax);
         }

@@ -106,6 +106,17 @@ final class IndexReplay {
         }
     }
 
+    void movedMarker(EntryView entry) {
+        if (mismatched) {
+            return;
+        }
+        try {
+            indexes.queues().moveMarkerReplayed(entry.movedMarker(), entry.recordPosition());
+        } catch (IndexMismatchException e) {
+            mismatched = true;
+        }
+    }
+
     private void put(EntryView entry, boolean valid) {
         long position = entry.recordPosition();
         for (int i = 0; i < entry.row().destinationCount(); i++) {
@@ -177,6 +188,8 @@ final class IndexReplay {
                     removal(entry);
                 } else if (entry.kind() == RecordKind.MARKER && entry.isRecordValid()) {
                     marker(entry);
+                } else if (entry.kind() == RecordKind.MOVED_MARKER && entry.isRecordValid()) {
+                    movedMarker(entry);
                 }
             }
             progress.at(position);

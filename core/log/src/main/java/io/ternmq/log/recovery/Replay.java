@@ -85,6 +85,8 @@ public final class Replay {
             indexes.removal(entry);
         } else if (entry.kind() == RecordKind.MARKER) {
             indexes.marker(entry);
+        } else if (entry.kind() == RecordKind.MOVED_MARKER) {
+            indexes.movedMarker(entry);
         } else if (entry.kind() > RecordKind.OWNER_MAX) {
             throw new UnknownRecordKindException(entry.kind());
         } else {

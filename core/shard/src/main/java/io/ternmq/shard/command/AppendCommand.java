@@ -86,16 +86,12 @@ public abstract class AppendCommand extends Command {
         } else if (isCompacted
                 && !IntStream.range(0, messages.length).allMatch(i -> messages[i].hasKeyIn(queueNoOf(i)))) {
             reject(ErrorCode.KEY_MISSING, "KEYS: none (expected: a key in each message, since the topic is compacted)");
-        } else if (isAdmitted(decision) && rule.admits(this, decision) && decision.admitsWrite(this, bytes)) {
+        } else if (isAdmitted(decision) && rule.admits(this, decision) && rule.admitsBytes(this, bytes, decision)) {
             storeTimeMs = decision.nowMs();
             for (int i = 0; i < messages.length; i++) {
                 rule.append(messages[i], queueNoOf(i), decision);
             }
         }
-    }
-
-    public final boolean isFor(int otherQueueNo) {
-        return queueNo == otherQueueNo;
     }
 
     /** Makes the subclass's own checks. If one fails, it must reject this command. */

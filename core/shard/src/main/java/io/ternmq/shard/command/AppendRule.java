@@ -15,8 +15,29 @@ public interface AppendRule {
         public void appended(EncodedMessage message, Decision decision) {}
     };
 
+    /** For a message that records a change of state, and so may use the disk's reserve like that change. */
+    AppendRule FROM_RESERVE = new AppendRule() {
+        @Override
+        public boolean admits(Command command, Decision decision) {
+            return true;
+        }
+
+        @Override
+        public boolean admitsBytes(Command command, long bytes, Decision decision) {
+            return decision.admitsRecords(command, bytes + Decision.RECORDS_BYTES);
+        }
+
+        @Override
+        public void appended(EncodedMessage message, Decision decision) {}
+    };
+
     /** Returns whether the command may append its messages; if not, the rule has rejected the command. */
     boolean admits(Command command, Decision decision);
+
+    /** Like {@link #admits}, for the disk space of the messages. */
+    default boolean admitsBytes(Command command, long bytes, Decision decision) {
+        return decision.admitsWrite(command, bytes);
+    }
 
     /** Appends a message to the given queue. A rule may redirect it to a holding queue instead. */
     default void append(EncodedMessage message, int queueNo, Decision decision) {

@@ -1,6 +1,7 @@
 package io.ternmq.shard.command;
 
 import io.ternmq.log.append.CommandLimits;
+import io.ternmq.log.index.MovedMarker;
 import io.ternmq.log.index.Removal;
 import io.ternmq.protocol.batch.BatchSummary;
 import io.ternmq.protocol.limit.MemoryAccount;
@@ -156,6 +157,9 @@ public interface Decision {
 
     /** Appends a transaction's marker to a queue. The command must append no message. */
     void appendMarker(int queueNo);
+
+    /** Like {@link #move}, for a marker. No message may follow in the command. */
+    void moveMarker(MovedMarker marker);
 
     /** Removes committed messages from their queue. Readers stop seeing them once the record is durable. */
     void remove(Removal removal);

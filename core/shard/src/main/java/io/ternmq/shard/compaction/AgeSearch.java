@@ -1,6 +1,7 @@
 package io.ternmq.shard.compaction;
 
 import io.ternmq.log.LogReader;
+import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.RecordSink;
@@ -9,6 +10,8 @@ import java.util.function.LongPredicate;
 /** Finds where a queue's old messages end. The start of the searched range must never decrease. Not thread-safe. */
 public final class AgeSearch {
     public static final long UNKNOWN = -1;
+
+    private static final ReadLimits NEXT_MESSAGE = new ReadLimits(1, 1, Integer.MAX_VALUE);
 
     private final int queueNo;
     private long oldestMs = UNKNOWN;
@@ -41,7 +44,10 @@ public final class AgeSearch {
                 found[1] = new MessageRecord().wrap(buffer, index, length).storeTimestamp();
                 return true;
             };
-            if (reader.readNext(queueNo, probe, sink, scratch).corruptCount() == 0 && probe == first) {
+            if (reader.readUncommitted(queueNo, probe, NEXT_MESSAGE, sink, scratch)
+                                    .corruptCount()
+                            == 0
+                    && probe == first) {
                 oldestMs = found[1];
             }
             if (found[0] != UNKNOWN && found[0] < high && isOld.test(found[1])) {

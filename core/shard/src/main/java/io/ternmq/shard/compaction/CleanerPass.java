@@ -36,6 +36,7 @@ final class CleanerPass {
     /** Relative to {@link #dirtyOffset}. */
     private final BitSet overwritten = new BitSet();
 
+    private final MarkerSweep markers;
     private long dirtyEnd;
     private long nextDirty;
     private long nextAborted;
@@ -58,6 +59,10 @@ final class CleanerPass {
         this.dirtyOffset = Math.min(
                 range.end(),
                 Math.max(range.checkpoint.cleanOffset(), log.queues().minOffset(range.queueNo)));
+        this.markers = new MarkerSweep(
+                log.queues(),
+                range.queueNo,
+                offset -> offset >= dirtyOffset && overwritten.get((int) (offset - dirtyOffset)));
         this.nextDirty = dirtyOffset;
         this.dirtyEnd = Math.min(range.end(), dirtyOffset + bytesMax);
     }
@@ -81,7 +86,7 @@ final class CleanerPass {
         } else {
             int first = overwritten.nextSetBit(nextOverwritten);
             if (first < 0) {
-                return false;
+                return markers.work(dirtyEnd, removals);
             }
             nextOverwritten = first + Removal.OFFSETS_MAX;
             removals.accept(new Removal(range.queueNo, dirtyOffset + first, overwritten.get(first, nextOverwritten)));

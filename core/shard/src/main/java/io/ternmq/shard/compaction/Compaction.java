@@ -5,8 +5,10 @@ import io.ternmq.log.LogReader.ReadStatus;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.index.IndexEntries;
+import io.ternmq.log.index.MovedMarker;
 import io.ternmq.protocol.batch.StoredBatch;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.receive.TransactionMarker;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.CompactionKey;
 import io.ternmq.shard.command.Decision;
@@ -15,8 +17,11 @@ import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.copy.MessageCopier;
 import io.ternmq.shard.copy.Relocator;
+import io.ternmq.shard.participant.MarkerOutcomes;
 import io.ternmq.shard.state.ShardState;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
@@ -50,6 +55,9 @@ public final class Compaction implements Relocator {
 
     /** A batch counts as if it were compressed no better than this, because moving it decompresses it. */
     private static final int COMPRESSION_RATIO_MAX = 8;
+
+    /** Moving a marker reads its whole log entry, which is much cheaper than writing as much. */
+    private static final int READ_BYTES_PER_MOVED_BYTE = 16;
     /**
      * The retry interval after a read error. Normally, a message that is still unreadable after
      * {@link #RETRY_TIMEOUT_MS} is dropped as corrupt. With per-topic retention, it is kept until the disk is full. The
@@ -77,6 +85,10 @@ public final class Compaction implements Relocator {
 
     private final BatchCopier batchCopier;
     private final MessageSizes scanSizes;
+    private final MarkerOutcomes.Lookup markerLookup;
+
+    /** The markers that the current command moves after its messages. */
+    private final List<MovedMarker> markers = new ArrayList<>();
 
     /** The position of the last batch whose messages are moved singly. */
     private long splitBatchPosition = -1;
@@ -109,6 +121,7 @@ public final class Compaction implements Relocator {
     Compaction(CommitLog log, ShardState state, int retainedListBytesMax) {
         this.log = log;
         this.state = state;
+        this.markerLookup = new MarkerOutcomes(log.reader()).lookup(scratch);
         this.batchCopier = new BatchCopier(log);
         this.scanSizes = new MessageSizes(log.queues(), log.reader(), scanScratch);
         this.retainedListBytesMax = retainedListBytesMax;
@@ -276,25 +289,28 @@ public final class Compaction implements Relocator {
         int countMax = movesAll ? RETAINED_COUNT_MAX : COUNT_MAX;
         committedCount = 0;
         splitBytes = 0;
+        markers.clear();
 
         for (int i = 0;
                 i < countMax && committedCount < COUNT_MAX && hasCurrent && bytes + splitBytes < BYTES_MAX;
                 i++) {
             long movedBytes = move(decision, retained.queueNo(), retained.offset(), current);
             if (movedBytes < 0) {
-                return;
+                break;
             }
             bytes += movedBytes;
-            hasCurrent = skipFinished(retained);
+            hasCurrent = skipFinished(current);
         }
+        markers.forEach(decision::moveMarker);
     }
 
     /** Advances to the next message that is not in the finished batch, and returns whether there is one. */
-    private boolean skipFinished(RetainedOffsets retained) {
+    private boolean skipFinished(CompactionScan current) {
+        RetainedOffsets retained = current.retained();
         boolean hasNext = retained.advance();
         while (hasNext
                 && finishedBatchPosition >= 0
-                && findLive(retained.queueNo(), retained.offset())
+                && current.findLive(retained.queueNo(), retained.offset(), entry)
                 && entry.recordPosition(0) == finishedBatchPosition) {
             hasNext = retained.advance();
         }
@@ -302,11 +318,20 @@ public final class Compaction implements Relocator {
         return hasNext;
     }
 
-    /** Copies the index entry of a message to {@link #entry}, and returns whether it is live. */
-    private boolean findLive(int queueNo, long offset) {
-        return log.queues().copyLive(queueNo, offset, 1, entry) == 1
-                && entry.firstOffset() == offset
-                && !entry.isHole(0);
+    /** Returns the work done in bytes, or -1 to retry later. */
+    private long moveMarker(Decision decision, int queueNo, long offset) {
+        if (!hasSpace(MessageSizes.MARKER_BYTES) || !log.queues().prepareMove(queueNo, offset, 1)) {
+            return -1;
+        }
+        long readBefore = markerLookup.readBytes();
+        TransactionMarker marker = markerLookup.marker(offset, entry.position(0));
+        if (marker != null) {
+            markers.add(new MovedMarker(queueNo, offset, marker.producerId(), marker.isCommit(), marker.timeMs()));
+            retryDeadlineMs = 0;
+        } else if (shouldRetry(decision.nowMs())) {
+            return -1;
+        }
+        return MessageSizes.MARKER_BYTES + (markerLookup.readBytes() - readBefore) / READ_BYTES_PER_MOVED_BYTE;
     }
 
     /** Returns the work done in bytes; 0 if the messages are to be moved singly; -1 if the disk is full. */
@@ -332,7 +357,11 @@ public final class Compaction implements Relocator {
 
     /** Leaves space for a purge, which is how an operator frees a full disk. */
     private boolean hasSpace(long copyBytes) {
-        return log.hasSpace(copyBytes + (movesAll ? 2 * Decision.RECORDS_BYTES : 0), true);
+        return log.hasSpace(
+                copyBytes
+                        + (long) markers.size() * MessageSizes.MARKER_BYTES
+                        + (movesAll ? 2 * Decision.RECORDS_BYTES : 0),
+                true);
     }
 
     /**
@@ -342,10 +371,12 @@ public final class Compaction implements Relocator {
     private long move(Decision decision, int queueNo, long offset, CompactionScan current) {
         boolean exists =
                 (movesAll ? state.topics().isLive(queueNo) : state.topics().isCompacted(queueNo))
-                        && findLive(queueNo, offset)
-                        && current.contains(entry.position(0));
+                        && current.findLive(queueNo, offset, entry);
         if (!exists) {
             return 0;
+        }
+        if (entry.isMarker(0)) {
+            return moveMarker(decision, queueNo, offset);
         }
         if (entry.isBatched(0) && entry.recordPosition(0) != splitBatchPosition) {
             Long movedBytes = log.reader().readBatch(entry, 0, scratch, batch -> moveBatch(decision, batch, queueNo));

@@ -160,7 +160,15 @@ final class CompactionScan {
         remembersChunks = false;
     }
 
-    boolean contains(long position) {
+    /** Copies the index entry of an offset, and returns whether it is still to be moved. */
+    boolean findLive(int queueNo, long offset, IndexEntries dst) {
+        return liveness.copy(log.queues(), queueNo, offset, 1, dst) == 1
+                && dst.firstOffset() == offset
+                && (!dst.isHole(0) || dst.isMarker(0))
+                && contains(dst.position(0));
+    }
+
+    private boolean contains(long position) {
         return position >= begin && position < before;
     }
 
@@ -245,7 +253,7 @@ final class CompactionScan {
     private void collect(int queueNo, MessageSizes sizes, ReadScratch scratch) {
         candidates.clear();
         newest.clear();
-        int count = log.queues().copyLive(queueNo, chunks.skip(nextOffset), STEP_COUNT, entries);
+        int count = liveness.copy(log.queues(), queueNo, chunks.skip(nextOffset), STEP_COUNT, entries);
         long keptOffset = liveness.compactBefore().applyAsLong(queueNo);
         cost += count;
         for (int i = 0; i < count && entries.offset(i) < endOffset; i++) {
@@ -259,7 +267,7 @@ final class CompactionScan {
             if (!contains(position)) {
                 continue;
             }
-            if (entries.offset(i) >= keptOffset) {
+            if (entries.offset(i) >= keptOffset || entries.isMarker(i)) {
                 int size = sizes.copyBytes(queueNo, entries, i);
                 candidates.add(new Candidate(queueNo, entries.offset(i), position, size, null, false));
                 keptBytes += size;

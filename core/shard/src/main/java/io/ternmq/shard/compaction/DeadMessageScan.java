@@ -67,7 +67,7 @@ public final class DeadMessageScan {
         int count = 0;
         while (next < endOffset
                 && liveness.hasQueue(queueNo)
-                && log.queues().copyLive(queueNo, next, (int) (endOffset - next), entries) > 0) {
+                && liveness.copy(log.queues(), queueNo, next, (int) (endOffset - next), entries) > 0) {
             for (int i = 0; i < entries.count() && entries.offset(i) < endOffset; i++) {
                 count += liveness.isLive(queueNo, entries, i) && entries.recordPosition(i) == row.position() ? 1 : 0;
             }

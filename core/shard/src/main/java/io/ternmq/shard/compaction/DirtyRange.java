@@ -73,7 +73,7 @@ final class DirtyRange {
 
     /** Counts the next messages, and returns whether all are counted. */
     boolean count(QueueIndex queues, IndexEntries entries) {
-        int count = countedEnd < end ? queues.copy(queueNo, countedEnd, entries.capacity(), entries) : 0;
+        int count = countedEnd < end ? queues.copyDecided(queueNo, countedEnd, entries.capacity(), entries) : 0;
         for (int i = 0; i < count && entries.offset(i) < end; i++) {
             bytes += entries.size(i);
         }

@@ -1,6 +1,7 @@
 package io.ternmq.shard.compaction;
 
 import io.ternmq.log.index.IndexEntries;
+import io.ternmq.log.index.QueueIndex;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.function.IntToLongFunction;
@@ -16,6 +17,7 @@ import java.util.function.LongPredicate;
  * @param cancelled by queue number, the offsets of cancelled timers
  * @param halfQueueNo the queue of half messages, which are copied to new offsets; -1 to leave it out
  * @param isPendingHalf tests a position in that queue
+ * @param keepsTransactions whether aborted messages and markers are live, which older feature levels cannot move
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record Liveness(
@@ -24,18 +26,29 @@ public record Liveness(
         IntToLongFunction compactBefore,
         Map<Integer, LongPredicate> cancelled,
         int halfQueueNo,
-        LongPredicate isPendingHalf) {
+        LongPredicate isPendingHalf,
+        boolean keepsTransactions) {
     /** Returns a snapshot in which all messages of the queues are live, apart from compaction. */
     public static Liveness of(int[] queueNos, IntToLongFunction compactBefore) {
-        return new Liveness(queueNos, queueNo -> 0, compactBefore, Map.of(), -1, position -> false);
+        return new Liveness(queueNos, queueNo -> 0, compactBefore, Map.of(), -1, position -> false, false);
     }
 
     boolean hasQueue(int queueNo) {
         return queueNo == halfQueueNo || Arrays.binarySearch(queueNos, queueNo) >= 0;
     }
 
+    /** Like {@link QueueIndex#copy}, for all entries that may be live. */
+    int copy(QueueIndex queues, int queueNo, long fromOffset, int countMax, IndexEntries dst) {
+        return keepsTransactions
+                ? queues.copyUncommitted(queueNo, fromOffset, countMax, dst)
+                : queues.copyUnaborted(queueNo, fromOffset, countMax, dst);
+    }
+
     /** Does not look for later messages with the same key. */
     boolean isLive(int queueNo, IndexEntries entries, int i) {
+        if (entries.isMarker(i)) {
+            return keepsTransactions;
+        }
         if (entries.isHole(i) || entries.offset(i) < firstOffsets.applyAsLong(queueNo)) {
             return false;
         }

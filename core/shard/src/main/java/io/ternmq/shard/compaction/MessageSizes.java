@@ -4,6 +4,7 @@ import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.index.IndexEntries;
+import io.ternmq.log.index.MovedMarker;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.batch.ThinnedBatch;
 import io.ternmq.protocol.message.MessageRecordLayout;
@@ -19,6 +20,8 @@ public final class MessageSizes {
 
     /** Like {@link #ROW_BYTES}, for each message of a batch. */
     private static final int BATCHED_ROW_BYTES = 6;
+
+    static final int MARKER_BYTES = (int) CommandLimits.controlBytes(MovedMarker.BYTES);
 
     private static final int ENTRIES_PER_COPY = 256;
 
@@ -59,6 +62,9 @@ public final class MessageSizes {
         int bytes = recordBytes(queueNo, entries, i);
         if (entries.isBatched(i)) {
             return bytes + BATCHED_ROW_BYTES + ROW_BYTES / sharingCount;
+        }
+        if (entries.isMarker(i)) {
+            return MARKER_BYTES;
         }
         return entries.isHole(i) ? 0 : bytes + ROW_BYTES;
     }

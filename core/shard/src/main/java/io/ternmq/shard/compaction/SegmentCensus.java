@@ -103,7 +103,7 @@ public final class SegmentCensus {
     }
 
     private void sample() {
-        int count = log.queues().copyLive(queueNo, offset, SAMPLE_OFFSETS, entries);
+        int count = liveness.copy(log.queues(), queueNo, offset, SAMPLE_OFFSETS, entries);
         cost += count + entries.skippedCount();
         if (count == 0 || entries.firstOffset() >= offset + SAMPLE_OFFSETS) {
             // Whole strides keep the next sample from always landing on a message.

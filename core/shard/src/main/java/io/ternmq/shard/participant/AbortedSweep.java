@@ -3,14 +3,17 @@ package io.ternmq.shard.participant;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.index.OffsetRanges;
 import io.ternmq.log.index.Removal;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.state.ProducerTransactions;
+import io.ternmq.shard.state.ShardState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -24,13 +27,18 @@ public final class AbortedSweep {
     private static final int STEP_OFFSETS_MAX = 16 * Removal.OFFSETS_MAX;
 
     private final CommitLog log;
+    private final ShardState state;
     private final ProducerTransactions transactions;
+    private final IntPredicate admitsRemoval;
     private long nextStepMs;
     private long nextMovedCheckMs;
 
-    public AbortedSweep(CommitLog log, ProducerTransactions transactions) {
+    /** @param admitsRemoval called with the queue's number just before each removal */
+    public AbortedSweep(CommitLog log, ShardState state, IntPredicate admitsRemoval) {
         this.log = log;
-        this.transactions = transactions;
+        this.state = state;
+        this.transactions = state.producerTransactions();
+        this.admitsRemoval = admitsRemoval;
     }
 
     /** Returns when the next step is due, in epoch milliseconds. */
@@ -44,7 +52,10 @@ public final class AbortedSweep {
 
     /** Submits the commands that are due, and returns their count. */
     public int decide(long nowMs, Consumer<Command> executor) {
-        if (transactions.abortedRangeCount() > 0 && nowMs >= nextMovedCheckMs && log.movesSettled()) {
+        if (transactions.abortedRangeCount() > 0
+                && !state.featureLevel().has(Feature.FREED_RANGES)
+                && nowMs >= nextMovedCheckMs
+                && log.movesSettled()) {
             nextMovedCheckMs = nowMs + MOVED_CHECK_MS;
             int count = store(chooseMoved(), executor);
             if (count > 0) {
@@ -75,7 +86,9 @@ public final class AbortedSweep {
     private int store(List<Removal> removals, Consumer<Command> executor) {
         int count = 0;
         for (Removal removal : removals) {
-            if (log.acceptsRemovals() && log.hasSpace(2 * Decision.RECORDS_BYTES, true)) {
+            if (log.acceptsRemovals()
+                    && log.hasSpace(2 * Decision.RECORDS_BYTES, true)
+                    && admitsRemoval.test(removal.queueNo())) {
                 executor.accept(new InternalCommand(decision -> decision.remove(removal)));
                 count++;
             }

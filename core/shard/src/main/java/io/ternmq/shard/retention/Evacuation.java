@@ -62,12 +62,8 @@ final class Evacuation {
         this.begin = begin;
         this.end = end;
         this.removals = new RemovalScan(
-                log, liveness, begin, end, ErasureState.of(state).mayHaveStaleCopiesBesides(begin));
+                log, liveness, begin, end, ErasureState.of(state).mayHaveStaleCopiesBesides(begin, end));
         compaction.scanRetained(liveness, begin, end);
-    }
-
-    long begin() {
-        return begin;
     }
 
     /** Runs one step on the log's background thread, and returns whether there was one. */
@@ -129,21 +125,29 @@ final class Evacuation {
     /** Stores that this range gets stale copies, before the first one, and returns whether that is done. */
     private boolean mayMove(Consumer<Command> executor) {
         ErasureState erasure = ErasureState.of(state);
-        if (erasure.movingPosition() == begin || !compaction.hasMoves()) {
+        if (isStoredAsMoving() || !compaction.hasMoves()) {
             return true;
         }
         if (log.hasSpace(Decision.RECORDS_BYTES, true)) {
-            executor.accept(new InternalCommand(decision -> ErasureRequests.store(
-                    decision, giveUpMoving(erasure, log, decision.nowMs()).moving(begin))));
+            executor.accept(new InternalCommand(decision -> {
+                ErasureState others =
+                        erasure.isMovingWithin(begin, end) ? erasure : giveUpMoving(erasure, log, decision.nowMs());
+                ErasureRequests.store(decision, others.moving(begin, end));
+            }));
         }
-        return ErasureState.of(state).movingPosition() == begin;
+        return isStoredAsMoving();
+    }
+
+    private boolean isStoredAsMoving() {
+        ErasureState erasure = ErasureState.of(state);
+        return erasure.movingPosition() == begin && erasure.movingEnd() == end;
     }
 
     /** Leaves the stale copies of an unfinished evacuation to an erasure. */
     static ErasureState giveUpMoving(ErasureState erasure, CommitLog log, long nowMs) {
         return erasure.movingPosition() == ErasureState.NOT_MOVING
                 ? erasure
-                : erasure.withStaleCopies(log.endPosition(), nowMs).moving(ErasureState.NOT_MOVING);
+                : erasure.withStaleCopies(log.endPosition(), nowMs).notMoving();
     }
 
     /** Call after {@link #copy} has finished. Returns whether the range is freed. */
@@ -158,8 +162,8 @@ final class Evacuation {
         Command command = new InternalCommand(decision -> {
             decision.append(new LogFreed(begin, end));
             ErasureState erasure = ErasureState.of(state);
-            if (erasure.movingPosition() >= begin && erasure.movingPosition() < end) {
-                ErasureRequests.store(decision, erasure.moving(ErasureState.NOT_MOVING));
+            if (erasure.isMovingWithin(begin, end)) {
+                ErasureRequests.store(decision, erasure.notMoving());
             }
         });
         executor.accept(command);

@@ -3,6 +3,7 @@ package io.ternmq.shard.retention;
 import io.ternmq.log.index.Holes;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
+import io.ternmq.protocol.receive.TransactionMarker;
 import io.ternmq.shard.compaction.AgeSearch;
 import java.util.function.LongPredicate;
 
@@ -32,9 +33,8 @@ final class ExpiredMarkers {
             IndexEntries last = source.entries();
             gapEnd = Holes.skip(queues, queueNo, gapEnd);
             if (gapEnd > offset && queues.copy(queueNo, gapEnd - 1, 1, last) == 1 && last.isMarker(0)) {
-                source.log()
-                        .reader()
-                        .visitEntry(last.position(0), source.scratch(), entry -> markerMs = entry.timeMs());
+                TransactionMarker marker = source.markers().marker(gapEnd - 1, last.position(0));
+                markerMs = marker == null ? AgeSearch.UNKNOWN : marker.timeMs();
             }
         }
         return markerMs != AgeSearch.UNKNOWN && isExpired.test(markerMs) ? gapEnd : offset;

@@ -14,6 +14,7 @@ import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.command.TopicDeletion;
 import io.ternmq.shard.compaction.Compaction;
 import io.ternmq.shard.compaction.MessageSizes;
+import io.ternmq.shard.participant.MarkerOutcomes;
 import io.ternmq.shard.record.QueuesTrimmed;
 import io.ternmq.shard.retention.TopicTally.Kind;
 import io.ternmq.shard.state.ErasureState;
@@ -77,6 +78,7 @@ public final class Expiry {
     private final ExpiredCounts expired;
     private final Compaction compaction;
     private final RetriedOffsets retried;
+    private final Set<Integer> sweptQueueNos = new HashSet<>();
     private boolean hasOldRetries;
     private QueueTally.@Nullable Source source;
     private Map<String, TopicTally> tallies = new HashMap<>();
@@ -222,6 +224,18 @@ public final class Expiry {
         }
     }
 
+    /** Returns whether aborted messages of a queue may be removed now. If so, the next survey counts it again. */
+    public boolean admitsSweep(int queueNo) {
+        Survey current = survey;
+        if (current != null && !current.isDone()) {
+            return false;
+        }
+        if (!tallies.isEmpty()) {
+            sweptQueueNos.add(queueNo);
+        }
+        return true;
+    }
+
     public void surveyNow() {
         nextMs = 0;
     }
@@ -293,6 +307,18 @@ public final class Expiry {
             totals = null;
             surveyedPolicy = server;
         }
+        boolean countsAborted = state.featureLevel().has(Feature.FREED_RANGES);
+        if (source == null || source.countsAborted() != countsAborted) {
+            tallies.clear();
+            ReadScratch scratch = source == null ? new ReadScratch() : source.scratch();
+            source = new QueueTally.Source(
+                    log,
+                    new IndexEntries(ENTRIES_PER_COPY),
+                    scratch,
+                    new MessageSizes(log.queues(), log.reader(), scratch),
+                    new MarkerOutcomes(log.reader()).lookup(scratch),
+                    countsAborted);
+        }
         Map<String, long[]> consumed = consumedEverywhere(check);
         Map<String, TopicTally> current = new HashMap<>();
         Map<Integer, Long> resized = compaction.takeResizedCounts();
@@ -302,19 +328,14 @@ public final class Expiry {
                     known != null && isCurrent(known.topic()) ? known : new TopicTally(topic, state.featureLevel());
             tally.setConsumed(
                     tally.kind() == Kind.WAITING ? WaitingTopics.delivered(topic, state) : consumed.get(topic.name()));
+            tally.reset(sweptQueueNos);
             tally.onResized(resized, server.bytesMax() != Long.MAX_VALUE);
             current.put(topic.name(), tally);
         });
         current.remove(Names.HALF_TOPIC);
         tallies = current;
-        if (source == null) {
-            var scratch = new ReadScratch();
-            source = new QueueTally.Source(
-                    log,
-                    new IndexEntries(ENTRIES_PER_COPY),
-                    scratch,
-                    new MessageSizes(log.queues(), log.reader(), scratch));
-        }
+        sweptQueueNos.clear();
+
         surveyedStart = log.startPosition();
         surveyedEnd = log.committedPosition();
         survey = new Survey(List.copyOf(current.values()), rules(decision.nowMs(), server), source);

@@ -40,6 +40,7 @@ final class LivenessSnapshot {
                 totals.compactBefore(state),
                 cancelled,
                 halfQueueNo,
-                halfPositions::contains);
+                halfPositions::contains,
+                true);
     }
 }

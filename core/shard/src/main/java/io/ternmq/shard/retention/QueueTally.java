@@ -5,6 +5,7 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.shard.compaction.AgeSearch;
 import io.ternmq.shard.compaction.MessageSizes;
+import io.ternmq.shard.participant.MarkerOutcomes;
 import java.util.function.LongPredicate;
 
 /**
@@ -29,8 +30,25 @@ final class QueueTally {
     private long unstableEnd;
     private long unstableBytes;
 
-    /** The log, with the buffers that all tallies share. */
-    record Source(CommitLog log, IndexEntries entries, ReadScratch scratch, MessageSizes sizes) {}
+    /**
+     * The log, with the buffers that all tallies share.
+     *
+     * @param countsAborted whether aborted messages are kept, and so count towards a size limit
+     */
+    record Source(
+            CommitLog log,
+            IndexEntries entries,
+            ReadScratch scratch,
+            MessageSizes sizes,
+            MarkerOutcomes.Lookup markers,
+            boolean countsAborted) {
+        /** Copies to {@link #entries}, up to the last stable offset. */
+        int copy(int queueNo, long offset) {
+            return countsAborted
+                    ? log.queues().copyDecided(queueNo, offset, entries.capacity(), entries)
+                    : log.queues().copy(queueNo, offset, entries.capacity(), entries);
+        }
+    }
 
     QueueTally(int queueNo) {
         this.queueNo = queueNo;
@@ -69,7 +87,7 @@ final class QueueTally {
     boolean countTo(long offset, Source source) {
 
         IndexEntries entries = source.entries();
-        int copied = end < offset ? source.log().queues().copy(queueNo, end, entries.capacity(), entries) : 0;
+        int copied = end < offset ? source.copy(queueNo, end) : 0;
         if (restartIfOvertaken(source)) {
             return false;
         }
@@ -101,6 +119,9 @@ final class QueueTally {
     }
 
     private void add(Source source, int i, long sign) {
+        if (source.entries().isHole(i)) {
+            return;
+        }
         bytes += sign * source.sizes().recordBytes(queueNo, source.entries(), i);
         logBytes += sign * source.sizes().logBytes(queueNo, source.entries(), i);
         copyBytes += sign * source.sizes().copyBytes(queueNo, source.entries(), i);
@@ -115,7 +136,7 @@ final class QueueTally {
         }
         IndexEntries entries = source.entries();
         int copied = unstableEnd < offset
-                ? source.log().queues().copyLive(queueNo, unstableEnd, entries.capacity(), entries)
+                ? source.log().queues().copyUnaborted(queueNo, unstableEnd, entries.capacity(), entries)
                 : 0;
         for (int i = 0; i < copied; i++) {
             unstableBytes += source.sizes().copyBytes(queueNo, entries, i);
@@ -141,7 +162,7 @@ final class QueueTally {
             return true;
         }
         IndexEntries entries = source.entries();
-        int copied = source.log().queues().copy(queueNo, first, entries.capacity(), entries);
+        int copied = source.copy(queueNo, first);
         if (restartIfOvertaken(source)) {
             return true;
         }
@@ -164,9 +185,7 @@ final class QueueTally {
         IndexEntries entries = source.entries();
         long sum = 0;
         long next = first;
-        while (next < offset
-                && sum <= bytesMax
-                && source.log().queues().copy(queueNo, next, entries.capacity(), entries) > 0) {
+        while (next < offset && sum <= bytesMax && source.copy(queueNo, next) > 0) {
             for (int i = 0; i < entries.count() && entries.offset(i) < offset; i++) {
                 sum += source.sizes().logBytes(queueNo, entries, i);
             }

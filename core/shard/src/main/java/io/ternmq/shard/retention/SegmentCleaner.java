@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,7 +78,7 @@ public final class SegmentCleaner {
     private boolean wasCheap;
 
     // The current evacuation.
-    private @Nullable Usage victim;
+    private @Nullable SegmentRun victim;
     private double shareMax;
     private long foundBytes = NONE;
     private long copiedBytes;
@@ -174,7 +175,8 @@ public final class SegmentCleaner {
         List<Usage> all = usages.of(current, log.deleted(), nowMs);
         double share = allowedShare(all, totals);
         SegmentExtent due = erasure.advance(() -> LivenessSnapshot.of(state, totals), nowMs, executor);
-        Usage chosen = chooseAmong(all, share, due, nowMs, executor);
+        long heldPosition = log.copiedFromPosition(nowMs);
+        Usage chosen = chooseAmong(all, share, due, heldPosition, nowMs, executor);
         boolean isCensusPostponed = wasCheap && isOutdated;
         wasCheap = chosen != null && chosen.liveShare() <= CHEAP_SHARE;
         if (chosen == null) {
@@ -182,10 +184,19 @@ public final class SegmentCleaner {
         }
         // An erasure needs today's state, or it would copy what has died since the census.
         boolean isErased = due != null && chosen.segment().begin() == due.begin();
-        begin(
-                chosen,
-                isErased ? Double.POSITIVE_INFINITY : share,
-                isErased ? LivenessSnapshot.of(state, totals) : current.liveness());
+        if (isErased) {
+            begin(new SegmentRun(List.of(chosen)), Double.POSITIVE_INFINITY, LivenessSnapshot.of(state, totals));
+        } else {
+            long endMax = Math.min(
+                    log.checkpointedPosition(), chosen.segment().end() <= heldPosition ? heldPosition : Long.MAX_VALUE);
+            Predicate<Usage> mayJoin = usage -> usage.liveShare() <= CHEAP_SHARE
+                    && usage.segment().end() <= endMax
+                    && usage.segment().sealedMs() < sealedBeforeMs(share, nowMs)
+                    && usages.mayJoinRun(usage.segment())
+                    && (due == null || usage.segment().begin() != due.begin());
+            long liveBytesMax = Math.min(segmentBytes, log.diskSpace().usableBytes()) / 2;
+            begin(SegmentRun.around(chosen, all, mayJoin, liveBytesMax), share, current.liveness());
+        }
         return COPY_PAUSE_MS;
     }
 
@@ -213,31 +224,51 @@ public final class SegmentCleaner {
         return logBytes - segmentBytes > liveBytes / LARGE_LOG_SHARE ? LARGE_LOG_SHARE : CHEAP_SHARE;
     }
 
-    /** @param due the segment that an erasure waits for, which comes after those that free space */
+    private static long sealedBeforeMs(double share, long nowMs) {
+        return share > LARGE_LOG_SHARE ? Long.MAX_VALUE : nowMs - SEGMENT_AGE_MS_MIN;
+    }
+
+    /**
+     * @param due the segment that an erasure waits for, which comes after those that free space
+     * @param heldPosition a copy of the log needs the segments from here on, which go only if space is short
+     */
     private @Nullable Usage chooseAmong(
-            List<Usage> all, double share, @Nullable SegmentExtent due, long nowMs, Consumer<Command> executor) {
-        long sealedBeforeMs = share > LARGE_LOG_SHARE ? Long.MAX_VALUE : nowMs - SEGMENT_AGE_MS_MIN;
+            List<Usage> all,
+            double share,
+            @Nullable SegmentExtent due,
+            long heldPosition,
+            long nowMs,
+            Consumer<Command> executor) {
+        long sealedBeforeMs = sealedBeforeMs(share, nowMs);
         long dueSealedBeforeMs = nowMs - log.retention().erasureMs() / 8;
         long checkpointed = log.checkpointedPosition();
         long freeBytes = log.diskSpace().usableBytes();
         boolean isFull = log.isDiskFull();
         boolean waitsForCheckpoint = false;
         boolean waitsForCheaper = false;
+        Usage held = null;
         for (Usage usage : all) {
             SegmentExtent segment = usage.segment();
             boolean isDue = due != null && segment.begin() == due.begin();
             // Waiting for a checkpoint is better than copying most of another segment.
-            boolean isWanted = usage.liveShare() <= (waitsForCheaper ? Math.min(share, LARGE_LOG_SHARE) : share);
+            boolean isWanted =
+                    usage.liveShare() <= (waitsForCheaper || held != null ? Math.min(share, LARGE_LOG_SHARE) : share);
             if ((isWanted || isDue)
                     && (segment.sealedMs() < sealedBeforeMs || (isDue && segment.sealedMs() < dueSealedBeforeMs))
                     && (isFull || !usages.isUnreadable(segment))
                     && fits(usage.liveBytes(), freeBytes)) {
-                if (segment.end() <= checkpointed) {
+                if (segment.end() > checkpointed) {
+                    waitsForCheckpoint = true;
+                    waitsForCheaper |= usage.liveShare() <= CHEAP_SHARE;
+                } else if (segment.end() <= heldPosition || isDue) {
                     return usage;
+                } else if (held == null && isShort) {
+                    held = usage;
                 }
-                waitsForCheckpoint = true;
-                waitsForCheaper |= usage.liveShare() <= CHEAP_SHARE;
             }
+        }
+        if (held != null) {
+            return held;
         }
         prompt.run(waitsForCheckpoint, nowMs, executor);
         giveUpMoving(executor);
@@ -257,19 +288,12 @@ public final class SegmentCleaner {
         }
     }
 
-    private void begin(Usage usage, double share, Liveness liveness) {
-        SegmentExtent segment = usage.segment();
-        victim = usage;
+    private void begin(SegmentRun run, double share, Liveness liveness) {
+        victim = run;
         shareMax = share;
         foundBytes = NONE;
         evacuation = new Evacuation(
-                log,
-                state,
-                compaction,
-                halfMessagesFrom.apply(segment.begin()),
-                liveness,
-                segment.begin(),
-                segment.end());
+                log, state, compaction, halfMessagesFrom.apply(run.begin()), liveness, run.begin(), run.end());
         log.wakeBackground();
     }
 
@@ -278,13 +302,15 @@ public final class SegmentCleaner {
         if (found == null) {
             return COPY_PAUSE_MS;
         }
-        Usage usage = Objects.requireNonNull(victim);
-        usages.onScanned(usage, found.bytes(), found.cost(), nowMs);
-        long bytes = usages.copyBytes(usage.segment(), found.bytes());
-        pressure.onSegmentScanned(bytes);
-        if (!found.isIntact() && !log.isDiskFull()) {
-            usages.onUnreadable(current.begin(), nowMs);
-        } else if (bytes <= shareMax * usage.segment().bytes()
+        SegmentRun run = Objects.requireNonNull(victim);
+        long bytes = usages.onScanned(run, found.bytes(), found.cost(), nowMs);
+        if (run.isSingle()) {
+            pressure.onSegmentScanned(bytes);
+        }
+        boolean isUnreadable = !found.isIntact() && !(run.isSingle() && log.isDiskFull());
+        if (!isUnreadable
+                && bytes <= shareMax * run.bytes()
+                && (run.isSingle() || bytes <= segmentBytes)
                 && fits(bytes, log.diskSpace().usableBytes())) {
             foundBytes = found.bytes();
             copiedBytes = 0;
@@ -293,7 +319,7 @@ public final class SegmentCleaner {
             progressMs = nowMs;
             return advance(current, nowMs, executor);
         }
-        endEvacuation();
+        abandon(isUnreadable, nowMs);
         return PAUSE_MS;
     }
 
@@ -318,15 +344,19 @@ public final class SegmentCleaner {
             return 0;
         }
         if (compaction.isBlocked()) {
-            usages.onUnreadable(current.begin(), nowMs);
-            endEvacuation();
+            abandon(true, nowMs);
         } else if (nowMs - progressMs > STALL_MS
                 && !isCopied
                 && !log.hasSpace(log.recordBytesMax() + 3L * Decision.RECORDS_BYTES, true)) {
-            endEvacuation();
+            abandon(false, nowMs);
             return Decision.RETRY_MS;
         }
         return stepEnd > before ? COPY_PAUSE_MS : PAUSE_MS;
+    }
+
+    private void abandon(boolean isUnreadable, long nowMs) {
+        usages.onAbandoned(Objects.requireNonNull(victim), isUnreadable, nowMs);
+        endEvacuation();
     }
 
     private void endEvacuation() {

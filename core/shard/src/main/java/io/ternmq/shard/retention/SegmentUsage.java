@@ -25,6 +25,9 @@ final class SegmentUsage {
     private final Map<Long, Copies> copies = new HashMap<>();
     private final Map<Long, Long> unreadableUntilMs = new HashMap<>();
 
+    /** The runs that could not be freed. Their segments are tried singly, which shows the one at fault. */
+    private PositionRanges split = PositionRanges.EMPTY;
+
     /** @param estimatedBytes what the census has found */
     record Usage(SegmentExtent segment, long estimatedBytes, long liveBytes) {
         double liveShare() {
@@ -56,6 +59,7 @@ final class SegmentUsage {
         scans.entrySet().removeIf(scan -> nowMs >= scan.getValue().validUntilMs || deleted.contains(scan.getKey()));
         copies.keySet().removeIf(deleted::contains);
         unreadableUntilMs.values().removeIf(untilMs -> nowMs >= untilMs);
+        split = split.without(deleted);
         List<Usage> usages = new ArrayList<>();
         for (int i = 0; i < census.segments().size(); i++) {
             SegmentExtent segment = census.segments().get(i);
@@ -71,14 +75,23 @@ final class SegmentUsage {
     }
 
     /** Returns what copying a segment writes, given the size of its live messages according to the index. */
-    long copyBytes(SegmentExtent segment, long indexedBytes) {
+    private long copyBytes(SegmentExtent segment, long indexedBytes) {
         Copies copied = copies.get(segment.begin());
         return copied == null ? indexedBytes : copied.correct(indexedBytes);
     }
 
-    void onScanned(Usage usage, long foundBytes, long cost, long nowMs) {
+    /** Returns what copying the run writes. */
+    long onScanned(SegmentRun run, long foundBytes, long cost, long nowMs) {
+        if (!run.isSingle()) {
+            return foundBytes
+                    + run.usages().stream()
+                            .mapToLong(usage -> copyBytes(usage.segment, usage.estimatedBytes) - usage.estimatedBytes)
+                            .sum();
+        }
+        Usage usage = run.usages().get(0);
         long validMs = Math.max(SCAN_VALID_MS_MIN, cost / SCAN_COST_PER_VALID_MS);
         scans.put(usage.segment.begin(), new Scan(usage.estimatedBytes, foundBytes, nowMs + validMs));
+        return copyBytes(usage.segment, foundBytes);
     }
 
     /** @param begin with {@code end}, the part of the log that has the copies, among other records */
@@ -93,8 +106,16 @@ final class SegmentUsage {
         }
     }
 
-    void onUnreadable(long segmentBegin, long nowMs) {
-        unreadableUntilMs.put(segmentBegin, nowMs + UNREADABLE_PAUSE_MS);
+    void onAbandoned(SegmentRun run, boolean isUnreadable, long nowMs) {
+        if (!run.isSingle()) {
+            split = split.with(run.begin(), run.end());
+        } else if (isUnreadable) {
+            unreadableUntilMs.put(run.begin(), nowMs + UNREADABLE_PAUSE_MS);
+        }
+    }
+
+    boolean mayJoinRun(SegmentExtent segment) {
+        return !split.contains(segment.begin()) && !isUnreadable(segment);
     }
 
     boolean isUnreadable(SegmentExtent segment) {

@@ -5,6 +5,7 @@ import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +61,15 @@ final class TopicTally {
     void reset(int queueId) {
         if (queueId < queues.length) {
             queues[queueId] = null;
+        }
+    }
+
+    /** Like {@link #reset(int)}, for those of these queues that belong to the topic. */
+    void reset(Set<Integer> queueNos) {
+        for (int queueId = 0; queueId < queues.length && !queueNos.isEmpty(); queueId++) {
+            if (queueNos.contains(topic.queueNo(queueId))) {
+                reset(queueId);
+            }
         }
     }
 
