@@ -137,7 +137,7 @@ public final class CommitLog implements AutoCloseable {
     private final Scrubber scrubber;
     private final CheckpointWriter checkpointWriter;
     private final Maintenance maintenance;
-    private final CopyHold copyHold = new CopyHold();
+    private final CopyHold copyHold;
     private final CommandOffsets offsets = new CommandOffsets();
     /** Checkpointing and compaction take turns to write. True while it is the checkpoint's turn. */
     private boolean checkpointsTurn;
@@ -172,6 +172,7 @@ public final class CommitLog implements AutoCloseable {
         this.settings = settings;
         this.state = state;
         limits = settings.limits();
+        copyHold = new CopyHold(clock);
         storageName = directory.storageName();
         this.directory = directory;
         lock = directory.lock(LOCK);
@@ -473,7 +474,7 @@ public final class CommitLog implements AutoCloseable {
         offsets.appended(queueNo, marker.offset(), 1);
     }
 
-    /** Like {@link #appendMoved}, for a marker. Needs {@link Feature#FREED_RANGES}. No message may follow in the command. */
+    /** Like {@link #appendMoved}, from {@link Feature#FREED_RANGES} on. No message may follow in the command. */
     public void appendMovedMarker(MovedMarker marker) {
         checkLimits(null, CommandLimits.controlBytes(MovedMarker.BYTES));
         checkpointsTurn = true;
@@ -724,6 +725,7 @@ public final class CommitLog implements AutoCloseable {
         }
         if (deferredDeletion.waitsForCheckpoint() && !hasHeadroom(bytes.remaining())) {
             // A replica cannot reject entries, and once its disk is full, it cannot write the checkpoint that frees it.
+            bounds.commit(endPosition()); // a retried write may have moves, which must settle first
             boolean unused = checkpointNow(lastTimeMs());
         }
         if (applier == null) {
@@ -811,14 +813,18 @@ public final class CommitLog implements AutoCloseable {
 
     /** Call when another replica reads the log from a position on. Thread-safe. */
     public void holdForCopy(long position) {
-        copyHold.renew(Math.min(
-                checkpoints.newestReplayPosition(),
-                Math.max(position, bounds.deleted().end())));
+        long needed = Math.max(position, bounds.deleted().end());
+        copyHold.renew(Math.min(needed, checkpoints.newestReplayPosition()), 0);
+    }
+
+    /** Call when another replica reads the newest checkpoint, after which it rebuilds its indexes. Thread-safe. */
+    public void holdForRebuild() {
+        copyHold.renew(checkpoints.newestReplayPosition(), sizeBytes());
     }
 
     /** Returns from where on a replica that is catching up needs every entry, or {@link Long#MAX_VALUE}. */
-    public long copiedFromPosition(long nowMs) {
-        return copyHold.position(sizeBytes(), nowMs);
+    public long copiedFromPosition() {
+        return copyHold.position();
     }
 
     /** Returns the file name of the newest checkpoint, or null if there is none. Thread-safe. */

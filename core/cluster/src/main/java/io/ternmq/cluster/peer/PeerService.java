@@ -104,6 +104,7 @@ public final class PeerService {
     }
 
     private ByteBuffer checkpoint(long offset) throws IOException {
+        openLog().holdForRebuild();
         String name = openLog().newestCheckpoint();
         if (name == null) {
             return ByteBuffer.allocate(0);

@@ -45,8 +45,8 @@ public final class RatisSettings {
 
     private static final TimeUnit MS = TimeUnit.MILLISECONDS;
     /**
-     * The least distance between a Ratis snapshot and the applied index at which the next is taken. Each snapshot purges
-     * Raft entries as far as {@code RaftLogRetention} allows, which on a full disk may be all but a few.
+     * The least distance between a Ratis snapshot and the applied index at which the next is taken. Each snapshot
+     * purges Raft entries as far as {@code RaftLogRetention} allows, which on a full disk may be all but a few.
      */
     private static final long SNAPSHOT_EVERY_BATCHES = 2;
 

@@ -175,7 +175,7 @@ public final class SegmentCleaner {
         List<Usage> all = usages.of(current, log.deleted(), nowMs);
         double share = allowedShare(all, totals);
         SegmentExtent due = erasure.advance(() -> LivenessSnapshot.of(state, totals), nowMs, executor);
-        long heldPosition = log.copiedFromPosition(nowMs);
+        long heldPosition = log.copiedFromPosition();
         Usage chosen = chooseAmong(all, share, due, heldPosition, nowMs, executor);
         boolean isCensusPostponed = wasCheap && isOutdated;
         wasCheap = chosen != null && chosen.liveShare() <= CHEAP_SHARE;
@@ -262,7 +262,7 @@ public final class SegmentCleaner {
                     waitsForCheaper |= usage.liveShare() <= CHEAP_SHARE;
                 } else if (segment.end() <= heldPosition || isDue) {
                     return usage;
-                } else if (held == null && isShort) {
+                } else if (held == null && share > LARGE_LOG_SHARE) {
                     held = usage;
                 }
             }
