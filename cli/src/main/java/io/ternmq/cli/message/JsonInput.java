@@ -101,7 +101,8 @@ final class JsonInput implements MessageBodies {
             return object;
         } catch (JsonProcessingException malformed) {
             // A cut within a token shows as an error at the line's end.
-            if (malformed instanceof JsonEOFException || parser.getNonBlockingInputFeeder().needMoreInput()) {
+            if (malformed instanceof JsonEOFException
+                    || parser.getNonBlockingInputFeeder().needMoreInput()) {
                 throw cutOff(firstLine, "the message breaks off at the end of line " + lineNumber, malformed);
             }
             throw noMessage(firstLine, malformed);

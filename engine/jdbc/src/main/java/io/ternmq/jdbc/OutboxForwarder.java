@@ -58,10 +58,12 @@ final class OutboxForwarder implements MultiKeyHandler {
     public void handle(List<ReceivedMessage> envelopes) {
         Map<List<Object>, List<ReceivedMessage>> byKey = new LinkedHashMap<>();
         for (ReceivedMessage each : envelopes) {
-            byKey.computeIfAbsent(List.of(each.partition(), each.orderingGroup()), key -> new ArrayList<>()).add(each);
+            byKey.computeIfAbsent(List.of(each.partition(), each.orderingGroup()), key -> new ArrayList<>())
+                    .add(each);
         }
         List<List<ReceivedMessage>> runs = List.copyOf(byKey.values());
-        List<CompletableFuture<Boolean>> sends = runs.stream().map(this::sendTogether).toList();
+        List<CompletableFuture<Boolean>> sends =
+                runs.stream().map(this::sendTogether).toList();
         Map<String, Throwable> failures = new HashMap<>();
         for (int i = 0; i < runs.size(); i++) {
             finish(runs.get(i), sends.get(i), failures);
@@ -119,8 +121,11 @@ final class OutboxForwarder implements MultiKeyHandler {
             if (messages.size() == 1) {
                 return target.sendAsync(messages.get(0)).thenApply(receipt -> true);
             }
-            boolean hashesCollide = messages.stream().map(Message::routingKey).distinct().count() > 1;
-            return hashesCollide ? CompletableFuture.completedFuture(false) : target.sendAsync(messages).thenApply(receipts -> true);
+            boolean hashesCollide =
+                    messages.stream().map(Message::routingKey).distinct().count() > 1;
+            return hashesCollide
+                    ? CompletableFuture.completedFuture(false)
+                    : target.sendAsync(messages).thenApply(receipts -> true);
         });
     }
 

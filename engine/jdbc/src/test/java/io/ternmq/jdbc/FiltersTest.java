@@ -40,8 +40,9 @@ class FiltersTest {
                 TernMQ two = TernMQ.at(url).set("prefix", "filter_").open()) {
             consume(one, Filter.tags("paid", "=,refunded é"));
             DatabaseServer.shared(kind)
-                    .execute("INSERT INTO filter_process (id, until, members) SELECT 'earlier', until + 600000,"
-                            + " regexp_replace(members, 'orders=ACTIVE[^,]*,', '') FROM filter_process WHERE members <> ''");
+                    .execute(
+                            "INSERT INTO filter_process (id, until, members) SELECT 'earlier', until + 600000,"
+                                    + " regexp_replace(members, 'orders=ACTIVE[^,]*,', '') FROM filter_process WHERE members <> ''");
             assertThatThrownBy(() -> consume(two, Filter.tags("paid")))
                     .isInstanceOf(InvalidRequestException.class)
                     .hasMessageContaining("orders")
@@ -64,7 +65,13 @@ class FiltersTest {
             LeasedMessage first;
             try (TernMQ one = EngineMQ.of(engine(kind), OpenOptions.NONE)) {
                 consume(one, Filter.tags("paid"));
-                var options = new MemberOptions("billing", MemberOptions.Mode.LEASED, Map.of("orders", Filter.tags("refunded")), true, Optional.empty(), StartAt.EARLIEST);
+                var options = new MemberOptions(
+                        "billing",
+                        MemberOptions.Mode.LEASED,
+                        Map.of("orders", Filter.tags("refunded")),
+                        true,
+                        Optional.empty(),
+                        StartAt.EARLIEST);
                 member = engine.join(options, () -> {}).join();
                 two.send(List.of(refund.orderingGroup("a"), refund.orderingGroup("a")));
                 first = lease(member);
@@ -74,7 +81,8 @@ class FiltersTest {
 
             DetachedLeases leases = engine.detachedLeases();
             DetachedLeases.Id replaced = leases.detach(first);
-            DetachedLeases.Id extended = leases.extend(replaced, Duration.ofHours(1)).join();
+            DetachedLeases.Id extended =
+                    leases.extend(replaced, Duration.ofHours(1)).join();
             assertThatThrownBy(leases.ack(replaced)::join).hasCauseInstanceOf(LeaseLostException.class);
             leases.ack(extended).join();
             assertThat(lease(member).message().offset()).isEqualTo(1);
@@ -83,7 +91,9 @@ class FiltersTest {
 
     private static LeasedMessage lease(GroupMember member) {
         var request = new GroupMember.LeaseRequest("orders", 1, Duration.ofMinutes(10), Delivered.TIMEOUT);
-        return await().atMost(Delivered.TIMEOUT).until(() -> member.receive(request).join(), leases -> !leases.isEmpty()).get(0);
+        return await().atMost(Delivered.TIMEOUT)
+                .until(() -> member.receive(request).join(), leases -> !leases.isEmpty())
+                .get(0);
     }
 
     private static JdbcEngine engine(DatabaseKind kind) {

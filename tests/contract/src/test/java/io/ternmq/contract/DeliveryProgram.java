@@ -760,7 +760,9 @@ final class DeliveryProgram extends Program {
     private void settle() {
         gate.countDown();
         eventually(() -> assertThat(model.violations().isEmpty() ? model.owed() : List.<Item>of())
-                .as("owed from %s to %s", start, running.stream().map(Running::member).toList())
+                .as(
+                        "owed from %s to %s",
+                        start, running.stream().map(Running::member).toList())
                 .isEmpty());
         assertThat(model.violations()).isEmpty();
     }

@@ -219,15 +219,21 @@ class ServerOutboxTest {
                     mq.joining(connection).send(keyless);
                 } else {
                     expected.computeIfAbsent(shop, any -> new ArrayList<>())
-                            .add(mq.joining(connection).send(keyless.key("item" + i)).id());
+                            .add(mq.joining(connection)
+                                    .send(keyless.key("item" + i))
+                                    .id());
                 }
             }
             connection.commit();
 
             await().atMost(PATIENCE).untilAsserted(() -> {
-                Map<String, List<String>> relayed = mq.admin().messages("stock").browse(MessageSelection.ALL)
+                Map<String, List<String>> relayed = mq.admin()
+                        .messages("stock")
+                        .browse(MessageSelection.ALL)
                         .sorted(Comparator.comparingLong(ReceivedMessage::offset))
-                        .collect(Collectors.groupingBy(each -> each.orderingGroup().orElseThrow(), Collectors.mapping(ReceivedMessage::id, Collectors.toList())));
+                        .collect(Collectors.groupingBy(
+                                each -> each.orderingGroup().orElseThrow(),
+                                Collectors.mapping(ReceivedMessage::id, Collectors.toList())));
                 assertThat(relayed).isEqualTo(expected);
             });
         }

@@ -94,7 +94,8 @@ record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements Membe
                 // Most acks unblock nothing, and skip the scan of the windows.
                 mayFree = lateAck.untilMs() != LateAcks.ACKED
                         || handle.cursor().isFull()
-                        || (!message.sharesRun() && (message.hasSuccessor || handle.cursor().hasParked()));
+                        || (!message.sharesRun()
+                                && (message.hasSuccessor || handle.cursor().hasParked()));
                 settlement.apply(handle.cursor(), message);
             } else if (isExpired(handle)) {
                 return CompletableFuture.failedFuture(MemberLeases.leaseLost(lease));

@@ -80,7 +80,15 @@ record ClaimRows(Dialect dialect) {
     void release(Connection connection, ClaimCheckpoint last) throws SQLException {
         String update = "UPDATE tern_claim SET done = ?, mark = ?, open = ?, noted = $now, owner = NULL,"
                 + " epoch = epoch + 1 WHERE grp = ? AND part = ? AND epoch = ?";
-        dialect.update(connection, update, last.committed(), last.limit(), last.unacked(), last.group(), last.part(), last.epoch());
+        dialect.update(
+                connection,
+                update,
+                last.committed(),
+                last.limit(),
+                last.unacked(),
+                last.group(),
+                last.part(),
+                last.epoch());
     }
 
     /** Releases a partition, and makes the next owner deliver everything from the offset on. */

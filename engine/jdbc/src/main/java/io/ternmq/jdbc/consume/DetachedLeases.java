@@ -63,7 +63,17 @@ public final class DetachedLeases {
         public static final long STORED_MS_UNKNOWN = -1;
 
         Id until(long newDueMs) {
-            return new Id(group, topic, groupId, part, pos, attempt, takenMs, newDueMs, storedMs, offerLease == 0 ? 0 : OfferRows.newLease());
+            return new Id(
+                    group,
+                    topic,
+                    groupId,
+                    part,
+                    pos,
+                    attempt,
+                    takenMs,
+                    newDueMs,
+                    storedMs,
+                    offerLease == 0 ? 0 : OfferRows.newLease());
         }
 
         /** After a failover, a prefetched message can be delivered later than the one that has taken its offset. */
@@ -102,7 +112,17 @@ public final class DetachedLeases {
         if (lease.handle() instanceof LaneLeases.LaneLease ofLane) {
             GroupTopic topic = ofLane.from().topic();
             OfferRows.Offer offer = ofLane.offer();
-            return new Id(topic.group().name(), topic.topic(), topic.group().id(), offer.part(), offer.pos(), offer.attempt(), nowMs, offer.untilMs(), storedMs, ofLane.lease());
+            return new Id(
+                    topic.group().name(),
+                    topic.topic(),
+                    topic.group().id(),
+                    offer.part(),
+                    offer.pos(),
+                    offer.attempt(),
+                    nowMs,
+                    offer.untilMs(),
+                    storedMs,
+                    ofLane.lease());
         }
         JdbcLeaseHandle handle = (JdbcLeaseHandle) lease.handle();
         GroupTopic from = handle.from();
@@ -192,7 +212,8 @@ public final class DetachedLeases {
         Id next = lease.until(untilMs);
         var offer = new OfferRows.Offer(lease.part, lease.pos, "", lease.attempt, untilMs);
         if (lease.dueMs < engine.clock().nowMs()
-                || !new OfferRows(engine.dialect()).settle(connection, lease.groupId, offer, lease.offerLease, next.offerLease)) {
+                || !new OfferRows(engine.dialect())
+                        .settle(connection, lease.groupId, offer, lease.offerLease, next.offerLease)) {
             throw lost();
         }
         return next;

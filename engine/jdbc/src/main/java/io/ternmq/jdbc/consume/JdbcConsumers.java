@@ -138,7 +138,8 @@ public final class JdbcConsumers implements AutoCloseable {
                 .getOrCreateGroup(options.group())
                 .thenCompose(group -> Futures.all(creations)
                         .thenCompose(created -> LatestStart.skipExisting(engine, options, Duration.ZERO))
-                        .thenCompose(begun -> assignor.join(group, Processes.Registration.of(options, name, clock.nowMs()), events))
+                        .thenCompose(begun ->
+                                assignor.join(group, Processes.Registration.of(options, name, clock.nowMs()), events))
                         .thenApply(
                                 assigned -> new JdbcMember(name, group, options, assignor, failed, assigned, wanted)));
     }

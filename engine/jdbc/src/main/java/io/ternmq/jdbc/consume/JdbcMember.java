@@ -58,7 +58,9 @@ final class JdbcMember implements GroupMember {
                 topic,
                 options.lane()
                         .<MemberReceives>map(each.lanes()::join)
-                        .orElseGet(() -> each.lanes().joinRegular(FilterText.of(Objects.requireNonNull(options.topics().get(topic)))))));
+                        .orElseGet(() -> each.lanes()
+                                .joinRegular(FilterText.of(
+                                        Objects.requireNonNull(options.topics().get(topic)))))));
     }
 
     @Override

@@ -127,7 +127,9 @@ final class LaneLeases implements MemberReceives, MemberLeases {
         int group = topic.group().id();
         Duration invisible = receive.request().invisible();
         // each ordering group offers only one message at a time
-        int countMax = receive.ordered() && receive.request().perKeyMax() == 0 ? 1 : receive.request().countMax();
+        int countMax = receive.ordered() && receive.request().perKeyMax() == 0
+                ? 1
+                : receive.request().countMax();
         List<Offer> visible = context.offers().visible(connection, group, known, lane, countMax);
         if (visible.isEmpty()) {
             return false;
@@ -245,13 +247,20 @@ final class LaneLeases implements MemberReceives, MemberLeases {
         return settle(lease, offer, nextLease, null);
     }
 
-    private CompletableFuture<Void> settle(LeasedMessage lease, Offer offer, long nextLease, @Nullable DeadLetterCopy copy) {
+    private CompletableFuture<Void> settle(
+            LeasedMessage lease, Offer offer, long nextLease, @Nullable DeadLetterCopy copy) {
         return context.reading()
                 .submitChange("acknowledging a message of '" + topic.topic() + "'", connection -> {
                     if (copy != null) {
                         copy.requireNotLost(connection, context.log());
                     }
-                    return context.offers().settle(connection, topic.group().id(), offer, handle(lease).lease(), nextLease);
+                    return context.offers()
+                            .settle(
+                                    connection,
+                                    topic.group().id(),
+                                    offer,
+                                    handle(lease).lease(),
+                                    nextLease);
                 })
                 .thenAccept(isCurrent -> {
                     if (!isCurrent) {

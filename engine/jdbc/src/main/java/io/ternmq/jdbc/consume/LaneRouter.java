@@ -93,7 +93,8 @@ final class LaneRouter {
         List<Integer> parts =
                 windows.keySet().stream().map(PartitionCursor::part).toList();
         List<OfferRows.Offer> offers = context.offers().of(connection, group.id(), parts);
-        LaneRouting routing = new LaneRouting(open, filterLane, offers, context.time().nowMs());
+        LaneRouting routing =
+                new LaneRouting(open, filterLane, offers, context.time().nowMs());
         boolean isWaiting;
         synchronized (topic) {
             windows.forEach(routing::route);

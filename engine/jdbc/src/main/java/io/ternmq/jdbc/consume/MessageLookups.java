@@ -49,7 +49,8 @@ final class MessageLookups {
     }
 
     /** Reads consecutive offsets with one statement. The result lacks deleted messages. */
-    private Map<Long, MessageRow> read(Connection connection, JdbcPartition part, List<Long> positions) throws SQLException {
+    private Map<Long, MessageRow> read(Connection connection, JdbcPartition part, List<Long> positions)
+            throws SQLException {
         Map<Long, MessageRow> rows = new HashMap<>();
         for (int i = 0; i < positions.size(); i++) {
             long from = positions.get(i);
@@ -58,7 +59,9 @@ final class MessageLookups {
                 while (i + count < positions.size() && positions.get(i + count) == from + count) {
                     count++;
                 }
-                context.log().read(connection, new FetchRange(part, from, count)).forEach(row -> rows.put(row.pos(), row));
+                context.log()
+                        .read(connection, new FetchRange(part, from, count))
+                        .forEach(row -> rows.put(row.pos(), row));
             }
         }
         return rows;

@@ -42,6 +42,9 @@ final class OwnedPartition implements LogPoller.Subscriber {
     private JdbcPartition part;
     private ReadHistory history;
 
+    /** New rows are served after the whole fetch, so that one receive gets those of all partitions. */
+    private boolean hasNewRows;
+
     OwnedPartition(
             GroupTopic topic,
             GroupTopic.Context context,
@@ -124,7 +127,8 @@ final class OwnedPartition implements LogPoller.Subscriber {
         synchronized (topic) {
             fetchedAfter = fetchingAfter;
             hasMore = isFull;
-            isAwaited = topic.isNextReceiveByPriority();
+            isAwaited = hasNewRows || topic.isNextReceiveByPriority();
+            hasNewRows = false;
         }
         if (isAwaited) {
             topic.serve();
@@ -136,8 +140,8 @@ final class OwnedPartition implements LogPoller.Subscriber {
         synchronized (topic) {
             cursor.read(range.from(), rows);
             history = history.after(range.part(), rows.get(rows.size() - 1));
+            hasNewRows = true;
         }
         topic.lanes().onChange(false);
-        topic.serve();
     }
 }

@@ -359,7 +359,8 @@ final class PartitionAssignor {
     private void writeHeartbeat(Connection connection) throws SQLException {
         Map<String, Member> all = new TreeMap<>(members);
         all.putAll(leaving);
-        processes.heartbeat(connection, all.values().stream().map(Member::joined).toList());
+        processes.heartbeat(
+                connection, all.values().stream().map(Member::joined).toList());
     }
 
     /** Moving many partitions can take longer than the lease, and the regular heartbeat waits behind it. */

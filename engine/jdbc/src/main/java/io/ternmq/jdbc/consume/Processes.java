@@ -78,12 +78,7 @@ final class Processes {
             String lane =
                     options.mode() == MemberOptions.Mode.LEASED ? options.lane().orElse("") : "";
             return new Registration(
-                    options.group(),
-                    options.mode(),
-                    name,
-                    filters,
-                    lane,
-                    options.ordered(), Status.ACTIVE, nowMs);
+                    options.group(), options.mode(), name, filters, lane, options.ordered(), Status.ACTIVE, nowMs);
         }
 
         Registration with(Status newStatus) {
@@ -113,7 +108,14 @@ final class Processes {
             String[] group = words[0].split("@", -1);
             String lane = group.length > 1 ? URLDecoder.decode(group[1], StandardCharsets.UTF_8) : "";
             return new Registration(
-                    group[0], MemberOptions.Mode.valueOf(words[1]), words[2], topics, lane, group.length > 2 || Boolean.parseBoolean(details[2]), Status.valueOf(details[0]), Long.parseLong(details[1]));
+                    group[0],
+                    MemberOptions.Mode.valueOf(words[1]),
+                    words[2],
+                    topics,
+                    lane,
+                    group.length > 2 || Boolean.parseBoolean(details[2]),
+                    Status.valueOf(details[0]),
+                    Long.parseLong(details[1]));
         }
 
         /**
@@ -336,8 +338,9 @@ final class Processes {
                 .sorted(Comparator.comparingLong(Registration::joinedMs))
                 .forEach(each -> widest.merge(each.filter(topic), each.ordered(), Boolean::logicalOr));
         List<String> all = List.copyOf(widest.keySet());
-        widest.keySet().removeIf(filter -> all.stream()
-                .anyMatch(other -> FilterText.covers(other, filter) && !FilterText.covers(filter, other)));
+        widest.keySet()
+                .removeIf(filter -> all.stream()
+                        .anyMatch(other -> FilterText.covers(other, filter) && !FilterText.covers(filter, other)));
         if (widest.isEmpty()) {
             return FilterLanes.NONE;
         }

@@ -75,7 +75,7 @@ public final class LogPoller {
         void onDiverged(long offset);
 
         /**
-         * Called after each fetch, and after {@link #onRows} if there were any.
+         * Called after each fetch, once all subscribers of its statement have their rows.
          *
          * @param hasMore whether the range was full
          */
@@ -253,17 +253,24 @@ public final class LogPoller {
         LogTableReader.FetchResult result =
                 session.call("reading", connection -> log.fetch(connection, ranges, bytesMax));
         boolean found = false;
-        for (int i = 0; i < result.rows().size(); i++) {
-            FetchRange range = ranges.get(i);
-            OptionalLong diverged = result.unconfirmed().get(i)
-                    ? session.call("validating a position", connection -> validator.divergence(connection, range))
-                    : OptionalLong.empty();
-            if (diverged.isPresent()) {
-                active.get(i).onDiverged(diverged.getAsLong());
-                continue;
+        List<Runnable> completions = new ArrayList<>();
+        try {
+            for (int i = 0; i < result.rows().size(); i++) {
+                FetchRange range = ranges.get(i);
+                OptionalLong diverged = result.unconfirmed().get(i)
+                        ? session.call("validating a position", connection -> validator.divergence(connection, range))
+                        : OptionalLong.empty();
+                if (diverged.isPresent()) {
+                    active.get(i).onDiverged(diverged.getAsLong());
+                    continue;
+                }
+                found |= deliver(active.get(i), range, result.rows().get(i));
+                Subscriber subscriber = active.get(i);
+                boolean hasMore = result.rows().get(i).size() == range.count();
+                completions.add(() -> subscriber.onFetched(hasMore));
             }
-            found |= deliver(active.get(i), range, result.rows().get(i));
-            active.get(i).onFetched(result.rows().get(i).size() == ranges.get(i).count());
+        } finally {
+            completions.forEach(Runnable::run);
         }
         followLog(ranges, result.log());
         return found;

@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>This class always keeps one connection in reserve. Without the reserve, application threads could hold every
  * connection of the pool while they wait for a send, and deadlock with the engine. The reserve connection is exchanged
  * for a new one every second, so that the pool can retire it and does not report a leak. Further connections are
- * borrowed while sessions wait, and returned within about {@link #EXTRA_LOAN}.
+ * borrowed while sessions wait, and returned within about {@link #EXTRA_LOAN}. If statements are slow, a busy
+ * one stays for {@link #USES_MIN} uses or a second, because configuring the next takes several round trips.
  *
  * <p>Thread-safe. Only the threads of this class block on the pool. Sessions queue in FIFO order and take whichever
  * connection is free first.
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class PooledConnections implements SessionConnections, AutoCloseable {
 
     private static final Duration EXTRA_LOAN = Duration.ofMillis(50);
+    private static final int USES_MIN = 16;
     private static final Duration RESERVE_LOAN = Duration.ofSeconds(1);
     private static final Duration RECONNECT_PAUSE = Duration.ofMillis(200);
     private static final Duration WAIT_MAX = Duration.ofSeconds(40);
@@ -43,13 +46,22 @@ public final class PooledConnections implements SessionConnections, AutoCloseabl
     private final ScheduledThreadPoolExecutor threads =
             new ScheduledThreadPoolExecutor(2, DaemonThreads.named("ternmq-pool"));
 
-    private final Map<BorrowedConnection, Long> borrowedNanos = new HashMap<>();
+    private final Map<BorrowedConnection, Loan> loans = new HashMap<>();
     private final Deque<BorrowedConnection> idle = new ArrayDeque<>();
     private final Deque<Thread> waiting = new ArrayDeque<>();
     private @Nullable Future<?> borrowing;
     private @Nullable SQLException failure;
     private long failedNanos;
     private boolean closed;
+
+    private static final class Loan {
+        final long sinceNanos;
+        int uses;
+
+        Loan(long sinceNanos) {
+            this.sinceNanos = sinceNanos;
+        }
+    }
 
     public PooledConnections(BorrowedConnection.Source source, LongSupplier nanoTime) {
         this.source = source;
@@ -65,7 +77,7 @@ public final class PooledConnections implements SessionConnections, AutoCloseabl
         waiting.add(self);
         try {
             while (idle.isEmpty() || !self.equals(waiting.peek())) {
-                if (borrowedNanos.isEmpty() && failure != null && !hasPassed(RECONNECT_PAUSE, failedNanos)) {
+                if (loans.isEmpty() && failure != null && !hasPassed(RECONNECT_PAUSE, failedNanos)) {
                     throw failure;
                 }
                 if (closed || hasPassed(WAIT_MAX, beganNanos)) {
@@ -112,7 +124,7 @@ public final class PooledConnections implements SessionConnections, AutoCloseabl
             failure = failed;
             failedNanos = nanoTime.getAsLong();
             if (borrowed != null) {
-                borrowedNanos.put(borrowed, nanoTime.getAsLong());
+                loans.put(borrowed, new Loan(nanoTime.getAsLong()));
             }
             notifyAll();
         }
@@ -124,18 +136,23 @@ public final class PooledConnections implements SessionConnections, AutoCloseabl
     @Override
     public void release(BorrowedConnection borrowed) {
         synchronized (this) {
-            if (!closed && !isSurplus(borrowed)) {
+            Loan loan = loanOf(borrowed);
+            if (!closed && !isSurplus(loan, ++loan.uses < USES_MIN ? RESERVE_LOAN : EXTRA_LOAN)) {
                 idle.push(borrowed);
                 notifyAll();
                 return;
             }
-            borrowedNanos.remove(borrowed);
+            loans.remove(borrowed);
         }
         borrowed.close();
     }
 
-    private boolean isSurplus(BorrowedConnection borrowed) {
-        return borrowedNanos.size() > 1 && hasPassed(EXTRA_LOAN, borrowedNanos.getOrDefault(borrowed, 0L));
+    private Loan loanOf(BorrowedConnection borrowed) {
+        return Objects.requireNonNull(loans.get(borrowed));
+    }
+
+    private boolean isSurplus(Loan loan, Duration after) {
+        return loans.size() > 1 && hasPassed(after, loan.sinceNanos);
     }
 
     /**
@@ -145,7 +162,7 @@ public final class PooledConnections implements SessionConnections, AutoCloseabl
     @Override
     public void discard(BorrowedConnection borrowed) {
         synchronized (this) {
-            borrowedNanos.remove(borrowed);
+            loans.remove(borrowed);
         }
         borrowed.close();
         returnIdle();
@@ -156,7 +173,7 @@ public final class PooledConnections implements SessionConnections, AutoCloseabl
         synchronized (this) {
             returned = List.copyOf(idle);
             idle.clear();
-            returned.forEach(borrowedNanos::remove);
+            returned.forEach(loans::remove);
             notifyAll();
         }
         returned.forEach(BorrowedConnection::close);
@@ -166,16 +183,16 @@ public final class PooledConnections implements SessionConnections, AutoCloseabl
         List<BorrowedConnection> returned = new ArrayList<>();
         synchronized (this) {
             List<BorrowedConnection> oldestFirst = new ArrayList<>(idle);
-            oldestFirst.sort(Comparator.comparingLong(each -> borrowedNanos.getOrDefault(each, 0L)));
+            oldestFirst.sort(Comparator.comparingLong(each -> loanOf(each).sinceNanos));
             for (BorrowedConnection each : oldestFirst) {
-                if (isSurplus(each)) {
+                if (idle.size() > waiting.size() && isSurplus(loanOf(each), EXTRA_LOAN)) {
                     idle.remove(each);
-                    borrowedNanos.remove(each);
+                    loans.remove(each);
                     returned.add(each);
                 }
             }
-            if (borrowedNanos.size() == 1
-                    && hasPassed(RESERVE_LOAN, borrowedNanos.values().iterator().next())) {
+            if (loans.size() == 1
+                    && hasPassed(RESERVE_LOAN, loans.values().iterator().next().sinceNanos)) {
                 requestAnother();
             }
         }

@@ -85,8 +85,8 @@ class LaneRoutingTest {
         if (isOpen) {
             cursor.advanceForLanes(LaneRouting.ROUTED_MAX);
         }
-        LaneRouting routing =
-                new LaneRouting(isOpen ? Map.of("blue", true) : Map.of(), row -> "", List.copyOf(offers.values()), nowMs);
+        LaneRouting routing = new LaneRouting(
+                isOpen ? Map.of("blue", true) : Map.of(), row -> "", List.copyOf(offers.values()), nowMs);
         routing.route(cursor, cursor.window());
         if (random.nextBoolean()) {
             receiveInLane(random); // between the pass's read and its writes

@@ -33,7 +33,7 @@ class SignedLeasesTest {
                     random.nextLong(),
                     random.nextLong(),
                     random.nextLong(),
- random.nextLong());
+                    random.nextLong());
             String text = leases.format(id);
             StringBuilder changed = new StringBuilder(text);
             int at = random.nextInt(text.length());
