@@ -61,8 +61,7 @@ final class Run {
         this.output = output;
         recorder = new Recorder(output, "run");
         reader = new HistoryReader(output);
-        testbed = new Testbed(
-                scratch, output, recorder, scenario.jvm(), scenario.needs().archive());
+        testbed = new Testbed(scratch, output, recorder, scenario.jvm(), scenario.hasSmallDisks());
         outbox = scenario.target() == Deployment.OUTBOX ? Optional.of(new OutboxDatabase(testbed)) : Optional.empty();
         Version first = scenario.upgrades() ? Sandbox.released() : current;
         var random = new Random(Long.hashCode(scenario.seed() * 0x9E3779B97F4A7C15L));

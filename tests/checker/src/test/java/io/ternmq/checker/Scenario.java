@@ -101,6 +101,12 @@ record Scenario(
                 .toList();
     }
 
+    /** A small disk keeps no freed segment for the next backup, so it cannot restore every time between two. */
+    boolean hasSmallDisks() {
+        List<Fault> restoresToATime = List.of(Fault.POINT_IN_TIME_RESTORE, Fault.TOPIC_RECOVERY);
+        return needs().archive() && survivable().noneMatch(restoresToATime::contains);
+    }
+
     Stream<Fault> survivable() {
         return (faults.isEmpty() ? defaultFaults() : faults).stream().filter(target::survives);
     }
