@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -394,6 +395,8 @@ final class ServerProcess implements AutoCloseable {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
+        } catch (NoSuchFileException neverStarted) {
+            // An exception would hide why it did not start, and leave the other nodes running.
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
