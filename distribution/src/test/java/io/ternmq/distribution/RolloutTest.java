@@ -87,15 +87,15 @@ class RolloutTest {
     @Test
     void withoutTheGuardPodsAreNotReplacedAutomatically() throws Exception {
         String space = "manual";
-        helm(space, CLUSTER).succeeds();
-        helm(space, CLUSTER + ",updateGuard.enabled=false").succeeds();
+        helm(space, CLUSTER + ",image.tag=old").succeeds();
+        helm(space, CLUSTER + ",image.tag=old,updateGuard.enabled=false").succeeds();
 
         assertThat(kubernetes
                         .get(sets(space) + "/ternmq")
                         .at("/spec/updateStrategy/type")
                         .asText())
                 .isEqualTo("OnDelete");
-        startPods(space, "ternmq:latest", 0, 1, 2);
+        startPods(space, "ternmq:old", 0, 1, 2);
     }
 
     @Test

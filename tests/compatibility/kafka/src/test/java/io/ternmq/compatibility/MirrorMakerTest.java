@@ -115,7 +115,7 @@ class MirrorMakerTest {
 
     private static String verify(int status, String... arguments) throws Exception {
         String program =
-                PAGE.resolveSibling("../deploy/kafka/VerifyMigration.java").toString();
+                PAGE.resolveSibling("../../deploy/kafka/VerifyMigration.java").toString();
         ProgramRun run = ProgramRun.of(ClientProcesses.java(ClientProcesses.CLASS_PATH, program, List.of(arguments)));
         assertThat(run.status()).as(run.output()).isEqualTo(status);
         return run.output();

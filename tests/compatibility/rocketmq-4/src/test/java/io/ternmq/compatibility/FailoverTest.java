@@ -48,6 +48,7 @@ class FailoverTest {
             start(consumer, addresses); // fails while no node serves clients yet
             for (int round = 0; round < ROUNDS; round++) {
                 ServerProcess leader = nodes.get(Leadership.leader(nodes));
+                leader.awaitNobodyBehind(LONGEST); // a node that is still joining cannot vote
                 sender.forgetLongest();
                 leader.kill();
                 awaitMore(sender);

@@ -112,11 +112,17 @@ class CompactionTest {
         String filler = mq.topic(1);
         String body = "x".repeat(4_000); // the client would compress a larger one to a few bytes
         long end = mq.admin().maxOffset(queue);
+        var reader = mq.pullConsumer(newGroup());
+        MessageQueue fillerQueue = mq.onlyQueueOf(filler);
         Waiting.within(Duration.ofMinutes(2)).until(() -> {
             for (int i = 0; i < 10; i++) {
                 producer.send(message(filler, body));
             }
-            return mq.admin().minOffset(queue) >= end - 2 * KEYS;
+            // Compaction does not change the start offset.
+            List<MessageExt> first = reader.pull(queue, "*", 0, 1).getMsgFoundList();
+            return mq.admin().minOffset(fillerQueue) > 0
+                    && first != null
+                    && first.get(0).getQueueOffset() >= end - 2 * KEYS;
         });
     }
 

@@ -115,8 +115,8 @@ class CrashTest {
                 } else {
                     sendOne(producer, topic, queue);
                 }
-            } catch (MQClientException | MQBrokerException | RemotingException e) {
-                // not acknowledged: it may be there or not
+            } catch (MQClientException | MQBrokerException | RemotingException | IllegalStateException e) {
+                // Not acknowledged, so it may be there or not. The last of these is a failed route lookup.
             } catch (InterruptedException e) {
                 return;
             }

@@ -75,6 +75,8 @@ final class RemotingContractClient implements ProtocolClient {
         if (producer == null) {
             producer = configured(new DefaultMQProducer("producers", signer));
             producer.setSendMsgTimeout(TIMEOUT_MS);
+            // With a refreshed route, the client itself would reject a send to a read-only topic.
+            producer.setPollNameServerInterval(Integer.MAX_VALUE);
             // Leaves the size limit to the server.
             producer.setMaxMessageSize(Integer.MAX_VALUE);
             producer.setCompressMsgBodyOverHowmuch(compression == null ? Integer.MAX_VALUE : 0);
