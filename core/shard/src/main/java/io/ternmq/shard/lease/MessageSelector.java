@@ -28,7 +28,6 @@ final class MessageSelector {
 
     private static final int ENTRY_BATCH_SIZE = 256;
 
-    private final CommitLog log;
     private final LeaseTopics topics;
     private final OrderBarriers barriers;
     private final ReceiveAttemptCache receiveAttemptCache;
@@ -39,7 +38,6 @@ final class MessageSelector {
             CommitLog log, LeaseTopics topics, OrderBarriers barriers, ReceiveAttemptCache receiveAttemptCache) {
         this.barriers = barriers;
         this.receiveAttemptCache = receiveAttemptCache;
-        this.log = log;
         this.topics = topics;
         this.sources = new Search.Sources(
                 log.queues(), new IndexEntries(ENTRY_BATCH_SIZE), new IndexEntries(1), new RoutingReader(log));
