@@ -633,7 +633,7 @@ class CopyCommandTest {
             String line = source.out().lines().findFirst().orElseThrow();
             assertThat(tern.runWithInput(line + "\n{\"topic\":", "pub", "cut", "--json", "--connect", to))
                     .isOne();
-            assertThat(tern.err()).contains("line 2: no message");
+            assertThat(tern.err()).contains("line 2: the message breaks off");
 
             String json = "{\"topic\":\"other\",\"body\":\"x\"}";
             assertThat(tern.runWithInput(json + "\n" + line, "pub", "bodies", "--json", "--connect", to))
