@@ -103,7 +103,7 @@ final class ServerProcess implements AutoCloseable {
         return server;
     }
 
-    /** So many servers that are one cluster, each ready to take connections. */
+    /** So many servers that are one cluster, each a member that serves clients. */
     static List<ServerProcess> startCluster(int count, Map<String, String> settings) {
         Assumptions.assumeFalse(SharedBroker.isOutside(), "needs servers of its own");
         try {
@@ -172,13 +172,32 @@ final class ServerProcess implements AutoCloseable {
 
     private static List<ServerProcess> whenReady(List<ServerProcess> servers) {
         try {
-            servers.forEach(ServerProcess::awaitReady);
-            return servers;
-        } catch (RuntimeException e) {
-            servers.forEach(ServerProcess::close);
-            throw e;
-        }
-    }
+            // A new node accepts connections, and closes them, long before the cluster is bootstrapped.
+Waiting.within(CLUSTER_START_TIMEOUT).until(() -> {
+servers.forEach(ServerProcess::requireAlive);
+return servers.stream().allMatch(server -> server.output().contains(" is ready"));
+});
+servers.forEach(ServerProcess::awaitReady);
+return servers;
+} catch (RuntimeException e) {
+servers.forEach(ServerProcess::close);
+throw new IllegalStateException("the cluster did not start: " + servers.stream().map(ServerProcess::output).toList(), e);
+}
+}
+
+private void requireAlive() {
+if (!process.isAlive()) {
+throw new IllegalStateException("the server ended with " + process.exitValue() + ": " + output());
+}
+}
+
+private String output() {
+try {
+return Files.readString(log());
+} catch (IOException e) {
+throw new UncheckedIOException(e);
+}
+}
 
     private static Map<String, String> inCluster(
             String nodes, Map<String, String> certificates, Map<String, String> settings) {
@@ -431,10 +450,7 @@ final class ServerProcess implements AutoCloseable {
         Duration timeout = isNode(command) ? CLUSTER_START_TIMEOUT : START_TIMEOUT;
         try {
             Waiting.within(timeout).until(() -> {
-                if (!process.isAlive()) {
-                    throw new IllegalStateException("the server ended with " + process.exitValue() + ": "
-                            + Files.readString(folder.resolve("log")));
-                }
+                requireAlive();
                 return accepts(port) && accepts(port - 1) && accepts(lastShardPort());
             });
         } catch (RuntimeException | Error late) {
