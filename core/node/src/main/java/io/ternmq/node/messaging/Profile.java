@@ -11,7 +11,7 @@ public enum Profile {
     GRPC(Order.GROUP, Tags.EXACT, Start.LATEST, 256, 256 << 10, 256, 256 << 10, 60_000),
     HTTP(Order.GROUP, Tags.EXACT, Start.EARLIEST, 32, 4 << 20, 0, 0, 60_000),
     MQTT(Order.GROUP, Tags.EXACT, Start.EARLIEST, 32, 1 << 20, 4_096, 512 << 10, 60_000),
-    KAFKA(Order.GROUP, Tags.EXACT, Start.EARLIEST, 4_096, 1 << 20, 16_384, 2 << 20, 60_000),
+    KAFKA(Order.GROUP, Tags.EXACT, Start.EARLIEST, 4_096, 1 << 20, 16_384, 4 << 20, 60_000),
     EMBEDDED(
             Order.REQUEST,
             Tags.EXACT,
