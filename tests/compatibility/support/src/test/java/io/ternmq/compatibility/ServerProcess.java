@@ -173,31 +173,34 @@ final class ServerProcess implements AutoCloseable {
     private static List<ServerProcess> whenReady(List<ServerProcess> servers) {
         try {
             // A new node accepts connections, and closes them, long before the cluster is bootstrapped.
-Waiting.within(CLUSTER_START_TIMEOUT).until(() -> {
-servers.forEach(ServerProcess::requireAlive);
-return servers.stream().allMatch(server -> server.output().contains(" is ready"));
-});
-servers.forEach(ServerProcess::awaitReady);
-return servers;
-} catch (RuntimeException e) {
-servers.forEach(ServerProcess::close);
-throw new IllegalStateException("the cluster did not start: " + servers.stream().map(ServerProcess::output).toList(), e);
-}
-}
+            Waiting.within(CLUSTER_START_TIMEOUT).until(() -> {
+                servers.forEach(ServerProcess::requireAlive);
+                return servers.stream().allMatch(server -> server.output().contains(" is ready"));
+            });
+            servers.forEach(ServerProcess::awaitReady);
+            return servers;
+        } catch (RuntimeException e) {
+            servers.forEach(ServerProcess::close);
+            throw new IllegalStateException(
+                    "the cluster did not start: "
+                            + servers.stream().map(ServerProcess::output).toList(),
+                    e);
+        }
+    }
 
-private void requireAlive() {
-if (!process.isAlive()) {
-throw new IllegalStateException("the server ended with " + process.exitValue() + ": " + output());
-}
-}
+    private void requireAlive() {
+        if (!process.isAlive()) {
+            throw new IllegalStateException("the server ended with " + process.exitValue() + ": " + output());
+        }
+    }
 
-private String output() {
-try {
-return Files.readString(log());
-} catch (IOException e) {
-throw new UncheckedIOException(e);
-}
-}
+    private String output() {
+        try {
+            return Files.readString(log());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     private static Map<String, String> inCluster(
             String nodes, Map<String, String> certificates, Map<String, String> settings) {
