@@ -199,7 +199,7 @@ public final class OutboxRelay {
     }
 
     /** Returns the due time of the next known message, or {@link Long#MAX_VALUE} if there is none. */
-    private long move(Connection connection) throws SQLException {
+    long move(Connection connection) throws SQLException {
         if (nanoTime.getAsLong() - pausedUntilNanos < 0) {
             return clock.nowMs() + RETRY_MS;
         }
@@ -305,6 +305,6 @@ public final class OutboxRelay {
                 + " FROM tern_waiting w JOIN tern_part p ON p.id = w.part"
                 + " WHERE w.half IS NULL AND w.due >= ? AND w.due <= ?"
                 + " ORDER BY w.due, w.seq LIMIT " + rowsMax;
-        return dialect.query(connection, select, Due::read, fromMs, clock.nowMs() + pauseMax.toMillis());
+        return dialect.queryByIndex(connection, select, Due::read, fromMs, clock.nowMs() + pauseMax.toMillis());
     }
 }

@@ -2,6 +2,7 @@ package io.ternmq.jdbc.sql;
 
 import java.sql.Array;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -55,6 +56,25 @@ public final class PostgresDialect implements Dialect {
         return insert + " ON CONFLICT DO NOTHING";
     }
 
+    /**
+     * Only a plain index scan marks dead rows, so that the next scan skips them. Any other plan reads them all again
+     * until the next vacuum. The driver runs both statements in one transaction, with which the settings end.
+     */
+    @Override
+    public <T> List<T> queryByIndex(Connection connection, String text, RowReader<T> reader, Object... values)
+            throws SQLException {
+        // The cost of a disabled scan would otherwise make PostgreSQL compile the query.
+        String settings =
+                "SELECT set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),"
+                        + " set_config('jit', 'off', true); ";
+        try (PreparedStatement statement = connection.prepareStatement(settings + sql(text))) {
+            Statements.bind(statement, values);
+            statement.execute();
+            statement.getMoreResults();
+            return reader.readAll(statement.getResultSet());
+        }
+    }
+
     @Override
     public Map<Integer, AppendPosition> append(Connection connection, long log, List<PartitionMessage> messages)
             throws SQLException {
@@ -98,7 +118,9 @@ public final class PostgresDialect implements Dialect {
         List<Integer> ids = messages.stream().map(DueMessage::part).distinct().toList();
         Array parts = array(connection, "int4", ids, Integer[]::new, id -> id);
         arguments.addAll(List.of(seqs, parts));
-        return number(connection, call, arguments.toArray()).orElse(-1L).intValue();
+        return queryByIndex(connection, call, row -> row.getInt(1), arguments.toArray()).stream()
+                .findFirst()
+                .orElse(-1);
     }
 
     /**

@@ -17,6 +17,17 @@ public interface Statements {
     @FunctionalInterface
     interface RowReader<T> {
         T read(ResultSet row) throws SQLException;
+
+        /** Converts all rows, and closes the result. */
+        default List<T> readAll(ResultSet rows) throws SQLException {
+            try (rows) {
+                List<T> found = new ArrayList<>();
+                while (rows.next()) {
+                    found.add(read(rows));
+                }
+                return found;
+            }
+        }
     }
 
     /**
@@ -46,14 +57,14 @@ public interface Statements {
             throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql(text))) {
             bind(statement, values);
-            List<T> found = new ArrayList<>();
-            try (ResultSet rows = statement.executeQuery()) {
-                while (rows.next()) {
-                    found.add(reader.read(rows));
-                }
-            }
-            return found;
+            return reader.readAll(statement.executeQuery());
         }
+    }
+
+    /** Like {@link #query}, for a table whose size changes too fast for the planner's statistics. */
+    default <T> List<T> queryByIndex(Connection connection, String text, RowReader<T> reader, Object... values)
+            throws SQLException {
+        return query(connection, text, reader, values);
     }
 
     default <T> Optional<T> first(Connection connection, String text, RowReader<T> reader, Object... values)
@@ -74,7 +85,7 @@ public interface Statements {
         return first(connection, text, row -> row.getLong(1), values);
     }
 
-    private static void bind(PreparedStatement statement, Object... values) throws SQLException {
+    static void bind(PreparedStatement statement, Object... values) throws SQLException {
         for (int i = 0; i < values.length; i++) {
             statement.setObject(i + 1, values[i]);
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.Filter;
 import io.ternmq.Lease;
 import io.ternmq.Message;
 import io.ternmq.Receiver;
@@ -104,7 +105,7 @@ class UpgradeTest {
     }
 
     @Test
-    void aProcessThatStartedOnVersion2GetsRetriesAndPreventsAttributesAndLanes() throws SQLException {
+    void aProcessThatStartedOnVersion2GetsRetriesAndPreventsNewFeatures() throws SQLException {
         database.execute("CREATE SCHEMA behind");
         String url = database.url() + "&currentSchema=behind";
         for (int version = 1; version <= 2; version++) {
@@ -120,6 +121,14 @@ class UpgradeTest {
             assertThat(receive(readers).message().text()).isEqualTo("first");
 
             try (TernMQ upgraded = TernMQ.open(url)) {
+                old.consumer("tagged")
+                        .on("news", Filter.tags("sport"), message -> {})
+                        .start();
+                assertThatThrownBy(() -> upgraded.consumer("tagged")
+                                .on("news", Filter.tags("weather"), message -> {})
+                                .start())
+                        .isInstanceOf(UnsupportedException.class)
+                        .hasMessageContaining("different filters in one group");
                 assertThatThrownBy(() -> upgraded.admin().putTopic("other", 8, window))
                         .isInstanceOf(UnsupportedException.class)
                         .hasMessageContaining("or restart it");
