@@ -10,9 +10,11 @@ import io.ternmq.protocol.receive.LeasedMessageSink;
 import io.ternmq.protocol.receive.LeasedMessages;
 import io.ternmq.shard.command.DeletedTopics;
 import io.ternmq.shard.command.FormerPosition;
+import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.compaction.MessageSizes;
 import io.ternmq.shard.lease.DeliveryPlan;
 import io.ternmq.shard.lease.LeasedMessageReader;
+import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.tail.LogTail;
 import io.ternmq.shard.tail.TailCursor;
 import java.util.ArrayList;
@@ -94,10 +96,12 @@ class StoredBatchTest {
         shard.run(5 * MINUTE_MS);
         moveAll();
 
-        shard.sendBatch(TOPIC, 0, false, items(100, 30, 1_000));
+        for (int first = 100; first < 130; first += 3) {
+            shard.sendBatch(TOPIC, 0, false, items(first, 3, 1_000));
+        }
         shard.run(5 * MINUTE_MS);
 
-        assertThat(shard.read(TOPIC)).hasSize(5);
+        assertThat(shard.read(TOPIC)).as("two whole batches").hasSize(6);
     }
 
     @ParameterizedTest
@@ -148,11 +152,14 @@ class StoredBatchTest {
 
     @Test
     void mostlyExpiredBatchesAreNotMovedEndlessly() {
-        shard.ask(ShardFixture.put(TOPIC, 24, Map.of("retention.time", "forever", "retention.size", "1k")));
+        shard.ask(ShardFixture.put(TOPIC, 24, Map.of("retention.time", "consumed")));
         for (int queueId = 0; queueId < 24; queueId++) {
             shard.sendBatch(TOPIC, queueId, false, items(0, 40, 1_000));
+            var offsets = List.of(new CommittedOffset("billing", TOPIC, queueId, 39));
+            var unused = shard.<List<CommittedOffset>>tell(outcome -> StateCommands.resetOffsets(offsets, outcome));
         }
         shard.run(5 * MINUTE_MS);
+        assertThat(shard.read(TOPIC)).hasSize(1);
         long end = shard.log().endPosition();
 
         shard.run(5 * MINUTE_MS);

@@ -58,7 +58,7 @@ class TopicRetentionTest {
 
     @Test
     void keepsWhatTheModelRequiresThroughFaultsAndStaysWithinTheDiskBound() throws IOException {
-        assertThat(simulate(LongStream.range(0, 4)))
+        assertThat(simulate(LongStream.of(0, 1, 2, 3, 98_875_999)))
                 .as("moved, deleted, copied whole")
                 .allMatch(seen -> seen > 0);
     }

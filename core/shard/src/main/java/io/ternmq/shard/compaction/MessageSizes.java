@@ -52,6 +52,12 @@ public final class MessageSizes {
         return (entries.storedBytes(i) + entries.indexInRecord(i) % sharingCount) / sharingCount;
     }
 
+    /** Like {@link #recordBytes}, together with the later messages of its batch. */
+    public long bytesToRecordEnd(int queueNo, IndexEntries entries, int i) {
+        long count = entries.countInRecord(i) - entries.indexInRecord(i);
+        return Math.min(entries.storedBytes(i), count * (recordBytes(queueNo, entries, i) + 1));
+    }
+
     /** Adds the shortest row that the record can have in its entry's table, so that no limit applies too early. */
     public int logBytes(int queueNo, IndexEntries entries, int i) {
         return recordBytes(queueNo, entries, i) + CommandLimits.rowBytesMin(entries.indexedSize(i));

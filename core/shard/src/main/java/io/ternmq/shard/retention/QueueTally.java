@@ -153,7 +153,8 @@ final class QueueTally {
 
     /**
      * Removes the next batch of oldest messages from the count. A message is removed if it is before the offset, or if
-     * at least {@code bytesMax} bytes remain without it.
+     * at least {@code bytesMax} bytes remain without the rest of its batch. The shares of a batch are estimates that
+     * change when it is moved, and a move must not delete a message.
      *
      * @return whether no more are to be dropped
      */
@@ -169,7 +170,7 @@ final class QueueTally {
         for (int i = 0; i < copied; i++) {
             if (entries.offset(i) >= end
                     || (entries.offset(i) >= offset
-                            && bytes - source.sizes().recordBytes(queueNo, entries, i) < bytesMax)) {
+                            && bytes - source.sizes().bytesToRecordEnd(queueNo, entries, i) < bytesMax)) {
                 return true;
             }
             add(source, i, -1);
