@@ -1,5 +1,6 @@
 package io.ternmq.cluster.leader;
 
+import io.ternmq.cluster.storage.ShardFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.agrona.concurrent.EpochClock;
@@ -16,8 +17,7 @@ public final class DiskMonitor {
     private static final long CHECK_INTERVAL_MS = 1_000;
 
     private static final long MIB = 1024 * 1024;
-    /** The free space that {@link #hasFreeSpace} requires: enough for a few batches of the maximum size. */
-    private static final long FREE_BYTES_MIN = 32 * MIB;
+
     /** The extra free space that a new leader must have, to prevent leadership from flapping. */
     public static final long MARGIN_BYTES = 128 * MIB;
 
@@ -50,7 +50,7 @@ public final class DiskMonitor {
 
     /** Returns whether a few more batches fit on the disk. Thread-safe. */
     public boolean hasFreeSpace() {
-        return freeBytes() >= FREE_BYTES_MIN;
+        return freeBytes() >= ShardFiles.FREE_BYTES_MIN;
     }
 
     public void check(boolean isLeading) {

@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Copies log entries that Ratis fails to replicate. Ratis cannot send the leader's oldest retained entry, because
  * AppendEntries must name the entry before it. A follower that needs this entry next fetches the missing data from
- * another node, and then restarts Ratis from the end of the fetched data.
+ * another node, and then restarts Ratis from the end of the fetched data. So does a follower whose disk is too
+ * full for the entries that would free it.
  */
 public final class CatchUp {
     private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
@@ -69,14 +70,19 @@ public final class CatchUp {
      * Detects that replication to this node has stalled. Called by the thread that polls the leader.
      *
      * @param leader the leader's latest status
-     * @param canCopy whether this node has a replica, is in the Raft group and has free disk space
+     * @param isReplicating whether this node is in the Raft group and has free disk space
      */
-    public void check(NodeStatus leader, boolean canCopy) {
+    public void check(NodeStatus leader, boolean isReplicating) {
+        boolean canCopy = isReplicating || logFetcher.fitsOnlyAsCopy(leader);
         long index = appliedIndexTracker.written().index();
         boolean isCaughtUp = leader.applied().index() <= index;
         if (stallDetector.isStalled(isCaughtUp || !canCopy || isCopying, index)) {
             isCopying = true;
-            replica.execute(() -> copyAndRestart(index));
+            if (isReplicating) {
+                replica.execute(() -> copyAndRestart(index));
+            } else {
+                replica.executeWhileFull(() -> copyAndRestart(index));
+            }
         }
     }
 

@@ -1,5 +1,7 @@
 package io.ternmq.cluster.recovery;
 
+import static io.ternmq.cluster.storage.ShardFiles.FREE_BYTES_MIN;
+
 import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.replica.LogDamage;
 import io.ternmq.cluster.replica.ShardHost;
@@ -54,7 +56,7 @@ public final class LogFetcher {
     private enum Local {
         /** It now has everything that the source had. */
         COMPLETE,
-        /** The source has deleted entries that it lacks. */
+        /** The source has deleted entries that it lacks, or they do not fit on the disk. */
         OBSOLETE,
         DAMAGED,
         /** The logs do not fit together. The fault may be the source's. */
@@ -133,7 +135,7 @@ public final class LogFetcher {
         NodeStatus source = transfer.status();
         AppliedIndex target = target(source, required);
         Local local = Local.OBSOLETE;
-        if (Files.exists(directory.resolve("log"))) {
+        if (Files.exists(directory.resolve("log")) && !fitsOnlyAsCopy(source)) {
             var reached = new MutableReference<>(source);
             local = append(transfer, source, reached::set);
             target = target(reached.get(), required);
@@ -151,6 +153,20 @@ public final class LogFetcher {
         appliedIndexTracker.reset(target);
         LOG.info("Log catch-up from {} completed up to Raft index {}", transfer.name(), target.index());
         return target;
+    }
+
+    /**
+     * Returns whether the disk has no room for the entries that would free the local segments, but would hold the
+     * leader's log in their place. Thread-safe.
+     */
+    boolean fitsOnlyAsCopy(NodeStatus source) {
+        long lagBytes = source.end().position() - appliedIndexTracker.written().position();
+        if (!source.serves() || lagBytes <= 0 || appliedIndexTracker.flushed().index() < 0) {
+            return false;
+        }
+        long freeBytes = directory.toFile().getUsableSpace();
+        return freeBytes < lagBytes + FREE_BYTES_MIN
+                && freeBytes + ShardFiles.segmentBytes(directory) >= source.logBytes() + 2 * FREE_BYTES_MIN;
     }
 
     /** Returns the applied index that holds once the local log has everything that the source has. */
@@ -195,7 +211,7 @@ public final class LogFetcher {
                         end == sourceEnd || appliedIndexTracker.flushed().index() >= 0;
                 return isCommitted && transfer.isContainedIn(log, source) ? Local.COMPLETE : Local.DIVERGENT;
             }
-            NodeStatus reached = transfer.follow(log, source);
+            NodeStatus reached = transfer.follow(log, source, this::fitsOnlyAsCopy);
             log.fsync();
             onAppended.accept(reached);
             return Local.COMPLETE;

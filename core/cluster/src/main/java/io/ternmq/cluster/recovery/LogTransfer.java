@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 
 /** Reads one source's log, one MiB at a time. The source keeps serving during the transfer. Single-threaded. */
@@ -169,13 +170,14 @@ final class LogTransfer {
      * Appends the source's entries up to a status, and then its newer ones for as long as that halves the lag. Raft can
      * continue only from an index that the leader has not purged yet.
      *
+     * @param endsWait whether to stop waiting for disk space, given the source's status
      * @return the newest status that the log has reached
      */
-    NodeStatus follow(CommitLog log, NodeStatus first) throws IOException {
+    NodeStatus follow(CommitLog log, NodeStatus first, Predicate<NodeStatus> endsWait) throws IOException {
         NodeStatus reached = first;
         for (long previousBytes = Long.MAX_VALUE; ; ) {
             long bytes = reached.end().position() - log.end().position();
-            appendTo(log, reached.end().position());
+            appendTo(log, reached.end().position(), endsWait);
             if (bytes <= 0 || bytes > previousBytes / 2) {
                 return reached;
             }
@@ -190,7 +192,7 @@ final class LogTransfer {
     }
 
     /** Appends the source's entries until the log reaches the position. */
-    void appendTo(CommitLog log, long endPosition) throws IOException {
+    void appendTo(CommitLog log, long endPosition, Predicate<NodeStatus> endsWait) throws IOException {
         ByteBuffer window = ByteBuffer.allocate(2 * PeerRequest.BYTES_MAX);
         long position = log.end().position();
         while (log.end().position() < endPosition) {
@@ -202,6 +204,9 @@ final class LogTransfer {
             }
             window.put(bytes).flip();
             while (!log.appendReplicated(window)) {
+                if (endsWait.test(status())) {
+                    throw new UnusableSourceException("its new entries do not fit on the local disk");
+                }
                 pause(DISK_FULL_PAUSE_MS);
             }
             int unusedCount = log.workOnCheckpoint(log.lastTimeMs());

@@ -14,6 +14,7 @@ import io.ternmq.shard.catalog.Catalog;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.EpochClock;
@@ -93,6 +94,7 @@ public final class Replica implements EntryCommitter {
 
     private volatile boolean failed;
     private @Nullable Applied unwritten;
+    private final AtomicReference<@Nullable Runnable> spaceRecovery = new AtomicReference<>();
 
     /**
      * @param appliedIndexTracker tracks the applied Raft index
@@ -286,6 +288,25 @@ public final class Replica implements EntryCommitter {
         events.add(new Task(work));
     }
 
+    /** Runs a task before the batches that wait for disk space. The log is closed for it, and opened afterwards. Thread-safe. */
+    public void executeWhileFull(Runnable work) {
+        spaceRecovery.set(work);
+    }
+
+    private void recoverSpace(Runnable work) {
+        try {
+            closeLog();
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("Failed to close the log on a full disk", e);
+        }
+        try {
+            work.run();
+            waitsForSpace = shardLog == null;
+        } catch (RuntimeException e) {
+            stopWriting("it failed to replace its log", e);
+        }
+    }
+
     /**
      * Closes Raft before its restart. Closing waits until all committed batches are delivered, and this thread cannot
      * make room for them meanwhile. They are dropped, since the restarted Raft replays them.
@@ -342,6 +363,11 @@ public final class Replica implements EntryCommitter {
 
     /** Waits for one event and processes it. */
     public void doWork(long waitMs) {
+        Runnable recovery = failed || isHosted ? null : spaceRecovery.getAndSet(null);
+        if (recovery != null) {
+            recoverSpace(recovery);
+            return;
+        }
         if (waitsForSpace && !failed) {
             retryOpen();
             return;

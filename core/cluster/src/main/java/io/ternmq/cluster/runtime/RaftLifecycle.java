@@ -94,11 +94,9 @@ public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
     }
 
     void onLeaderStatus(NodeStatus leader) {
-        catchUp.check(
-                leader,
-                state.remote() == null
-                        && !state.role().isSuspended()
-                        && local.disk().hasFreeSpace());
+        if (state.remote() == null) {
+            catchUp.check(leader, !state.role().isSuspended() && local.disk().hasFreeSpace());
+        }
     }
 
     @Override

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 public final class ShardFiles {
     public static final String REPLACED_SUFFIX = ".replaced";
 
+    /** The free disk space that a replica needs: enough for a few batches of the maximum size. */
+    public static final long FREE_BYTES_MIN = 32L * 1024 * 1024;
+
     private ShardFiles() {}
 
     /** Returns the directory in which a copy of the log is assembled. An interrupted copy resumes from it. */
@@ -94,7 +97,7 @@ public final class ShardFiles {
         return segmentBytes(settings.shardDirectory()) + segmentBytes(staging(settings.shardDirectory()));
     }
 
-    private static long segmentBytes(Path shardDirectory) {
+    public static long segmentBytes(Path shardDirectory) {
         File[] files = shardDirectory.resolve("log").toFile().listFiles();
         return files == null
                 ? 0

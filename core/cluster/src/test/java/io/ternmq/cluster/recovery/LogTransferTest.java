@@ -31,7 +31,7 @@ class LogTransferTest {
             if (isFullCopy) {
                 transfer.copyTo(directory.resolve("copy"));
             } else {
-                transfer.appendTo(own.log(), backlog);
+                transfer.appendTo(own.log(), backlog, status -> false);
             }
 
             assertThat(source.log().end().position() - backlog).isLessThan(backlog * 3 / 4);

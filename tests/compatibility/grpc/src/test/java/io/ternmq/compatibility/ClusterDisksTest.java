@@ -3,6 +3,7 @@ package io.ternmq.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.Message;
+import io.ternmq.MessageSelection;
 import io.ternmq.TernMQ;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -33,6 +34,10 @@ class ClusterDisksTest {
     private static final Duration A_WHILE = Duration.ofSeconds(10);
 
     private final List<SteadySender> senders = new ArrayList<>();
+    private final String padding = new Random(1)
+            .ints(LARGE_BYTES, FIRST_LETTER, LAST_LETTER) // clients would compress something simpler
+            .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+            .toString();
     private List<ServerProcess> nodes = List.of();
     private Optional<NodeNetwork> network = Optional.empty();
     private Optional<TernMQ> client = Optional.empty();
@@ -67,10 +72,6 @@ class ClusterDisksTest {
         TernMQ mq = TernMQ.open(
                 "tern://" + nodes.stream().map(ServerProcess::address).collect(Collectors.joining(",")));
         client = Optional.of(mq);
-        String padding = new Random(1)
-                .ints(LARGE_BYTES, FIRST_LETTER, LAST_LETTER) // clients would compress something simpler
-                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
-                .toString();
         for (int i = 0; i < senderCount; i++) {
             senders.add(new SteadySender(
                     "large" + i,
@@ -132,6 +133,34 @@ class ClusterDisksTest {
                 .isZero();
         hanging.disk().goOn();
         awaitMore(SENDS);
+    }
+
+    /** The follower cannot write the entries that would free its segments. */
+    @Test
+    void deletingATopicGivesAFullFollowerItsSpaceBack() throws Exception {
+        start(SENDERS);
+        TernMQ mq = client.orElseThrow();
+        Waiting.within(LONGEST).until(() -> sent() > 150);
+        int leader = Leadership.leader(nodes);
+        ServerProcess full = nodes.get((leader + 1) % NODES);
+        mq.send(Message.to("kept").body("before"));
+        senders.forEach(SteadySender::close);
+        Waiting.within(LONGEST).ignoreExceptions().until(() -> {
+            full.disk().fill();
+            mq.send(Message.to("large").body(padding));
+            return Files.readString(full.log()).contains("No space left");
+        });
+
+        mq.admin().deleteTopic("large");
+
+        Waiting.within(LONGEST).until(() -> Files.readString(full.log()).contains("Log catch-up from"));
+        nodes.get(leader).awaitNobodyBehind(LONGEST);
+        nodes.get(leader).kill();
+        Waiting.within(LONGEST)
+                .ignoreExceptions()
+                .until(() -> mq.send(Message.to("kept").body("after")).offset() >= 0);
+        assertThat(mq.admin().messages("kept").browse(MessageSelection.ALL).map(found -> found.text()))
+                .containsOnly("before", "after");
     }
 
     /** With the heap that a server has by default. */

@@ -5,11 +5,16 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 
 /** A small disk in the place of a folder. It can be filled up and stopped. Needs Linux, root and {@code mkfs.ext4}. */
 final class NodeDisk implements AutoCloseable {
     private static final int CHUNK_BYTES = 1024 * 1024;
     private static final int LAST_BYTES = 4 * 1024;
+
+    /** Writing a whole filler would stall the other nodes' disks, which lie on the same device. */
+    private static final int WRITTEN_BYTES_MAX = 64 * CHUNK_BYTES;
+
     private final Path folder;
     private final Path image;
     private final Path filler;
@@ -36,7 +41,11 @@ final class NodeDisk implements AutoCloseable {
 
     /** Somebody else takes all of the room. */
     void fill() throws IOException {
-        try (OutputStream out = Files.newOutputStream(filler)) {
+        long bulkBytes = folder.toFile().getUsableSpace() - WRITTEN_BYTES_MAX;
+        if (bulkBytes > 0 && !Files.exists(filler)) {
+            run("fallocate", "--length", Long.toString(bulkBytes), filler.toString());
+        }
+        try (OutputStream out = Files.newOutputStream(filler, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             write(out, CHUNK_BYTES);
             write(out, LAST_BYTES);
         }
