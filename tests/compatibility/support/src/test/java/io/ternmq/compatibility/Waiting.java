@@ -21,6 +21,7 @@ final class Waiting {
     /** Polls with a backoff, because many conditions send requests and would slow down the server they wait for. */
     static ConditionFactory within(Duration timeout) {
         return Awaitility.await()
+                .dontCatchUncaughtExceptions() // which would be those of other tests' clients
                 .pollInterval((count, previous) -> Duration.ofMillis(Math.min(POLL_MS_MAX, count * POLL_STEP_MS)))
                 .pollDelay(Duration.ZERO)
                 .atMost(timeout);
