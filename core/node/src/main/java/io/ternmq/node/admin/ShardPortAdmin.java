@@ -4,7 +4,9 @@ import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.node.LocalShard;
+import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardIdentity;
+import io.ternmq.node.ShardRouter;
 import io.ternmq.node.admin.local.RecordSearch;
 import io.ternmq.node.admin.local.ShardDiagnostics;
 import io.ternmq.protocol.access.Principal;
@@ -72,13 +74,16 @@ public final class ShardPortAdmin {
 
     /**
      * Returns where to change a topic or group that all shards share. RocketMQ's tools send such a change to one broker
-     * or to each, and it must reach the metadata shard either way. A leader of an older version cannot be reached from
-     * here.
+     * or to each, and the response waits for all shards either way. The metadata shard does not wait while another has no
+     * leader, and a leader of an older version cannot be reached from here.
      */
     public AdminAreas definitions(ServerAdmin server) {
-        return shard.number() == 0 || shard.node().router().metadata().isLeaderOutdated()
-                ? server.shard(brokerName())
-                : server;
+        ShardRouter router = shard.node().router();
+        boolean reachesAll = shard.number() == 0
+                ? hasSeveralShards()
+                        && router.shards().stream().allMatch(each -> each.state() != ShardHandle.State.LEADERLESS)
+                : !router.metadata().isLeaderOutdated();
+        return reachesAll ? server : server.shard(brokerName());
     }
 
     /** Returns whether this is the user's secret. Only for a caller that may change the user. */

@@ -356,6 +356,24 @@ class SeveralShardsTest {
         assertThat(kafka.partitionsFor(topic)).hasSize(5);
     }
 
+    /** A gRPC consumer learns only at its start whether its group is ordered. */
+    @Test
+    void everyShardHasAGroupOnceTheFirstHasConfirmedIt() throws Exception {
+        var brokers = admin.examineBrokerClusterInfo().getBrokerAddrTable().values();
+        for (int i = 0; i < 5; i++) {
+            var config = new SubscriptionGroupConfig();
+            config.setGroupName(GrpcClients.unique("ordered"));
+            config.setConsumeMessageOrderly(true);
+
+            admin.createAndUpdateSubscriptionGroupConfig(servers.get(0).brokerAddress(), config);
+
+            for (var broker : brokers) {
+                assertThat(admin.examineSubscriptionGroupConfig(broker.selectBrokerAddr(), config.getGroupName()))
+                        .returns(true, SubscriptionGroupConfig::isConsumeMessageOrderly);
+            }
+        }
+    }
+
     @Test
     void aRequestToATopicOutsideTheFirstShardGetsItsReply() throws Exception {
         String topic = topicOutsideTheFirstShard();
