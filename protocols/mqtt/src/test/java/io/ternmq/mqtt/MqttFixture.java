@@ -91,6 +91,10 @@ final class MqttFixture implements AutoCloseable {
     static final long START_MS = 1_700_000_000_000L;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int MIB = 1 << 20;
+
+    /** Small enough to share a segment with the live messages, because a segment that is all live is never freed. */
+    private static final int FILL_BYTES = MIB / 4;
+
     /** Little, so that a test can have messages deleted. */
     private static final LogSettings LOG = LogSettings.defaults()
             .withSizes(MIB, 0, MIB / 4)
@@ -356,7 +360,7 @@ final class MqttFixture implements AutoCloseable {
         long end = log.committedPosition();
         try (var fills = TestClient.connect(uri(), "fills")) {
             await().atMost(PATIENCE).until(() -> {
-                fills.publish("fill", "x".repeat(MIB), 1);
+                fills.publish("fill", "x".repeat(FILL_BYTES), 1);
                 clock.advance(10_000);
                 return log.startPosition() >= end;
             });
@@ -394,7 +398,7 @@ final class MqttFixture implements AutoCloseable {
         CommitLog log = Objects.requireNonNull(shardLog).log();
         long end = log.committedPosition();
         await().atMost(PATIENCE).until(() -> {
-            append("fill", MIB, 0);
+            append("fill", FILL_BYTES, 0);
             clock.advance(10_000);
             return log.startPosition() >= end;
         });
