@@ -25,6 +25,7 @@
     <!-- A broker to test instead of our own server: the host:port of its name server. -->
     <ternmq.test.address></ternmq.test.address>
     <ternmq.cluster.rounds>1</ternmq.cluster.rounds>
+    <ternmq.scenarios.concurrent>4</ternmq.scenarios.concurrent>
     <!-- The quick build starts too few servers for the class archives of 'tern prepare' to pay off. -->
     <tern.cache>/dev/null</tern.cache>
   </properties>
@@ -115,7 +116,7 @@
               junit.jupiter.execution.parallel.config.executor-service = WORKER_THREAD_POOL
               junit.jupiter.execution.parallel.mode.default = concurrent
               junit.jupiter.execution.parallel.config.strategy = fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism = 4
+              junit.jupiter.execution.parallel.config.fixed.parallelism = ${ternmq.scenarios.concurrent}
               jqwik.database =
               jqwik.reporting.onlyfailures = true
             </configurationParameters>

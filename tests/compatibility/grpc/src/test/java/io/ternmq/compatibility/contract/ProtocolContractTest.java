@@ -33,11 +33,14 @@ class ProtocolContractTest {
     /** Cases mostly wait. */
     private static final int CONCURRENT_CASES = 24;
 
+    /** Each case polls the admin API, whose few threads wait for the other nodes. */
+    private static final int CONCURRENT_CLUSTER_CASES = 8;
+
     /** No leader changes during a run, even on a busy machine; other tests cover that. */
     private static final Map<String, String> THREE_REPLICATED_SHARDS =
             Map.of("cluster.shards", "3", "cluster.election-timeout", "10s", "cluster.balance-delay", "1h");
 
-    private final ExecutorService cases = Executors.newFixedThreadPool(CONCURRENT_CASES);
+    private ExecutorService cases = Executors.newFixedThreadPool(CONCURRENT_CASES);
     private ServerGroup servers;
 
     @AfterEach
@@ -71,6 +74,7 @@ class ProtocolContractTest {
     @Tag("soak")
     @TestFactory
     Stream<DynamicTest> threeNodesThroughAFollower() throws Exception {
+        cases = Executors.newFixedThreadPool(CONCURRENT_CLUSTER_CASES);
         servers = ServerGroup.cluster(3, THREE_REPLICATED_SHARDS);
         return play(Deployment.secure(servers, 3));
     }
