@@ -288,7 +288,7 @@ public final class Replica implements EntryCommitter {
         events.add(new Task(work));
     }
 
-    /** Runs a task before the batches that wait for disk space. The log is closed for it, and opened afterwards. Thread-safe. */
+    /** Runs a task before the batches that wait for disk space. The log is closed first. Thread-safe. */
     public void executeWhileFull(Runnable work) {
         spaceRecovery.set(work);
     }

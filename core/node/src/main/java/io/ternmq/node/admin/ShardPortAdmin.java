@@ -74,8 +74,8 @@ public final class ShardPortAdmin {
 
     /**
      * Returns where to change a topic or group that all shards share. RocketMQ's tools send such a change to one broker
-     * or to each, and the response waits for all shards either way. The metadata shard does not wait while another has no
-     * leader, and a leader of an older version cannot be reached from here.
+     * or to each, and the response waits for all shards either way. The metadata shard does not wait while another has
+     * no leader, and a leader of an older version cannot be reached from here.
      */
     public AdminAreas definitions(ServerAdmin server) {
         ShardRouter router = shard.node().router();

@@ -54,8 +54,8 @@ public final class MessageSizes {
 
     /** Like {@link #recordBytes}, together with the later messages of its batch. */
     public long bytesToRecordEnd(int queueNo, IndexEntries entries, int i) {
-        long count = entries.countInRecord(i) - entries.indexInRecord(i);
-        return Math.min(entries.storedBytes(i), count * (recordBytes(queueNo, entries, i) + 1));
+        int count = entries.countInRecord(i) - entries.indexInRecord(i);
+        return Math.min(entries.storedBytes(i), count * (recordBytes(queueNo, entries, i) + 1L));
     }
 
     /** Adds the shortest row that the record can have in its entry's table, so that no limit applies too early. */
