@@ -360,7 +360,9 @@ final class MqttFixture implements AutoCloseable {
         long end = log.committedPosition();
         try (var fills = TestClient.connect(uri(), "fills")) {
             await().atMost(PATIENCE).until(() -> {
-                fills.publish("fill", "x".repeat(FILL_BYTES), 1);
+                for (int bytes = 0; bytes < MIB; bytes += FILL_BYTES) {
+                    fills.publish("fill", "x".repeat(FILL_BYTES), 1);
+                }
                 clock.advance(10_000);
                 return log.startPosition() >= end;
             });

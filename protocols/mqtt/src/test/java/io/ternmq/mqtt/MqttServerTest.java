@@ -289,7 +289,8 @@ class MqttServerTest {
         server = new MqttFixture(folder, MqttConnectionLimits.DEFAULT, noMemory);
         MqttConnectionOptions oneByOne = TestClient.options(0);
         oneByOne.setReceiveMaximum(1);
-        try (var from = TestClient.connect(server.uri(), "from");
+        oneByOne.setKeepAliveInterval(0); // deleteAll advances the server's clock
+        try (var from = TestClient.connect(server.uri(), "from", oneByOne);
                 var slow = TestClient.connect(server.uri(), "slow", oneByOne)) {
             from.publish("work/before", "not wanted", 1);
             slow.client.setManualAcks(true);
