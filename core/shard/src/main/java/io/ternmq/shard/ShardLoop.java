@@ -69,6 +69,9 @@ final class ShardLoop {
 
     private static final long GROUP_COMMIT_PAUSE_NANOS_MAX = TimeUnit.MICROSECONDS.toNanos(500);
 
+    /** The most by which a batch's timestamp may precede the arrival of a command. A restore point relies on it. */
+    private static final long BACKDATING_MS_MAX = 100;
+
     private final boolean syncFlush;
     private final boolean earlyAck;
     private final FeatureLevel initialLevel;
@@ -111,6 +114,8 @@ final class ShardLoop {
 
     /** Number of commands in this iteration that carry messages. */
     private int writers;
+    /** Number of queued commands that are known to have arrived in time for this batch's timestamp. */
+    private int timelyCount;
 
     private volatile @Nullable String stoppedReason;
 
@@ -429,6 +434,7 @@ final class ShardLoop {
     }
 
     private int iterate(boolean mayWait) {
+        timelyCount = mailbox.count();
         nowMs = clock.advance();
         clockRecorder.observe(nowMs);
         clockSkewMonitor.check(nowMs);
@@ -518,11 +524,12 @@ final class ShardLoop {
 
     private int pollCommands() {
         int count = 0;
-        while (count < BATCH_COUNT_MAX && hasRoom()) {
+        while (count < BATCH_COUNT_MAX && hasRoom() && hasTimelyCommand()) {
             Command command = mailbox.poll();
             if (command == null) {
                 break;
             }
+            timelyCount--;
             batch.add(command);
             count++;
             if (command.heldBytes() > 0) {
@@ -530,6 +537,14 @@ final class ShardLoop {
             }
         }
         return count;
+    }
+
+    private boolean hasTimelyCommand() {
+        if (timelyCount == 0) {
+            int queuedCount = mailbox.count();
+            timelyCount = queuedCount == 0 || clock.hasPausedSinceRead(BACKDATING_MS_MAX) ? 0 : queuedCount;
+        }
+        return timelyCount > 0;
     }
 
     /** Keeps polling commands while group commit delays the fsync. */

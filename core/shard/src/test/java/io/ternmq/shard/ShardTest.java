@@ -8,6 +8,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.delay.DelayLevels;
 import io.ternmq.shard.delay.DelayRule;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,6 +56,20 @@ class ShardTest {
         assertThat(shard.read("orders", 0)).containsExactly("a", "c");
         assertThat(shard.read("orders", 1)).containsExactly("b");
         assertThat(shard.send("orders", "d").message(0).queueOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void aCommandThatArrivesDuringAPauseIsNotBackdated() {
+        long arrivalMs = shard.clock.time() + 5_000;
+        var decidedMs = new AtomicLong();
+        shard.shard().submit(new InternalCommand(pausing -> {
+            shard.clock.advance(5_000);
+            shard.shard().submit(new InternalCommand(decision -> decidedMs.set(decision.nowMs())));
+        }));
+
+        shard.work();
+
+        assertThat(decidedMs).hasValue(arrivalMs);
     }
 
     @Test
