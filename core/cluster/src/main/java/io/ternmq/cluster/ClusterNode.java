@@ -112,7 +112,13 @@ public final class ClusterNode implements AutoCloseable {
 
         BooleanSupplier isStopped = () -> state.isStopping() || stopped.getAsBoolean();
         var leaderLog = new LeaderLog(clock, settings.shard());
-        var logFetcher = new LogFetcher(host, settings.shardDirectory(), appliedIndex, membership::skipTo, isStopped);
+        var logFetcher = new LogFetcher(
+                host,
+                settings.shardDirectory(),
+                settings.shardDirectory().toFile()::getUsableSpace,
+                appliedIndex,
+                membership::skipTo,
+                isStopped);
         this.transfer = new LeadershipTransfer(ratis, replica, host, membership, leaderLog, settings.identity());
         var raft = new RaftLifecycle(local, leaderLog, transfer, clockMonitor::isSkewed, logFetcher, clock, nanoClock);
         this.leaderTracker = new LeaderTracker(local, raft, clock);

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.agrona.collections.MutableReference;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,7 @@ public final class LogFetcher {
 
     private final ShardHost host;
     private final Path directory;
+    private final LongSupplier freeSpace;
     private final AppliedIndexTracker appliedIndexTracker;
     private final Members members;
     private final BooleanSupplier stopped;
@@ -63,16 +65,21 @@ public final class LogFetcher {
         DIVERGENT
     }
 
-    /** @param directory the shard's log directory */
+    /**
+     * @param directory the shard's log directory
+     * @param freeSpace the usable bytes on its disk
+     */
     public LogFetcher(
             ShardHost host,
             Path directory,
+            LongSupplier freeSpace,
             AppliedIndexTracker appliedIndexTracker,
             Members members,
             BooleanSupplier stopped) {
         this.members = members;
         this.host = host;
         this.directory = directory;
+        this.freeSpace = freeSpace;
         this.appliedIndexTracker = appliedIndexTracker;
         this.stopped = stopped;
     }
@@ -135,7 +142,7 @@ public final class LogFetcher {
         NodeStatus source = transfer.status();
         AppliedIndex target = target(source, required);
         Local local = Local.OBSOLETE;
-        if (Files.exists(directory.resolve("log")) && !fitsOnlyAsCopy(source)) {
+        if (Files.exists(directory.resolve("log"))) {
             var reached = new MutableReference<>(source);
             local = append(transfer, source, reached::set);
             target = target(reached.get(), required);
@@ -164,7 +171,7 @@ public final class LogFetcher {
         if (!source.serves() || lagBytes <= 0 || appliedIndexTracker.flushed().index() < 0) {
             return false;
         }
-        long freeBytes = directory.toFile().getUsableSpace();
+        long freeBytes = freeSpace.getAsLong();
         return freeBytes < lagBytes + FREE_BYTES_MIN
                 && freeBytes + ShardFiles.segmentBytes(directory) >= source.logBytes() + 2 * FREE_BYTES_MIN;
     }
@@ -192,6 +199,7 @@ public final class LogFetcher {
 
     /** @param onAppended gets the newest status of the source whose entries are on the local disk */
     private Local append(LogTransfer transfer, NodeStatus source, Consumer<NodeStatus> onAppended) throws IOException {
+        boolean needsCopy = fitsOnlyAsCopy(source);
         try (ShardLog own = host.open(source.logId())) {
             CommitLog log = own.log();
             long end = log.end().position();
@@ -209,7 +217,10 @@ public final class LogFetcher {
                 // Without an applied index, nothing shows that the cluster has committed the additional entries.
                 boolean isCommitted =
                         end == sourceEnd || appliedIndexTracker.flushed().index() >= 0;
-                return isCommitted && transfer.isContainedIn(log, source) ? Local.COMPLETE : Local.DIVERGENT;
+                return isCommitted && transfer.hasSameHistory(log, source) ? Local.COMPLETE : Local.DIVERGENT;
+            }
+            if (needsCopy) {
+                return transfer.hasSameHistory(log, source) ? Local.OBSOLETE : Local.DIVERGENT;
             }
             NodeStatus reached = transfer.follow(log, source, this::fitsOnlyAsCopy);
             log.fsync();

@@ -221,9 +221,9 @@ final class LogTransfer {
         return ByteBuffer.allocate(window.capacity() * 2).put(window.flip());
     }
 
-    /** Returns whether the log, which is at least as long as the source's, has the source's last bytes. */
-    boolean isContainedIn(CommitLog log, NodeStatus status) throws IOException {
-        long end = status.end().position();
+    /** Returns whether the log and the source's have the same bytes at the end of the shorter one. */
+    boolean hasSameHistory(CommitLog log, NodeStatus status) throws IOException {
+        long end = Math.min(log.end().position(), status.end().position());
         long deletedEnd = Math.max(
                 Math.max(status.startPosition(), status.gaps().end()),
                 log.deleted().end());

@@ -18,6 +18,7 @@ import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.FeatureLevelRaised;
 import io.ternmq.shard.record.LogFreed;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -103,7 +104,8 @@ class LogFetcherTest {
         Path staged = ShardFiles.staging(own.shard()).resolve("log");
         BooleanSupplier isStopped =
                 () -> Files.exists(staged.resolve(segments.get(1).getFileName()));
-        var fetcher = new LogFetcher(own, own.shard(), own.tracker(), (index, members) -> {}, isStopped);
+        var fetcher =
+                new LogFetcher(own, own.shard(), () -> own.freeBytes, own.tracker(), (index, members) -> {}, isStopped);
         List<LogSource> sources = List.of(serve(first));
         assertThatThrownBy(() -> fetcher.run(sources)).hasMessageContaining("stopped while copying");
         Path copied = Files.createLink(
@@ -146,6 +148,32 @@ class LogFetcherTest {
                 .noneMatch(log.deleted()::contains);
         assertThat(Files.exists(link) && Files.isSameFile(link, own.segments().get(0)))
                 .isEqualTo(hasOlderLog);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, false, false", "a, true, true", "b, false, true"})
+    void aFullDiskReplacesOnlyAnIntactPrefixInPlace(String history, boolean isCorrupt, boolean isMovedAside)
+            throws IOException {
+        StoredReplica own = node().apply(40, history);
+        if (isCorrupt) {
+            zero(own.segments().get(0), 0);
+        }
+        // A preallocated tail, whose space makes room for the copy.
+        try (var last = new RandomAccessFile(
+                own.segments().get(own.segments().size() - 1).toFile(), "rw")) {
+            last.setLength(2 * ShardFiles.FREE_BYTES_MIN);
+        }
+        own.freeBytes = ShardFiles.FREE_BYTES_MIN;
+        StoredReplica leader = node().apply(60, "a");
+        leader.isServing = true;
+        CommitLog log = open(leader);
+        LogSource source = leader.serve(log, () -> {});
+        assertThat(fetcher(own).fitsOnlyAsCopy(source.status())).isTrue();
+
+        restore(own, source);
+
+        assertThat(own.end()).isEqualTo(log.end());
+        assertThat(Files.exists(own.data.resolve("shard-0.replaced"))).isEqualTo(isMovedAside);
     }
 
     private static void append(StoredReplica node, ControlRecord record) throws IOException {
@@ -196,7 +224,12 @@ class LogFetcherTest {
         List<Path> before = own.segments();
         var polls = new AtomicInteger();
         var fetcher = new LogFetcher(
-                own, own.shard(), own.tracker(), (index, members) -> {}, () -> polls.incrementAndGet() > 1);
+                own,
+                own.shard(),
+                () -> own.freeBytes,
+                own.tracker(),
+                (index, members) -> {},
+                () -> polls.incrementAndGet() > 1);
         List<LogSource> behind = List.of(serve(node().apply(20, "a")));
 
         assertThatThrownBy(() -> fetcher.run(behind)).hasMessageContaining("has only reached position");
@@ -310,7 +343,7 @@ class LogFetcherTest {
             }
         };
 
-        new LogFetcher(own, own.shard(), own.tracker(), (index, members) -> {}, () -> false)
+        new LogFetcher(own, own.shard(), () -> own.freeBytes, own.tracker(), (index, members) -> {}, () -> false)
                 .runUntilClose(List.of(growing), 5 * 1024);
 
         assertThat(round).hasValue(rounds);
@@ -354,6 +387,7 @@ class LogFetcherTest {
         return new LogFetcher(
                 own,
                 own.shard(),
+                () -> own.freeBytes,
                 own.tracker(),
                 (index, members) -> {},
                 () -> polls.incrementAndGet() > STOP_POLLS_MAX);

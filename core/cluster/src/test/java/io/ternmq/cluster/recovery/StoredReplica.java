@@ -43,6 +43,9 @@ final class StoredReplica implements ShardHost {
             .withOpenMessagesMax(1_024);
 
     final Path data;
+    long freeBytes = Long.MAX_VALUE;
+    boolean isServing;
+
     /** Runs before each step of a fetch that the test can see. */
     Step beforeOpen = () -> {};
 
@@ -129,7 +132,7 @@ final class StoredReplica implements ShardHost {
                 var end = new LogEnd(log.committedPosition(), 0, 0);
                 return new NodeStatus(
                         name(),
-                        false,
+                        isServing,
                         List.of(),
                         log.logId(),
                         log.startPosition(),
