@@ -122,6 +122,10 @@ public final class CheckpointProducer {
         if (!current.isOpen()) {
             if (current.succeeded()) {
                 indexes.queues().checkpointCompleted(current.replay().position());
+                // Older releases take a missing file for corruption.
+                if (state.featureLevel().has(Feature.FREED_RANGES)) {
+                    indexes.queues().shrink();
+                }
             }
             task = null;
             return 0;

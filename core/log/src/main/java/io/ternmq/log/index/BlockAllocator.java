@@ -26,7 +26,7 @@ final class BlockAllocator {
     private static final long NONE_YET = -1;
 
     private final Blocks blocks;
-    private final IntArrayList[] freeNumbers = new IntArrayList[BlockSize.COUNT];
+    private final FreeBlocks[] freeNumbers = new FreeBlocks[BlockSize.COUNT];
     private final Deque<FreedBlocks> waiting = new ArrayDeque<>();
     private volatile int lowSizes;
     private long begunCheckpoint = NONE_YET;
@@ -36,44 +36,87 @@ final class BlockAllocator {
     /** The blocks that were freed after the given checkpoint began and before the next one began. */
     private record FreedBlocks(long begunCheckpoint, IntArrayList handles) {}
 
+    /** Hands out the lowest number first, so that the last files become free. */
+    private static final class FreeBlocks {
+        final BitSet numbers = new BitSet();
+        int count;
+        int lowerBound;
+
+        void add(int begin, int end) {
+            numbers.set(begin, end);
+            count += end - begin;
+            lowerBound = Math.min(lowerBound, begin);
+        }
+
+        void remove(int begin, int end) {
+            numbers.clear(begin, end);
+            count -= end - begin;
+        }
+
+        int take() {
+            lowerBound = numbers.nextSetBit(lowerBound);
+            remove(lowerBound, lowerBound + 1);
+            return lowerBound;
+        }
+    }
+
     BlockAllocator(Blocks blocks) {
         this.blocks = blocks;
         for (int i = 0; i < freeNumbers.length; i++) {
-            freeNumbers[i] = new IntArrayList();
+            freeNumbers[i] = new FreeBlocks();
         }
     }
 
     /** Allocates a block to the owner and returns its handle. The block's entries are not cleared. */
     int allocate(BlockSize size, long owner) throws IOException {
-        IntArrayList free = freeNumbers[size.code()];
-        if (free.isEmpty()) {
+        if (freeNumbers[size.code()].count == 0) {
             grow(size);
         }
-        int handle = Blocks.handle(size, free.popInt());
-        updateLowFlag(size);
+        int handle = takeFree(size);
         blocks.putOwner(handle, owner);
         return handle;
     }
 
+    /** Returns the handle of the lowest free block, which must exist. */
+    int takeFree(BlockSize size) {
+        int handle = Blocks.handle(size, freeNumbers[size.code()].take());
+        updateLowFlag(size);
+        return handle;
+    }
+
     private void grow(BlockSize size) throws IOException {
-        int[] known = freeNumbers[size.code()].toIntArray();
-        IntArrayList free = freeNumbers[size.code()];
-        int begin = blocks.of(size).blockCount();
-        blocks.of(size).grow();
-        free.clear();
-        for (int number = blocks.of(size).blockCount() - 1; number >= begin; number--) {
-            free.pushInt(number);
+        int begin = blocks.of(size).grow() << size.fileShift();
+        freeNumbers[size.code()].add(begin, begin + size.blocksPerFile());
+    }
+
+    /**
+     * Returns how many files' worth of blocks are free beyond a reserve: one file, and a quarter of the other blocks.
+     * The reserve keeps a steady load from creating and deleting files.
+     */
+    int surplusFileCount(BlockSize size) {
+        int freeCount = freeNumbers[size.code()].count;
+        int takenCount = (blocks.of(size).fileCount() << size.fileShift()) - freeCount;
+        return Math.max(0, (freeCount - takenCount / 4) / size.blocksPerFile() - 1);
+    }
+
+    /** Removes a file if all its blocks are free, and returns whether it did. */
+    boolean removeIfFree(BlockSize size, int fileNumber) {
+        FreeBlocks free = freeNumbers[size.code()];
+        int begin = fileNumber << size.fileShift();
+        int end = begin + size.blocksPerFile();
+        if (free.numbers.nextClearBit(begin) < end) {
+            return false;
         }
-        for (int number : known) {
-            free.pushInt(number); // pushed last, so the blocks that were already free are allocated first
-        }
+        free.remove(begin, end);
+        blocks.of(size).remove(fileNumber);
+        return true;
     }
 
     /** Creates files until each block size has enough free blocks for one command. */
     void reserveBlocks() throws IOException {
         for (BlockSize size : BlockSize.values()) {
-            boolean isUsed = size != BlockSize.RUNS || blocks.of(size).blockCount() > 0;
-            if (isUsed && freeNumbers[size.code()].size() < COMMAND_BLOCKS) {
+            boolean isUsed = size != BlockSize.RUNS || blocks.of(size).endFileNumber() > 0;
+            if (isUsed && freeNumbers[size.code()].count < COMMAND_BLOCKS) {
                 grow(size);
             }
         }
@@ -82,7 +125,7 @@ final class BlockAllocator {
     /** Signals the maintenance thread to preallocate the next file; a late signal only delays the writer. */
     private void updateLowFlag(BlockSize size) {
         int bit = 1 << size.code();
-        boolean isLow = freeNumbers[size.code()].size() < size.blocksPerFile() / 4;
+        boolean isLow = freeNumbers[size.code()].count < size.blocksPerFile() / 4;
         int known = lowSizes;
         if (isLow != ((known & bit) != 0)) {
             lowSizes = isLow ? known | bit : known & ~bit;
@@ -141,7 +184,7 @@ final class BlockAllocator {
 
     private void makeFree(int handle) {
         BlockSize size = Blocks.sizeOf(handle);
-        freeNumbers[size.code()].pushInt(Blocks.numberOf(handle));
+        freeNumbers[size.code()].add(Blocks.numberOf(handle), Blocks.numberOf(handle) + 1);
         updateLowFlag(size);
     }
 
@@ -168,13 +211,16 @@ final class BlockAllocator {
     }
 
     /** Reads what {@link #write} wrote. {@link #rebuildFreeLists} must follow. */
-    void restore(SliceInput in) throws CorruptIndexException {
+    void restore(SliceInput in) {
         begunCheckpoint = in.readLong();
         newerRetainedCheckpoint = begunCheckpoint;
         for (int left = in.readInt(); left > 0; left--) {
             FreedBlocks freed = new FreedBlocks(in.readLong(), new IntArrayList());
             for (int handlesLeft = in.readInt(); handlesLeft > 0; handlesLeft--) {
-                freed.handles.addInt(requireKnown(in.readInt()));
+                int handle = in.readInt();
+                if (blocks.contains(handle)) { // its file may have been deleted since
+                    freed.handles.addInt(handle);
+                }
             }
             waiting.addLast(freed);
         }
@@ -183,13 +229,6 @@ final class BlockAllocator {
     /** Restores only the checkpoint number, so that later numbers keep increasing. */
     void restoreNumber(SliceInput in) {
         begunCheckpoint = in.readLong();
-    }
-
-    private int requireKnown(int handle) throws CorruptIndexException {
-        if (!blocks.contains(handle)) {
-            throw new CorruptIndexException("index files: no block " + handle + ", which the checkpoint references");
-        }
-        return handle;
     }
 
     /**
@@ -209,13 +248,13 @@ final class BlockAllocator {
             freed.handles.forEachOrderedInt(handle -> mark(taken, handle));
         }
         for (BlockSize size : BlockSize.values()) {
-            IntArrayList free = freeNumbers[size.code()];
-            free.clear();
-            for (int number = blocks.of(size).blockCount() - 1; number >= 0; number--) {
-                if (!taken[size.code()].get(number)) {
-                    free.pushInt(number);
+            var free = new FreeBlocks();
+            for (int number = 0; number < blocks.of(size).endFileNumber() << size.fileShift(); number++) {
+                if (!taken[size.code()].get(number) && blocks.contains(Blocks.handle(size, number))) {
+                    free.add(number, number + 1);
                 }
             }
+            freeNumbers[size.code()] = free;
         }
     }
 

@@ -25,11 +25,14 @@ final class BlockFile implements AutoCloseable {
     private static final int LARGE_FSYNC_BYTES = 512 * 1024;
 
     private final MappedRegion region;
+    private final int number;
     private final int fsyncBytes;
     private final UnsafeBuffer buffer;
     private final AtomicBoolean dirty = new AtomicBoolean(true);
+    private boolean isClosed;
 
-    private BlockFile(MappedRegion region, BlockSize size) {
+    private BlockFile(MappedRegion region, BlockSize size, int number) {
+        this.number = number;
         this.fsyncBytes = size == BlockSize.LARGE ? LARGE_FSYNC_BYTES : size.fileBytes();
         this.region = region;
         this.buffer = region.buffer();
@@ -55,7 +58,7 @@ final class BlockFile implements AutoCloseable {
             file.truncate(size.fileBytes());
         }
         directory.rename(unfinishedName, name);
-        return map(directory, size, name);
+        return map(directory, size, fileNumber);
     }
 
     /** @throws CorruptIndexException if its size, number or generation is wrong */
@@ -69,7 +72,7 @@ final class BlockFile implements AutoCloseable {
                         name + ": not a block file of " + size.fileBytes() + " bytes and generation " + generation);
             }
         }
-        return map(directory, size, name);
+        return map(directory, size, fileNumber);
     }
 
     /** Returns the generation in the file's header, or 0 if the header is invalid. */
@@ -92,10 +95,14 @@ final class BlockFile implements AutoCloseable {
                 .putLong(BlockLayout.FILE_GENERATION, generation);
     }
 
-    private static BlockFile map(LogDirectory directory, BlockSize size, String name) throws IOException {
-        try (StorageFile file = directory.open(name, OpenMode.WRITE)) {
-            return new BlockFile(file.map(0, size.fileBytes()), size);
+    private static BlockFile map(LogDirectory directory, BlockSize size, int fileNumber) throws IOException {
+        try (StorageFile file = directory.open(size.fileName(fileNumber), OpenMode.WRITE)) {
+            return new BlockFile(file.map(0, size.fileBytes()), size, fileNumber);
         }
+    }
+
+    int number() {
+        return number;
     }
 
     UnsafeBuffer buffer() {
@@ -121,6 +128,9 @@ final class BlockFile implements AutoCloseable {
 
     @Override
     public void close() {
-        region.close();
+        if (!isClosed) {
+            isClosed = true;
+            region.close();
+        }
     }
 }

@@ -72,4 +72,14 @@ final class BlockLayout {
     static long owner(int queueNo, long ordinal) {
         return (queueNo + 1L) << 32 | (ordinal & 0xffff_ffffL);
     }
+
+    /** Returns -1 for an unused block. */
+    static int queueNoOf(long owner) {
+        return (int) (owner >>> 32) - 1;
+    }
+
+    /** Completes the tag's half of an ordinal from another ordinal of the same queue. */
+    static long ordinalOf(long owner, long nearOrdinal) {
+        return nearOrdinal + (int) (owner - nearOrdinal);
+    }
 }

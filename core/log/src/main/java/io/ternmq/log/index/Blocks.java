@@ -4,6 +4,7 @@ import io.ternmq.log.storage.LogDirectory;
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -40,7 +41,7 @@ final class Blocks implements AutoCloseable {
         try {
             List<String> names = directory.list();
             for (BlockSize size : BlockSize.values()) {
-                blocks.sizes[size.code()].openExisting(fileCount(names, size));
+                blocks.sizes[size.code()].openExisting(fileNumbers(names, size));
             }
             return blocks;
         } catch (IOException | RuntimeException e) {
@@ -82,15 +83,14 @@ final class Blocks implements AutoCloseable {
         return newest;
     }
 
-    /** Returns one more than the highest file number among the files for this block size. */
-    private static int fileCount(List<String> names, BlockSize size) {
-        int fileNumber = 0;
+    private static BitSet fileNumbers(List<String> names, BlockSize size) {
+        var numbers = new BitSet();
         for (String name : names) {
-            if (name.startsWith(NAME_PREFIX + size.entryCount() + "-") && !name.endsWith(BlockFile.UNFINISHED_SUFFIX)) {
-                fileNumber = Math.max(fileNumber, numberIn(name));
+            if (name.startsWith(NAME_PREFIX) && name.equals(size.fileName(numberIn(name)))) {
+                numbers.set(numberIn(name));
             }
         }
-        return names.contains(size.fileName(fileNumber)) ? fileNumber + 1 : 0;
+        return numbers;
     }
 
     private static int numberIn(String name) {
@@ -120,7 +120,7 @@ final class Blocks implements AutoCloseable {
 
     /** Returns whether there are no block files. That state is valid for any checkpoint that references no block. */
     boolean isEmpty() {
-        return Arrays.stream(sizes).allMatch(blocks -> blocks.blockCount() == 0);
+        return Arrays.stream(sizes).allMatch(blocks -> blocks.endFileNumber() == 0);
     }
 
     /** Sets the generation. No files may exist yet. */
@@ -138,7 +138,8 @@ final class Blocks implements AutoCloseable {
     boolean contains(int handle) {
         return handle >= 0
                 && (handle & SIZE_MASK) < sizes.length
-                && numberOf(handle) < sizes[handle & SIZE_MASK].blockCount();
+                && sizes[handle & SIZE_MASK].hasFile(
+                        numberOf(handle) >>> sizeOf(handle).fileShift());
     }
 
     /** Returns the owner tag in the block's header. */

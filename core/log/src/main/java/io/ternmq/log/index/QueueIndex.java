@@ -39,6 +39,7 @@ public final class QueueIndex implements AutoCloseable {
 
     private final Blocks blocks;
     private final QueueRows rows = new QueueRows();
+    private final ActiveReaders readers = new ActiveReaders();
     private final BlockAllocator allocator;
     private final QueueViews views;
     private final StableViews stable;
@@ -56,7 +57,7 @@ public final class QueueIndex implements AutoCloseable {
     private QueueIndex(Blocks blocks, LogBounds bounds) {
         this.blocks = blocks;
         this.allocator = new BlockAllocator(blocks);
-        this.views = new QueueViews(rows, blocks, bounds);
+        this.views = new QueueViews(rows, blocks, bounds, readers);
         this.stable = new StableViews(views, bounds);
         this.bounds = bounds;
         this.sweep = new QueueSweep(rows, views, allocator, bounds);
@@ -659,6 +660,23 @@ public final class QueueIndex implements AutoCloseable {
         } catch (IOException e) {
             return false;
         }
+    }
+
+    /** Takes a step towards fewer files if much of them is free. Shard thread only, between two checkpoints. */
+    public void shrink() {
+        var shrinker = new IndexShrinker(rows, blocks, allocator);
+        for (BlockSize size : BlockSize.values()) {
+            shrinker.shrink(size);
+        }
+    }
+
+    /** Deletes a few files that {@link #shrink} has removed, and returns whether it did. Maintenance thread only. */
+    public boolean deleteRemovedFiles() throws IOException {
+        boolean hasDeleted = false;
+        for (BlockSize size : BlockSize.values()) {
+            hasDeleted |= blocks.of(size).deleteRemoved(readers);
+        }
+        return hasDeleted;
     }
 
     /** Preallocates the next block files. Maintenance thread only. */

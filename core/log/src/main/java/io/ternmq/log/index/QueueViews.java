@@ -24,8 +24,10 @@ final class QueueViews {
     private final QueueRows rows;
     private final Blocks blocks;
     private final LogBounds bounds;
+    private final ActiveReaders readers;
 
-    QueueViews(QueueRows rows, Blocks blocks, LogBounds bounds) {
+    QueueViews(QueueRows rows, Blocks blocks, LogBounds bounds, ActiveReaders readers) {
+        this.readers = readers;
         this.rows = rows;
         this.blocks = blocks;
         this.bounds = bounds;
@@ -37,14 +39,19 @@ final class QueueViews {
             return 0;
         }
         int row = queueNo & RowChunk.ROW_MASK;
-        while (true) {
-            int version = chunk.stableVersion(row);
-            long left = bounds.hasStoredStarts() ? 0 : minOffset(chunk, row, chunk.end(row));
-            long retained = Math.max(left, bounds.firstOffset(queueNo));
-            long min = Math.min(retained, maxOffset(chunk, row, chunk.end(row)));
-            if (chunk.validate(row, version)) {
-                return min;
+        int reader = readers.enter();
+        try {
+            while (true) {
+                int version = chunk.stableVersion(row);
+                long left = bounds.hasStoredStarts() ? 0 : minOffset(chunk, row, chunk.end(row));
+                long retained = Math.max(left, bounds.firstOffset(queueNo));
+                long min = Math.min(retained, maxOffset(chunk, row, chunk.end(row)));
+                if (chunk.validate(row, version)) {
+                    return min;
+                }
             }
+        } finally {
+            readers.exit(reader);
         }
     }
 
@@ -58,12 +65,17 @@ final class QueueViews {
             return 0;
         }
         int row = queueNo & RowChunk.ROW_MASK;
-        while (true) {
-            int version = chunk.stableVersion(row);
-            long max = maxOffset(chunk, row, chunk.end(row));
-            if (chunk.validate(row, version)) {
-                return max;
+        int reader = readers.enter();
+        try {
+            while (true) {
+                int version = chunk.stableVersion(row);
+                long max = maxOffset(chunk, row, chunk.end(row));
+                if (chunk.validate(row, version)) {
+                    return max;
+                }
             }
+        } finally {
+            readers.exit(reader);
         }
     }
 
@@ -81,12 +93,17 @@ final class QueueViews {
         }
         int row = queueNo & RowChunk.ROW_MASK;
         int limit = Math.min(countMax, dst.capacity());
-        while (true) {
-            int version = chunk.stableVersion(row);
-            copy(chunk, row, fromOffset, limit, dst);
-            if (chunk.validate(row, version)) {
-                return dst.count();
+        int reader = readers.enter();
+        try {
+            while (true) {
+                int version = chunk.stableVersion(row);
+                copy(chunk, row, fromOffset, limit, dst);
+                if (chunk.validate(row, version)) {
+                    return dst.count();
+                }
             }
+        } finally {
+            readers.exit(reader);
         }
     }
 
@@ -142,13 +159,18 @@ final class QueueViews {
     boolean isRemoved(int queueNo, long offset) {
         RowChunk chunk = rows.chunkOf(queueNo);
         int row = queueNo & RowChunk.ROW_MASK;
-        while (chunk != null) {
-            int version = chunk.stableVersion(row);
-            boolean isRemoved = offset >= chunk.minHint(row)
-                    && removedCount(chunk, row, offset, Math.min(offset + 1, chunk.end(row))) > 0;
-            if (chunk.validate(row, version)) {
-                return isRemoved;
+        int reader = readers.enter();
+        try {
+            while (chunk != null) {
+                int version = chunk.stableVersion(row);
+                boolean isRemoved = offset >= chunk.minHint(row)
+                        && removedCount(chunk, row, offset, Math.min(offset + 1, chunk.end(row))) > 0;
+                if (chunk.validate(row, version)) {
+                    return isRemoved;
+                }
             }
+        } finally {
+            readers.exit(reader);
         }
         return false;
     }
@@ -225,19 +247,25 @@ final class QueueViews {
         RowChunk chunk = rows.chunkOf(removal.queueNo());
         int row = removal.queueNo() & RowChunk.ROW_MASK;
         BitSet offsets = removal.offsets();
-        while (chunk != null) {
-            int version = chunk.stableVersion(row);
-            PositionRanges deleted = bounds.deleted();
-            var stored = new BitSet();
-            for (int i = offsets.nextSetBit(0); i >= 0; i = offsets.nextSetBit(i + 1)) {
-                long offset = removal.firstOffset() + i;
-                long position =
-                        offset >= chunk.minHint(row) && offset < chunk.end(row) ? positionAt(chunk, row, offset) : 0;
-                stored.set(i, position > 0 && position < beforePosition && !deleted.contains(position));
+        int reader = readers.enter();
+        try {
+            while (chunk != null) {
+                int version = chunk.stableVersion(row);
+                PositionRanges deleted = bounds.deleted();
+                var stored = new BitSet();
+                for (int i = offsets.nextSetBit(0); i >= 0; i = offsets.nextSetBit(i + 1)) {
+                    long offset = removal.firstOffset() + i;
+                    long position = offset >= chunk.minHint(row) && offset < chunk.end(row)
+                            ? positionAt(chunk, row, offset)
+                            : 0;
+                    stored.set(i, position > 0 && position < beforePosition && !deleted.contains(position));
+                }
+                if (chunk.validate(row, version)) {
+                    return stored;
+                }
             }
-            if (chunk.validate(row, version)) {
-                return stored;
-            }
+        } finally {
+            readers.exit(reader);
         }
         return new BitSet();
     }
@@ -256,14 +284,19 @@ final class QueueViews {
             return 0;
         }
         int row = queueNo & RowChunk.ROW_MASK;
-        while (true) {
-            int version = chunk.stableVersion(row);
-            long end = chunk.end(row);
-            long risingFrom = Math.min(end, Math.max(chunk.minHint(row), chunk.ascendingFrom(row)));
-            long found = firstAtOrAfter(chunk, row, risingFrom, end, position);
-            if (chunk.validate(row, version)) {
-                return found;
+        int reader = readers.enter();
+        try {
+            while (true) {
+                int version = chunk.stableVersion(row);
+                long end = chunk.end(row);
+                long risingFrom = Math.min(end, Math.max(chunk.minHint(row), chunk.ascendingFrom(row)));
+                long found = firstAtOrAfter(chunk, row, risingFrom, end, position);
+                if (chunk.validate(row, version)) {
+                    return found;
+                }
             }
+        } finally {
+            readers.exit(reader);
         }
     }
 

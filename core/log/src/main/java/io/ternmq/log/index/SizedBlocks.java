@@ -3,14 +3,19 @@ package io.ternmq.log.index;
 import io.ternmq.log.storage.LogDirectory;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Deque;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files that hold the blocks of one size. Blocks are numbered consecutively across the files. Files are only
- * added, so a block number that a reader has obtained stays valid. The writer adds files. The maintenance thread
- * preallocates the next file, so the writer rarely waits for zero-filling.
+ * The files that hold the blocks of one size. Blocks are numbered consecutively across the files. The writer adds and
+ * removes files. The maintenance thread deletes them, and preallocates the next, so the writer rarely waits.
+ *
+ * <p>The first file is never removed, and stands in for each missing one. A reader with a stale block number thus reads
+ * mapped memory, before its row's version makes it retry.
  */
 final class SizedBlocks implements AutoCloseable {
     /** A handle uses two bits for the size and must stay positive. */
@@ -23,6 +28,9 @@ final class SizedBlocks implements AutoCloseable {
     private final int blockBytes;
     private final Object growing = new Object();
     private volatile BlockFile[] files = {};
+    /** Files that are still mapped for readers, or not yet deleted. */
+    private final Deque<BlockFile> removed = new ArrayDeque<>();
+
     private @Nullable BlockFile spare;
     private long generation;
 
@@ -45,9 +53,22 @@ final class SizedBlocks implements AutoCloseable {
         }
     }
 
-    /** Returns the number of blocks, used or free. */
-    int blockCount() {
-        return files.length << fileShift;
+    /** Returns an exclusive upper bound on the file numbers; 0 if there is no file. */
+    int endFileNumber() {
+        return files.length;
+    }
+
+    boolean hasFile(int fileNumber) {
+        BlockFile[] current = files;
+        return fileNumber < current.length && current[fileNumber].number() == fileNumber;
+    }
+
+    int fileCount() {
+        int count = 0;
+        for (int i = 0; i < files.length; i++) {
+            count += hasFile(i) ? 1 : 0;
+        }
+        return count;
     }
 
     /** Returns the buffer that holds the block. {@link #indexOf} gives the block's index in that buffer. */
@@ -64,11 +85,16 @@ final class SizedBlocks implements AutoCloseable {
         files[number >>> fileShift].markDirty();
     }
 
-    /** Maps the first {@code fileCount} files. A missing or corrupt file is recreated empty. */
-    void openExisting(int fileCount) throws IOException {
-        BlockFile[] opened = new BlockFile[fileCount];
-        for (int i = 0; i < fileCount; i++) {
-            opened[i] = openOrCreate(i);
+    /** Writer thread only. */
+    void copyBlock(int from, int to) {
+        bufferOf(to).putBytes(indexOf(to), bufferOf(from), indexOf(from), blockBytes);
+        markDirty(to);
+    }
+
+    void openExisting(BitSet fileNumbers) throws IOException {
+        BlockFile[] opened = new BlockFile[fileNumbers.length()];
+        for (int i = 0; i < opened.length; i++) {
+            opened[i] = i == 0 || fileNumbers.get(i) ? openOrCreate(i) : opened[0];
         }
         files = opened;
     }
@@ -85,17 +111,43 @@ final class SizedBlocks implements AutoCloseable {
         }
     }
 
-    /** Adds one file of free blocks. Writer thread only. */
-    void grow() throws IOException {
+    /** Adds one file of free blocks, and returns its number. Writer thread only. */
+    int grow() throws IOException {
         synchronized (growing) {
             BlockFile added = spare;
             spare = null;
             if (added == null) {
                 added = BlockFile.create(directory, size, requireNextFileNumber(), generation);
             }
-            BlockFile[] grown = Arrays.copyOf(files, files.length + 1);
-            grown[files.length] = added;
-            files = grown;
+            publish(added.number(), added);
+            return added.number();
+        }
+    }
+
+    /** Removes a file other than the first, all of whose blocks are free. Writer thread only. */
+    void remove(int fileNumber) {
+        synchronized (growing) {
+            removed.add(files[fileNumber]);
+            publish(fileNumber, files[0]);
+        }
+    }
+
+    private void publish(int fileNumber, BlockFile file) {
+        BlockFile[] changed = Arrays.copyOf(files, Math.max(files.length, fileNumber + 1));
+        changed[fileNumber] = file;
+        files = changed;
+    }
+
+    /** Deletes one removed file unless a reader may use it, and returns whether it did. Maintenance thread only. */
+    boolean deleteRemoved(ActiveReaders readers) throws IOException {
+        synchronized (growing) {
+            if (removed.isEmpty() || !readers.isQuiescent()) {
+                return false;
+            }
+            removed.element().close();
+            directory.delete(size.fileName(removed.element().number()));
+            removed.remove();
+            return true;
         }
     }
 
@@ -109,17 +161,28 @@ final class SizedBlocks implements AutoCloseable {
     }
 
     private int requireNextFileNumber() {
-        if (files.length >= BLOCK_COUNT_MAX >>> fileShift) {
-            throw new IllegalStateException(
-                    size + " blocks: " + blockCount() + " (expected: fewer than " + BLOCK_COUNT_MAX + ")");
+        var undeleted = new BitSet();
+        for (BlockFile file : removed) {
+            undeleted.set(file.number());
         }
-        return files.length;
+        int number = 0;
+        while (hasFile(number) || undeleted.get(number)) {
+            number++;
+        }
+        if (number >= BLOCK_COUNT_MAX >>> fileShift) {
+            throw new IllegalStateException(
+                    size + " blocks: " + (number << fileShift) + " (expected: fewer than " + BLOCK_COUNT_MAX + ")");
+        }
+        return number;
     }
 
     /** Maintenance thread only. */
     void fsync() throws IOException {
-        for (BlockFile file : files) {
-            file.fsyncIfDirty();
+        BlockFile[] current = files;
+        for (int i = 0; i < current.length; i++) {
+            if (current[i].number() == i) {
+                current[i].fsyncIfDirty();
+            }
         }
     }
 
@@ -130,6 +193,9 @@ final class SizedBlocks implements AutoCloseable {
                 file.close();
             }
             files = new BlockFile[0];
+            while (!removed.isEmpty()) {
+                removed.remove().close();
+            }
             if (spare != null) {
                 spare.close();
                 spare = null;

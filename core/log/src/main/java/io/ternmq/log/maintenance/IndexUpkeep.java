@@ -6,7 +6,8 @@ import io.ternmq.log.key.KeyIndex;
 import java.io.IOException;
 
 /**
- * Preallocates index files and merges key index runs, on the maintenance thread. A full disk only delays this work.
+ * Preallocates and deletes index files and merges key index runs, on the maintenance thread. A full disk only delays
+ * this work.
  */
 public final class IndexUpkeep implements Maintenance.Task {
     private static final long RETRY_MS = 1_000;
@@ -39,6 +40,9 @@ public final class IndexUpkeep implements Maintenance.Task {
             return false;
         }
         try {
+            if (indexes.queues().deleteRemovedFiles()) {
+                return true;
+            }
             indexes.queues().preallocate();
             KeyIndex keys = indexes.keys();
             if (keys.hasRunsToWrite()) {

@@ -32,6 +32,26 @@ class BlockAllocatorTest {
     }
 
     @Test
+    void aRemovedFileStaysMappedUntilItsReadersEnd() throws IOException {
+        var directory = new MemoryDirectory();
+        var readers = new ActiveReaders();
+        try (var files = new SizedBlocks(directory, BlockSize.RUNS, 1)) {
+            assertThat(List.of(files.grow(), files.grow())).containsExactly(0, 1);
+            int reader = readers.enter();
+            files.remove(1);
+
+            assertThat(files.bufferOf(BlockSize.RUNS.blocksPerFile())).isSameAs(files.bufferOf(0));
+            assertThat(files.deleteRemoved(readers)).isFalse();
+            assertThat(files.grow()).isEqualTo(2);
+
+            readers.exit(reader);
+            assertThat(files.deleteRemoved(readers)).isTrue();
+            assertThat(directory.list()).containsExactly("blocks-128-0000", "blocks-128-0002");
+            assertThat(files.grow()).isOne();
+        }
+    }
+
+    @Test
     void aCheckpointOfTheSameNumberDoesNotCountTwice() throws IOException {
         try (Blocks blocks = Blocks.open(new MemoryDirectory())) {
             BlockAllocator allocator = new BlockAllocator(blocks);

@@ -22,6 +22,7 @@ import net.jqwik.api.Property;
  */
 class QueueIndexModelTest {
     private static final int[] QUEUES = {0, 1, 64, 4_095, 4_096, 20_000};
+    private static final int BURST_QUEUE = 128;
     private static final int STEP_COUNT = 400;
 
     @Property(tries = 25, seed = "1")
@@ -84,7 +85,7 @@ class QueueIndexModelTest {
         }
 
         void step() throws IOException {
-            switch (random.nextInt(19)) {
+            switch (random.nextInt(20)) {
                 case 0 -> drop();
                 case 1, 2 -> index.sweep(1 + random.nextInt(30_000));
                 case 3 -> raiseStart();
@@ -93,6 +94,7 @@ class QueueIndexModelTest {
                 case 9, 10 -> commit();
                 case 11, 12 -> move();
                 case 13 -> settle();
+                case 14 -> burst();
                 default -> append();
             }
             check(QUEUES[random.nextInt(QUEUES.length)]);
@@ -107,6 +109,16 @@ class QueueIndexModelTest {
                 records.add(record);
                 messagesOf.get(queueNo).add(record);
                 position += 1 + random.nextInt(10);
+            }
+        }
+
+        /** Short-lived queues take a file of blocks, so that the others' next blocks are scattered. */
+        private void burst() {
+            for (int queueNo = BURST_QUEUE; queueNo < BURST_QUEUE + BlockSize.LARGE.blocksPerFile(); queueNo++) {
+                index.appendReplayed(queueNo, 1_000, position, 1, (int) position, queueNo);
+                records.add(new Logged(queueNo, 1_000, position++, 1));
+                index.drop(queueNo, position);
+                records.add(new Logged(queueNo, -1, position++, 0));
             }
         }
 
@@ -177,6 +189,8 @@ class QueueIndexModelTest {
             if (unfinished.slices.size() == index.sliceCount()) {
                 index.fsyncFiles();
                 index.checkpointCompleted(unfinished.number);
+                index.shrink();
+                boolean unused = index.deleteRemovedFiles();
                 older = newer;
                 newer = unfinished;
                 unfinished = null;

@@ -9,9 +9,12 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class QueueIndexTest {
     private static final int QUEUE = 5;
@@ -311,6 +314,37 @@ class QueueIndexTest {
         index.preallocate();
         index.preallocate();
         assertThat(log.directory.list()).contains("blocks-16-0001").doesNotContain("blocks-16-0002");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void filesShrinkAroundScatteredBlocksAndBothCheckpointsStayValid(boolean restarts) throws IOException {
+        int count = 6 * BlockSize.LARGE.blocksPerFile();
+        for (int queueNo = 0; queueNo < count; queueNo++) {
+            index.appendReplayed(queueNo, 1_000, queueNo, 10, queueNo, 0);
+        }
+        IntStream.range(0, count).filter(queueNo -> queueNo % 100 != 0).forEach(queueNo -> index.drop(queueNo, count));
+        assertThat(log.directory.list()).hasSize(6);
+
+        List<SliceOutput> newer = IndexFixture.checkpoint(index, 0);
+        for (int number = 1; number < 12; number++) {
+            List<SliceOutput> older = newer;
+            newer = IndexFixture.checkpoint(index, number);
+            index.shrink();
+            while (index.deleteRemovedFiles()) {
+                assertThat(log.directory.list()).contains("blocks-4096-0000");
+            }
+            if (restarts && number % 3 == 1) {
+                reopen(older, count + 1L);
+                reopen(newer, count + 1L);
+            }
+            for (int queueNo = 0; queueNo < count; queueNo += 100) {
+                assertThat(index.copy(queueNo, 1_000, 1, entries)).isOne();
+                assertThat(entries.crc(0)).isEqualTo(queueNo);
+            }
+        }
+
+        assertThat(log.directory.list()).hasSize(2);
     }
 
     @Test
