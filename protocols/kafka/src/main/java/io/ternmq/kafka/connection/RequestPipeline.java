@@ -2,6 +2,7 @@ package io.ternmq.kafka.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
 import io.ternmq.kafka.api.ApiVersionsApi;
 import io.ternmq.kafka.codec.Api;
 import io.ternmq.kafka.codec.KafkaError;
@@ -35,6 +36,7 @@ final class RequestPipeline {
     private static final int UNCHECKED_ELEMENTS_MAX = 16;
 
     private static final long MEMORY_RETRY_MS = 20;
+    private static final int TLS_FLUSH_BYTES = 64 * 1024;
 
     private final KafkaConnection connection;
     private final Channel channel;
@@ -273,6 +275,10 @@ final class RequestPipeline {
         ByteBuf frame = ResponseFrames.of(response, records, channel.alloc());
         long bytes = ResponseFrames.heldBytes(frame, records);
         connection.memory().hold(bytes);
+        // A flush encrypts all that was written before it sends any of it, and the client would wait meanwhile.
+        while (frame.readableBytes() > TLS_FLUSH_BYTES && channel.pipeline().get(SslHandler.class) != null) {
+            channel.writeAndFlush(frame.readRetainedSlice(TLS_FLUSH_BYTES));
+        }
         channel.write(frame).addListener(written -> {
             connection.memory().release(bytes);
             if (written.isSuccess()) {

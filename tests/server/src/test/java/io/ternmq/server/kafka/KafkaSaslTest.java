@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
@@ -166,6 +167,29 @@ class KafkaSaslTest {
                     .satisfies(failure -> messages.add(failure.getMessage()));
         }
         assertThat(messages).singleElement().asString().contains("is wrong");
+    }
+
+    @Test
+    void aLargeResponseArrivesWholeOverTls() throws Exception {
+        String[] settings = login(
+                "PLAIN",
+                "root",
+                SECRET,
+                "security.protocol=SASL_SSL",
+                "ssl.truststore.type=PEM",
+                "ssl.truststore.location=" + pem.certificate());
+        byte[] value = new byte[900_000];
+        new Random(1).nextBytes(value);
+        var partition = new TopicPartition("salaries", 0);
+        try (var producer = server.producer(settings);
+                var consumer = server.consumer(settings)) {
+            long offset =
+                    producer.send(new ProducerRecord<>("salaries", value)).get().offset();
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, offset);
+
+            assertThat(consumer.poll(PATIENCE).iterator().next().value()).isEqualTo(value);
+        }
     }
 
     @Test
