@@ -7,6 +7,7 @@ import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.protocol.partition.ParkedKeys;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -125,21 +126,35 @@ final class MessageLookups {
                             .get(confirmation.part().id());
                     return divergedAt == null ? action : () -> partition.onDiverged(divergedAt);
                 })
-                .handle((action, failure) -> {
-                    synchronized (topic) {
-                        running.remove(partition.cursor);
-                        if (action != null) {
-                            action.run();
-                        }
-                    }
-                    if (action != null) {
-                        topic.serve();
-                    } else {
-                        LOG.warn("Failed to look up messages of '{}', retrying", topic.topic(), failure);
-                        context.time().later(ConsumeTime.RETRY_DELAY, topic::serve);
-                    }
-                    return true;
-                });
+                .handleAsync(
+                        (action, failure) -> {
+                            synchronized (topic) {
+                                running.remove(partition.cursor);
+                                if (action != null) {
+                                    action.run();
+                                }
+                            }
+                            if (action != null) {
+                                topic.serve();
+                            } else {
+                                LOG.warn("Failed to look up messages of '{}', retrying", topic.topic(), failure);
+                                context.time().later(ConsumeTime.RETRY_DELAY, topic::serve);
+                            }
+                            return true;
+                        },
+                        this::runUnlocked);
+    }
+
+    /**
+     * A quick lookup completes on the thread that started it, which holds the lock. Serving there would call a consumer
+     * under that lock, while consumers receive under their own: a deadlock.
+     */
+    private void runUnlocked(Runnable completion) {
+        if (Thread.holdsLock(topic)) {
+            context.time().later(Duration.ZERO, completion);
+        } else {
+            completion.run();
+        }
     }
 
     private void lookedUp(
