@@ -412,6 +412,18 @@ final class GroupTopic {
         pendingReceives.remove(receive);
     }
 
+    /**
+     * A quick query completes on the thread that started it, which holds the lock. Serving there would call a consumer
+     * under that lock, while consumers receive under their own: a deadlock.
+     */
+    void runUnlocked(Runnable completion) {
+        if (Thread.holdsLock(this)) {
+            context.time().later(Duration.ZERO, completion);
+        } else {
+            completion.run();
+        }
+    }
+
     /** Delivers available messages to the pending receives in FIFO order. */
     void serve() {
         serve(null);

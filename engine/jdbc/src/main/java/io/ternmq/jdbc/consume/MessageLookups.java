@@ -7,7 +7,6 @@ import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.protocol.partition.ParkedKeys;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -142,19 +141,7 @@ final class MessageLookups {
                             }
                             return true;
                         },
-                        this::runUnlocked);
-    }
-
-    /**
-     * A quick lookup completes on the thread that started it, which holds the lock. Serving there would call a consumer
-     * under that lock, while consumers receive under their own: a deadlock.
-     */
-    private void runUnlocked(Runnable completion) {
-        if (Thread.holdsLock(topic)) {
-            context.time().later(Duration.ZERO, completion);
-        } else {
-            completion.run();
-        }
+                        topic::runUnlocked);
     }
 
     private void lookedUp(

@@ -89,27 +89,31 @@ final class OrderChecks {
         int claimsBefore = claims;
         CompletableFuture<Boolean> unused = context.reading()
                 .submit("reading the progress in '" + topic.topic() + "'", connection -> read(connection, group))
-                .handle((found, failure) -> {
-                    boolean pauses = found == null || !found.isOpen();
-                    synchronized (topic) {
-                        isRunning = false;
-                        isPaused = pauses;
-                        if (found != null) {
-                            gate = found;
-                            checkedChanges = claims == claimsBefore ? changes : OUTDATED;
-                        }
-                    }
-                    if (pauses) {
-                        context.time().later(PAUSE, this::resume);
-                    }
-                    if (found == null) {
-                        LOG.warn(
-                                "Failed to read the progress in '{}', retrying: {}", topic.topic(), failure.toString());
-                    } else {
-                        wake();
-                    }
-                    return true;
-                });
+                .handleAsync(
+                        (found, failure) -> {
+                            boolean pauses = found == null || !found.isOpen();
+                            synchronized (topic) {
+                                isRunning = false;
+                                isPaused = pauses;
+                                if (found != null) {
+                                    gate = found;
+                                    checkedChanges = claims == claimsBefore ? changes : OUTDATED;
+                                }
+                            }
+                            if (pauses) {
+                                context.time().later(PAUSE, this::resume);
+                            }
+                            if (found == null) {
+                                LOG.warn(
+                                        "Failed to read the progress in '{}', retrying: {}",
+                                        topic.topic(),
+                                        failure.toString());
+                            } else {
+                                wake();
+                            }
+                            return true;
+                        },
+                        topic::runUnlocked);
     }
 
     private void resume() {
