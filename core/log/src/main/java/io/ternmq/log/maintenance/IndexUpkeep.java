@@ -40,9 +40,6 @@ public final class IndexUpkeep implements Maintenance.Task {
             return false;
         }
         try {
-            if (indexes.queues().deleteRemovedFiles()) {
-                return true;
-            }
             indexes.queues().preallocate();
             KeyIndex keys = indexes.keys();
             if (keys.hasRunsToWrite()) {
@@ -50,8 +47,10 @@ public final class IndexUpkeep implements Maintenance.Task {
                 return true;
             }
             keys.deleteOldRuns();
-            return isMergeStepDue(keys.isMerging(), keys.appendedCount(), nowMs)
+            boolean hasMerged = isMergeStepDue(keys.isMerging(), keys.appendedCount(), nowMs)
                     && keys.mergeRuns(checkpoints.newestReplayPosition());
+            // Last, so that a file that cannot be deleted does not stop the other work.
+            return hasMerged || indexes.queues().deleteRemovedFiles();
         } catch (IOException e) {
             retryMs = nowMs + RETRY_MS;
             return false;
