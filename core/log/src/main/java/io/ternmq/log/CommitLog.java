@@ -109,7 +109,7 @@ public final class CommitLog implements AutoCloseable {
 
     private static final long WAIT_NS = 200_000;
 
-    /** The checkpoint interval while the deletion of a segment waits for a checkpoint. */
+    /** The checkpoint interval while the deletion of a segment or an index file waits for a checkpoint. */
     private static final long URGENT_CHECKPOINT_MS = 5_000;
 
     private final LogSettings settings;
@@ -945,13 +945,13 @@ public final class CommitLog implements AutoCloseable {
     }
 
     private boolean isCheckpointDue(long nowMs, long endPosition) {
-        LogSettings.CheckpointInterval interval = checkpointInterval();
+        LogSettings.CheckpointInterval interval = checkpointInterval(nowMs);
         return checkpointProducer.isDue(nowMs, endPosition, interval.bytes(), interval.ms());
     }
 
-    private LogSettings.CheckpointInterval checkpointInterval() {
+    private LogSettings.CheckpointInterval checkpointInterval(long nowMs) {
         LogSettings.CheckpointInterval usual = settings.checkpoint();
-        return isCheckpointRequested || deferredDeletion.waitsForCheckpoint()
+        return isCheckpointRequested || deferredDeletion.waitsForCheckpoint() || checkpointProducer.isIndexShrinking(nowMs)
                 ? new LogSettings.CheckpointInterval(usual.bytes(), Math.min(usual.ms(), URGENT_CHECKPOINT_MS))
                 : usual;
     }
@@ -963,6 +963,11 @@ public final class CommitLog implements AutoCloseable {
 
     public boolean isCheckpointing() {
         return checkpointProducer.task() != null;
+    }
+
+    /** Returns whether the queue index needs further checkpoints to delete a file. Those need a growing log. */
+    public boolean isIndexShrinking(long nowMs) {
+        return checkpointProducer.isIndexShrinking(nowMs);
     }
 
     /**

@@ -11,6 +11,7 @@ import io.ternmq.shard.compaction.LogCleaner;
 import io.ternmq.shard.copy.Relocator;
 import io.ternmq.shard.delay.DelayedDelivery;
 import io.ternmq.shard.record.LogTrimmed;
+import io.ternmq.shard.retention.CheckpointPrompt;
 import io.ternmq.shard.retention.DiskPressure;
 import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.retention.Expiry;
@@ -74,6 +75,7 @@ final class RetentionTask {
     private final SegmentCleaner segments;
     private final DiskPressure pressure;
     private final LogCleaner cleaner;
+    private final CheckpointPrompt prompt;
     private boolean isPerTopic;
     private long plannedVersion;
     private LogSettings.RetentionPolicy plannedPolicy;
@@ -125,6 +127,7 @@ final class RetentionTask {
                 erasure.onRemoval(topic);
             }
         });
+        this.prompt = new CheckpointPrompt(log);
         log.addBackgroundWork(segments::work);
         log.addBackgroundWork(expiry::survey);
         log.addBackgroundWork(cleaner::work);
@@ -209,6 +212,7 @@ final class RetentionTask {
         } else {
             cleaner.postpone(expiry.nextMs());
         }
+        prompt.runForIndex(nowMs, counting);
         return stepCount + commandCount;
     }
 

@@ -9,6 +9,7 @@ import io.ternmq.log.storage.FaultyDisk;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,32 @@ class SegmentCleanerTest {
         long late = streamClicks(12);
 
         assertThat(late).isLessThan(2 * early);
+    }
+
+    /** All messages are in the active segment, so no freeing causes a checkpoint. */
+    @Test
+    void theQueueIndexShrinksOnAnIdleLeaderAndItsFollower() throws IOException {
+        var ownDisk = new FaultyDisk(2);
+        LogSettings settings = RetentionSimulation.SETTINGS.withSizes(4 << 20, 0, 4_096);
+        var random = new Random(1);
+        try (var own = new ShardFixture(ownDisk::root, settings)) {
+            var follower = new SimulatedFollower(2, settings, own, ownDisk);
+            WideTopic.create(own);
+            WideTopic.fill(own, own.ask(ShardFixture.put("archive", 1, Map.of("retention.time", "forever"))), 0);
+            follower.catchUp(random);
+            assertThat(WideTopic.indexFileCount(follower.disk())).isGreaterThan(5);
+
+            own.delete(WideTopic.NAME);
+            for (int i = 0; i < 18; i++) {
+                own.run(MINUTE_MS / 6);
+                follower.catchUp(random);
+            }
+
+            assertThat(List.of(WideTopic.indexFileCount(ownDisk), WideTopic.indexFileCount(follower.disk())))
+                    .allMatch(count -> count <= WideTopic.INDEX_FILES_AT_REST_MAX);
+            assertThat(own.read("archive")).hasSize(WideTopic.MESSAGES_PER_QUEUE);
+            follower.close();
+        }
     }
 
     @Test

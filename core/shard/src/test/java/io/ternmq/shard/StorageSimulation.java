@@ -102,9 +102,13 @@ final class StorageSimulation implements AutoCloseable {
     private FeatureLevel level;
     private final boolean hasCompactionLag;
 
+    /** The number of steps that are left when a wide topic comes and goes; -1 for never. */
+    private final int wideTopicStep;
+
     StorageSimulation(long seed) throws IOException {
         random = new Random(new SplittableRandom(seed).nextLong());
         disk = new FaultyDisk(seed);
+        wideTopicStep = seed % 4 == 0 ? new SplittableRandom(-seed).nextInt(1, 60) : -1;
         segmentBytes = 16_384 << random.nextInt(3);
         keyCount = 50 << (2 * random.nextInt(4));
         level = List.of(FeatureLevel.V0_1, FeatureLevel.V0_2, FeatureLevel.V0_3).get(Math.min(2, random.nextInt(6)));
@@ -142,6 +146,9 @@ final class StorageSimulation implements AutoCloseable {
         }
         for (int steps = 60 + random.nextInt(60); steps > 0; steps--) {
             step(List.copyOf(models.values()).get(random.nextInt(models.size())));
+            if (steps == wideTopicStep) {
+                scatterIndexBlocks();
+            }
         }
         settle();
         endTransaction();
@@ -170,6 +177,11 @@ final class StorageSimulation implements AutoCloseable {
         long end = shard.log().endPosition();
         shard.run(60 * MINUTE_MS);
         assertThat(shard.log().endPosition() - end).as("bytes written at rest").isZero();
+        if (level == FeatureLevel.V0_3) {
+            assertThat(WideTopic.indexFileCount(disk))
+                    .as("index files at rest")
+                    .isLessThanOrEqualTo(WideTopic.INDEX_FILES_AT_REST_MAX);
+        }
         assertThat(shard.events).noneMatch(event -> event.startsWith("failed"));
     }
 
@@ -225,6 +237,21 @@ final class StorageSimulation implements AutoCloseable {
             case 12, 13, 14, 15 -> flood();
             case 16, 17, 18, 19, 20, 21, 22, 23 -> advance();
             default -> send(model, false);
+        }
+    }
+
+    /** Leaves live blocks in the last of several index files, from which the index must move them to shrink. */
+    private void scatterIndexBlocks() {
+        if (level != FeatureLevel.V0_1) {
+            program.add("scatter");
+            WideTopic.create(shard);
+            for (StorageModel model : models.values()) {
+                List<Item> items = IntStream.range(0, WideTopic.MESSAGES_PER_QUEUE)
+                        .mapToObj(i -> new Item("k" + random.nextInt(keyCount), "v" + serial++, ""))
+                        .toList();
+                assertThat(store(model, items, true, false)).isTrue();
+            }
+            shard.delete(WideTopic.NAME);
         }
     }
 

@@ -27,6 +27,9 @@ public final class CheckpointProducer {
      */
     private static final int KEY_SLICES = 1;
 
+    /** How often to look whether the queue index can shrink, which visits each block that waits for reuse. */
+    private static final long SHRINK_CHECK_MS = 5_000;
+
     private final Indexes indexes;
     private final CheckpointedState state;
     private volatile @Nullable CheckpointTask task;
@@ -38,6 +41,8 @@ public final class CheckpointProducer {
     private long lastPosition;
     private long workedPosition;
     private long lastMs = Long.MIN_VALUE;
+    private long shrinkCheckedMs;
+    private boolean isIndexShrinking;
 
     public CheckpointProducer(Indexes indexes, CheckpointedState state) {
         this.indexes = indexes;
@@ -69,6 +74,20 @@ public final class CheckpointProducer {
         }
         long bytes = endPosition - lastPosition;
         return task == null && bytes > 0 && (bytes >= intervalBytes || nowMs - lastMs >= intervalMs);
+    }
+
+    /** Returns whether the queue index needed further checkpoints to delete a file, as of a few seconds ago. */
+    public boolean isIndexShrinking(long nowMs) {
+        if (Math.abs(nowMs - shrinkCheckedMs) >= SHRINK_CHECK_MS) {
+            shrinkCheckedMs = nowMs;
+            isIndexShrinking = mayDeleteIndexFiles() && indexes.queues().canShrink();
+        }
+        return isIndexShrinking;
+    }
+
+    /** Older releases take a missing file for corruption. */
+    private boolean mayDeleteIndexFiles() {
+        return state.featureLevel().has(Feature.FREED_RANGES);
     }
 
     public boolean isUpToDate(long endPosition) {
@@ -122,8 +141,7 @@ public final class CheckpointProducer {
         if (!current.isOpen()) {
             if (current.succeeded()) {
                 indexes.queues().checkpointCompleted(current.replay().position());
-                // Older releases take a missing file for corruption.
-                if (state.featureLevel().has(Feature.FREED_RANGES)) {
+                if (mayDeleteIndexFiles()) {
                     indexes.queues().shrink();
                 }
             }

@@ -4,6 +4,7 @@ import io.ternmq.log.storage.SliceInput;
 import io.ternmq.log.storage.SliceOutput;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Deque;
 import org.agrona.collections.IntArrayList;
@@ -94,7 +95,21 @@ final class BlockAllocator {
      * The reserve keeps a steady load from creating and deleting files.
      */
     int surplusFileCount(BlockSize size) {
-        int freeCount = freeNumbers[size.code()].count;
+        return surplusFileCount(size, freeNumbers[size.code()].count);
+    }
+
+    /** Returns whether a file is surplus, or will be once the waiting blocks are free. */
+    boolean expectsSurplus() {
+        int[] waitingCounts = new int[BlockSize.COUNT];
+        for (FreedBlocks freed : waiting) {
+            freed.handles.forEachOrderedInt(handle -> waitingCounts[Blocks.sizeOf(handle).code()]++);
+        }
+        return Arrays.stream(BlockSize.values())
+                .anyMatch(size ->
+                        surplusFileCount(size, freeNumbers[size.code()].count + waitingCounts[size.code()]) > 0);
+    }
+
+    private int surplusFileCount(BlockSize size, int freeCount) {
         int takenCount = (blocks.of(size).fileCount() << size.fileShift()) - freeCount;
         return Math.max(0, (freeCount - takenCount / 4) / size.blocksPerFile() - 1);
     }

@@ -670,6 +670,11 @@ public final class QueueIndex implements AutoCloseable {
         }
     }
 
+    /** Returns whether further checkpoints would let {@link #shrink} remove a file. Shard thread only. */
+    public boolean canShrink() {
+        return allocator.expectsSurplus();
+    }
+
     /** Deletes a few files that {@link #shrink} has removed, and returns whether it did. Maintenance thread only. */
     public boolean deleteRemovedFiles() throws IOException {
         boolean hasDeleted = false;

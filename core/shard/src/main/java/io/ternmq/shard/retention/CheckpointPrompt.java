@@ -8,15 +8,18 @@ import java.util.function.Consumer;
 
 /**
  * Appends no-op records, so that an idle log gets further checkpoints. On the leader and on followers, a segment is
- * deleted only after two checkpoints at different positions. Shard thread only.
+ * deleted only after two checkpoints at different positions, and so is a file of the queue index. Shard thread only.
  */
-final class CheckpointPrompt {
+public final class CheckpointPrompt {
     private static final long FOLLOWER_CHECKPOINT_MS = 10_000;
+    private static final int TRAILING_INDEX_RECORDS = 3;
 
     private final CommitLog log;
     private long followerRecordMs = Long.MAX_VALUE;
+    private long indexRecordMs;
+    private int indexRecordsLeft;
 
-    CheckpointPrompt(CommitLog log) {
+    public CheckpointPrompt(CommitLog log) {
         this.log = log;
     }
 
@@ -33,6 +36,20 @@ final class CheckpointPrompt {
             if (isNeededHere) {
                 log.requestCheckpoint();
             }
+        }
+    }
+
+    /** Appends records while the queue index shrinks, and a few more, for followers whose checkpoints lag behind. */
+    public void runForIndex(long nowMs, Consumer<Command> executor) {
+        if (log.isIndexShrinking(nowMs)) {
+            indexRecordsLeft = TRAILING_INDEX_RECORDS;
+        }
+        if (indexRecordsLeft > 0
+                && Math.abs(nowMs - indexRecordMs) >= FOLLOWER_CHECKPOINT_MS
+                && log.hasSpace(Expiry.SPARE_BYTES, true)) {
+            indexRecordsLeft--;
+            indexRecordMs = nowMs;
+            append(executor);
         }
     }
 
