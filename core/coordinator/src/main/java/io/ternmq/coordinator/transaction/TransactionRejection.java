@@ -15,7 +15,7 @@ final class TransactionRejection extends RuntimeException {
         return new TransactionRejection(
                 error,
                 "transactional id: '" + id
-                        + "' (expected: one that a producer has initialized, and that has not expired)");
+                        + "' (expected: one that a producer has initialized, and that neither expiry nor a restore has removed)");
     }
 
     TransactionError error() {
