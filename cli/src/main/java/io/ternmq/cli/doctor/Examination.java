@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -71,10 +72,7 @@ public final class Examination {
         if (admin.capabilities().contains(Capability.ACCOUNTS)) {
             setupToken();
         }
-        attempt(
-                StorageCheck.NAME,
-                "",
-                () -> StorageCheck.of(admin.monitor().storage()).forEach(findings));
+        attempt(StorageCheck.NAME, "", this::storage);
         attempt("groups", "", this::groups);
         if (admin.capabilities().contains(Capability.KAFKA_TRANSACTIONS)) {
             attempt(
@@ -201,6 +199,13 @@ public final class Examination {
     }
 
     /** The failure reason of a dead letter is left out, because it may quote the message. */
+    private void storage() {
+        Map<String, Long> timerCounts = admin.capabilities().contains(Capability.TIMERS)
+                ? admin.timers().counts()
+                : Map.of();
+        StorageCheck.of(admin.monitor().storage(), timerCounts).forEach(findings);
+    }
+
     private void groups() {
         List<Finding> issues = new ArrayList<>();
         for (MonitorAdmin.Attention issue : admin.monitor().attention()) {

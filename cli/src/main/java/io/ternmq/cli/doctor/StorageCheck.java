@@ -3,7 +3,9 @@ package io.ternmq.cli.doctor;
 import static io.ternmq.cli.doctor.NodeChecks.size;
 
 import io.ternmq.admin.StorageUse;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Says what takes the space. The checks of the disk and of health say whether that is a problem. */
@@ -13,7 +15,8 @@ final class StorageCheck {
 
     private StorageCheck() {}
 
-    static List<Finding> of(StorageUse use) {
+    /** @param timerCounts the waiting messages by topic, which are not part of their topic's size */
+    static List<Finding> of(StorageUse use, Map<String, Long> timerCounts) {
         Finding kinds = Finding.ok(
                 NAME,
                 ("%s can be freed; messages take %s, retries and dead letters %s, timers %s, internal topics %s,"
@@ -30,6 +33,18 @@ final class StorageCheck {
                 .limit(TOPICS_MAX)
                 .map(topic -> topic.topic() + " " + size(topic.bytes()))
                 .collect(Collectors.joining(", "));
-        return topics.isEmpty() ? List.of(kinds) : List.of(kinds, Finding.ok(NAME, "the largest topics: " + topics));
+        String timers = timerCounts.entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                .limit(TOPICS_MAX)
+                .map(count -> count.getKey() + " " + count.getValue())
+                .collect(Collectors.joining(", "));
+        List<Finding> findings = new ArrayList<>(List.of(kinds));
+        if (!topics.isEmpty()) {
+            findings.add(Finding.ok(NAME, "the largest topics: " + topics));
+        }
+        if (!timers.isEmpty()) {
+            findings.add(Finding.ok(NAME, "the topics with the most timers: " + timers));
+        }
+        return findings;
     }
 }

@@ -8,7 +8,6 @@ import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.lang.management.ThreadInfo;
 import java.util.List;
-import java.util.Objects;
 
 /** Reads this JVM's resources and threads. */
 public final class JvmState {
@@ -19,9 +18,7 @@ public final class JvmState {
     public static NodeReport.ProcessUse use(int connectionsMax) {
         long liveBytes = ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getType() == MemoryType.HEAP)
-                .map(MemoryPoolMXBean::getCollectionUsage)
-                .filter(Objects::nonNull)
-                .mapToLong(MemoryUsage::getUsed)
+                .mapToLong(JvmState::liveBytes)
                 .sum();
         long heapBytes = Runtime.getRuntime().maxMemory();
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
@@ -32,6 +29,13 @@ public final class JvmState {
                         liveBytes,
                         heapBytes)
                 : new NodeReport.ProcessUse(0, 0, connectionsMax, liveBytes, heapBytes);
+    }
+
+    /** Until the old generation is first collected, all that it holds counts. Only that pool has a usage threshold. */
+    private static long liveBytes(MemoryPoolMXBean pool) {
+        MemoryUsage collected = pool.getCollectionUsage();
+        long bytes = collected == null ? 0 : collected.getUsed();
+        return bytes == 0 && pool.isUsageThresholdSupported() ? pool.getUsage().getUsed() : bytes;
     }
 
     /** Describes the JVM. System properties from the command line are left out, because they may hold secrets. */

@@ -52,7 +52,7 @@ export default {
   'read-only: {reason}; set log.accept-damage=true to allow writes again': '只读：{reason}；设置 log.accept-damage=true 可恢复写入',
   'corruption: {n} ranges of the log are unreadable; see the server log for their positions': '数据损坏：日志中有 {n} 处无法读取；具体位置见服务器日志',
   'disk full: {free} MiB free; messages are rejected until {reserve} MiB are free': '磁盘已满：剩余 {free} MiB（至少需要 {reserve} MiB）；释放空间前将拒绝写入',
-  'disk use: the log takes {log} MiB, of which {free} MiB can be freed, and other files {other} MiB; tern doctor lists the largest topics': '磁盘用量：日志占 {log} MiB，其中 {free} MiB 可释放，其他文件占 {other} MiB；tern doctor 会列出最大的主题',
+  'disk use: the log takes {log} MiB, of which {free} MiB can be freed, and indexes and other files {other} MiB; tern doctor lists the largest topics': '磁盘用量：日志占 {log} MiB，其中 {free} MiB 可释放，索引和其他文件占 {other} MiB；tern doctor 会列出最大的主题',
   'disk nearly full: {free} MiB free; messages are rejected below {reserve}': '磁盘将满：剩余 {free} MiB；低于 {reserve} MiB 时将拒绝写入',
   'disk: {directory} cannot be checked: {reason}': '磁盘：无法检查 {directory}：{reason}',
   'cluster: the node {node} has been unreachable for {n} s; restart or replace it': '集群：节点 {node} 已有 {n} 秒无法连接；请重启或替换该节点',

@@ -44,6 +44,7 @@ class DoctorCommandTest {
                 folder.resolve("data"), "tls.certificate=" + pem.certificate(), "tls.key=" + pem.key())) {
             var tern = new ServerCommands(server.address());
             tern.succeed("pub orders --body confidential-body");
+            tern.succeed("pub reminders --delay 1h --body later");
             tern.succeed("user create admin --role admin --save " + admin);
             tern.succeed("user create otto --role operator --save " + operator + " --credentials " + admin);
             LoggerFactory.getLogger("driver").warn("Cannot reach jdbc:postgresql://db/shop?password=hunter2");
@@ -56,12 +57,13 @@ class DoctorCommandTest {
                     .containsPattern("disk +.* free in " + folder.resolve("data"))
                     .containsPattern("fsync +median")
                     .containsPattern("files +\\d+ of \\d+ open")
-                    .containsPattern("heap +\\d+ MiB of")
+                    .containsPattern("heap +[1-9]\\d* MiB of")
                     .containsPattern("certificate +tls.certificate .* expires on")
                     .containsPattern("ok +address +the advertised address 127.0.0.1:\\d+ is reachable")
                     .containsPattern("ok +clock")
                     .containsPattern("ok +storage +0 MiB can be freed; messages take")
                     .containsPattern("ok +storage +the largest topics: .*orders")
+                    .containsPattern("ok +storage +the topics with the most timers: reminders 1")
                     .containsPattern("ok +groups")
                     .containsPattern("warn +backup +none yet");
             tern.succeed("backup " + folder.resolve("backups") + " --credentials " + admin);

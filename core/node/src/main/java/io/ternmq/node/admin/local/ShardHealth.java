@@ -98,7 +98,7 @@ record ShardHealth(Broker broker, Path dataDirectory, long reserveBytes, boolean
         long logBytes = stats.logBytes() + space.graceBytes();
         long usedBytes = broker.diskUse().totalBytes() - space.freeBytes();
         return "disk use: the log takes " + logBytes / MIB + " MiB, of which " + space.reclaimableBytes() / MIB
-                + " MiB can be freed, and other files " + Math.max(0, usedBytes - logBytes) / MIB
+                + " MiB can be freed, and indexes and other files " + Math.max(0, usedBytes - logBytes) / MIB
                 + " MiB; tern doctor lists the largest topics";
     }
 
