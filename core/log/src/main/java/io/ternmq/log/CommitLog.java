@@ -951,7 +951,9 @@ public final class CommitLog implements AutoCloseable {
 
     private LogSettings.CheckpointInterval checkpointInterval(long nowMs) {
         LogSettings.CheckpointInterval usual = settings.checkpoint();
-        return isCheckpointRequested || deferredDeletion.waitsForCheckpoint() || checkpointProducer.isIndexShrinking(nowMs)
+        return isCheckpointRequested
+                        || deferredDeletion.waitsForCheckpoint()
+                        || checkpointProducer.isIndexShrinking(nowMs)
                 ? new LogSettings.CheckpointInterval(usual.bytes(), Math.min(usual.ms(), URGENT_CHECKPOINT_MS))
                 : usual;
     }

@@ -8,6 +8,7 @@ import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecordEncoder;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
@@ -16,8 +17,10 @@ import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.ErasureRequests;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.record.OffsetsCommitted;
+import io.ternmq.shard.record.QueuesTrimmed;
 import io.ternmq.shard.state.Progress;
 import io.ternmq.shard.state.StateWrite;
 import java.nio.charset.StandardCharsets;
@@ -128,6 +131,23 @@ public final class AtomicBatch {
             decision.state().topics().decideDelete(name).ifPresent(decision::append);
             decision.progress().discardTopic(name);
         });
+    }
+
+    /** Deletes a queue's entries before an offset, so that an erasure takes them for dead. */
+    public void trimQueue(String name, int topicId, long offset) {
+        change(RECORD_BYTES, decision -> {
+            Topic topic = decision.state().topics().get(name);
+            if (topic != null
+                    && TopicDirectory.id(topic) == topicId
+                    && decision.featureLevel().has(Feature.FREED_RANGES)) {
+                decision.append(new QueuesTrimmed(name, List.of(new QueuesTrimmed.First(0, offset))));
+            }
+        });
+    }
+
+    /** Has the log erase what the batch makes obsolete. */
+    void requestErasure() {
+        change(2 * RECORD_BYTES, ErasureRequests::onCopyDropped);
     }
 
     /**

@@ -11,6 +11,7 @@ import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.mqtt.TopicName;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -52,7 +53,7 @@ final class HomeShard {
     private static final StateKey<Long> EPOCH =
             StateType.of(StateKind.MQTT_HOME_EPOCH, Long.class).key();
     private static final long NO_SEQUENCE = -1;
-    private static final TopicConfig RETAINED = compacted(MqttRecords.RETAINED_TOPIC);
+    private static final TopicConfig RETAINED = compacted(Names.MQTT_RETAINED_TOPIC);
 
     private final LocalShard shard;
     private final Catalog catalog;
@@ -171,6 +172,7 @@ final class HomeShard {
             });
             batch.ifValue(HomeRows.PAGED, Objects::isNull, plain);
             batch.ifValue(HomeRows.PAGED, Objects::nonNull, paged);
+            batch.requestErasure();
         } else if (change instanceof HomeChange.ForgetRetained forgotten) {
             batch.put(HomeRows.PAGED, true);
             forgotten.expected().forEach((name, ref) -> batch.removeIfEqual(HomeRows.RETAINED.key(name), ref.stored()));

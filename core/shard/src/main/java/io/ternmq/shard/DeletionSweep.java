@@ -6,6 +6,7 @@ import io.ternmq.protocol.state.StateKey;
 import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.ErasureRequests;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.command.TopicDeletion;
 import io.ternmq.shard.state.ShardState;
@@ -95,6 +96,7 @@ final class DeletionSweep {
             }
         } else if (!current.timers().step(decision)) {
             pass = null;
+            ErasureRequests.onCopyDropped(decision);
             if (current.beforePosition() == wantedPosition) {
                 decision.delete(TopicDeletion.SWEEP_BEFORE);
             }

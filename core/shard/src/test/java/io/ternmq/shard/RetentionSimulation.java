@@ -1,5 +1,6 @@
 package io.ternmq.shard;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.CommitLog;
@@ -11,6 +12,8 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
 import io.ternmq.log.TestBatches;
 import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.log.storage.OpenMode;
+import io.ternmq.log.storage.StorageFile;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.message.KeyHash;
@@ -24,6 +27,7 @@ import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.CommittedOffset;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -446,6 +450,19 @@ final class RetentionSimulation {
                 .isZero();
         check(shard.log(), shard.shard().catalog());
         assertThat(shard.events).noneMatch(event -> event.startsWith("failed"));
+    }
+
+    /** Returns the bytes of all segments, one character each. */
+    static String logText(FaultyDisk disk) throws IOException {
+        var text = new StringBuilder();
+        for (String name : disk.root().child("log").list()) {
+            try (StorageFile file = disk.root().child("log").open(name, OpenMode.READ)) {
+                ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
+                int unused = file.read(bytes, 0);
+                text.append(new String(bytes.array(), ISO_8859_1));
+            }
+        }
+        return text.toString();
     }
 
     /** Returns the size of the segments on the disk, without the zeros ahead of the writer. */

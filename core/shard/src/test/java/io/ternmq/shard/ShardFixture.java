@@ -41,6 +41,7 @@ import io.ternmq.shard.command.TopicDeletion;
 import io.ternmq.shard.dedup.RecentSends;
 import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.shard.retention.Purge;
+import io.ternmq.shard.state.ErasureState;
 import io.ternmq.shard.timer.NextTimers;
 import io.ternmq.shard.timer.PlaceTimer;
 import io.ternmq.shard.timer.RecallTimer;
@@ -133,6 +134,12 @@ final class ShardFixture implements AutoCloseable {
     void delete(String topic) {
         this.<OptionalLong>ask(
                 outcome -> StateCommand.write(outcome, decision -> TopicDeletion.decide(decision, topic)));
+    }
+
+    /** Returns whether a pass of the erasure is running. */
+    boolean isErasing() {
+        return this.<Boolean>ask(outcome -> StateCommand.read(
+                outcome, decision -> ErasureState.of(decision.state()).end() > 0));
     }
 
     void finalizeUpgrade() {

@@ -1,6 +1,5 @@
 package io.ternmq.shard;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,11 +14,10 @@ import io.ternmq.log.TagFilter;
 import io.ternmq.log.TestBatches;
 import io.ternmq.log.TestBatches.Item;
 import io.ternmq.log.storage.FaultyDisk;
-import io.ternmq.log.storage.OpenMode;
-import io.ternmq.log.storage.StorageFile;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.RecordSink;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.receive.TransactionMarker;
 import io.ternmq.protocol.send.ProducerSequence;
 import io.ternmq.protocol.send.ProducerTransaction;
@@ -38,7 +36,6 @@ import io.ternmq.shard.participant.Participant;
 import io.ternmq.shard.state.ErasureState;
 import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -102,13 +99,13 @@ final class StorageSimulation implements AutoCloseable {
     private FeatureLevel level;
     private final boolean hasCompactionLag;
 
-    /** The number of steps that are left when a wide topic comes and goes; -1 for never. */
-    private final int wideTopicStep;
+    /** The number of steps that are left when topics outside the models come and go; -1 for never. */
+    private final int extraTopicsStep;
 
     StorageSimulation(long seed) throws IOException {
         random = new Random(new SplittableRandom(seed).nextLong());
         disk = new FaultyDisk(seed);
-        wideTopicStep = seed % 4 == 0 ? new SplittableRandom(-seed).nextInt(1, 60) : -1;
+        extraTopicsStep = seed % 4 == 0 ? new SplittableRandom(-seed).nextInt(1, 60) : -1;
         segmentBytes = 16_384 << random.nextInt(3);
         keyCount = 50 << (2 * random.nextInt(4));
         level = List.of(FeatureLevel.V0_1, FeatureLevel.V0_2, FeatureLevel.V0_3).get(Math.min(2, random.nextInt(6)));
@@ -146,8 +143,9 @@ final class StorageSimulation implements AutoCloseable {
         }
         for (int steps = 60 + random.nextInt(60); steps > 0; steps--) {
             step(List.copyOf(models.values()).get(random.nextInt(models.size())));
-            if (steps == wideTopicStep) {
+            if (steps == extraTopicsStep) {
                 scatterIndexBlocks();
+                eraseInternalCopies();
             }
         }
         settle();
@@ -255,6 +253,32 @@ final class StorageSimulation implements AutoCloseable {
         }
     }
 
+    /** A topic is purged or deleted whose message has waited in an internal topic, and was retained there. */
+    private void eraseInternalCopies() {
+        program.add("erase copies");
+        String body = "<secret " + serial++ + ">";
+        shard.topic("copied", 1);
+        shard.topic(Names.MQTT_RETAINED_TOPIC, 1, "COMPACTION");
+        shard.sendTimed("copied", 0, body, shard.clock.time() + 1_000);
+        shard.sendDelayed("copied", body, 1);
+        shard.send(Names.MQTT_RETAINED_TOPIC, 0, body, Map.of(PropertyNames.KEYS, "/copied"));
+        flood();
+        shard.send(
+                Names.MQTT_RETAINED_TOPIC,
+                0,
+                random.nextBoolean() ? "" : "next",
+                Map.of(PropertyNames.KEYS, "/copied"));
+        shard.advance(2_000);
+        if (random.nextBoolean()) {
+            shard.delete("copied");
+        } else {
+            assertThat(shard.purge("copied").result).isEqualTo(2);
+        }
+        if (level == FeatureLevel.V0_3) {
+            erased.add(body);
+        }
+    }
+
     private void purgeOrDelete(StorageModel model) {
         if (random.nextBoolean()) {
             program.add("purge " + model.topic);
@@ -296,16 +320,9 @@ final class StorageSimulation implements AutoCloseable {
             }
         });
         for (FaultyDisk each : List.of(disk, follower.disk())) {
-            for (String name : each.root().child("log").list()) {
-                try (StorageFile file = each.root().child("log").open(name, OpenMode.READ)) {
-                    ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
-                    int unused = file.read(bytes, 0);
-                    String text = new String(bytes.array(), ISO_8859_1);
-                    assertThat(erased.stream().filter(text::contains))
-                            .as("erased values in %s of the %s", name, each.equals(disk) ? "leader" : "follower")
-                            .isEmpty();
-                }
-            }
+            assertThat(erased.stream().filter(RetentionSimulation.logText(each)::contains))
+                    .as("erased values on the %s", each.equals(disk) ? "leader" : "follower")
+                    .isEmpty();
         }
     }
 

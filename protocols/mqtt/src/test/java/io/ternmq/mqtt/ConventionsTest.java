@@ -19,6 +19,7 @@ import io.ternmq.fixtures.FreePorts;
 import io.ternmq.fixtures.SearchPath;
 import io.ternmq.mqtt.WireClient.Packet;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
+import io.ternmq.node.messaging.MqttRecords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -255,6 +256,9 @@ class ConventionsTest {
         scene.client(5).store(QOS_1, "wakes-the-shard", "");
         assertThat(live.take().payload()).as("and nothing is repeated").isEmpty();
         until(() -> scene.server.row("delayed").endsWith(" 3"));
+        assertThat(scene.server.firstOffset(MqttRecords.DELAYED_TOPIC))
+                .as("the published copies are deleted")
+                .isEqualTo(3);
         scene.client(5).subscribed(topic, 0).ping();
     }
 

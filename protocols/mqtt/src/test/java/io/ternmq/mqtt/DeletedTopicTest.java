@@ -4,14 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.node.messaging.MqttRecords;
 import io.ternmq.protocol.legacy.LegacyKeys;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.state.ErasureState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -45,7 +49,7 @@ class DeletedTopicTest {
 
             await().atMost(PATIENCE)
                     .until(() -> server.row("retained/tenant/key").isEmpty());
-            assertThat(server.stored(MqttRecords.RETAINED_TOPIC))
+            assertThat(server.stored(Names.MQTT_RETAINED_TOPIC))
                     .as("two messages and a tombstone")
                     .isEqualTo(3);
             server.restart();
@@ -56,6 +60,30 @@ class DeletedTopicTest {
                 assertThat(reader.received).containsExactly("other/key=old");
             }
         }
+    }
+
+    @Test
+    void removingARetainedMessageRequestsItsErasure(@TempDir Path folder) throws Exception {
+        try (var server = new MqttFixture(folder)) {
+            try (var sender = TestClient.connect(server.uri(), "sender")) {
+                sender.client.publish("tenant/key", "old".getBytes(UTF_8), 1, true);
+            }
+            assertThat(isErasureRequested(server)).isFalse();
+
+            assertThat(server.admin().deleteRetained("tenant/key", "").deleted())
+                    .isOne();
+
+            assertThat(isErasureRequested(server)).isTrue();
+        }
+    }
+
+    private static boolean isErasureRequested(MqttFixture server) {
+        var erasure = new AtomicReference<ErasureState>();
+        server.<ErasureState>commit(outcome -> StateCommand.read(outcome, decision -> {
+            erasure.set(ErasureState.of(decision.state()));
+            return erasure.get();
+        }));
+        return erasure.get().deletedMs() != ErasureState.NEVER;
     }
 
     private static SettingKey key(String topic) {

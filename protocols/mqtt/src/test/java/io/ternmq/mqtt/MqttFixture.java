@@ -406,6 +406,10 @@ final class MqttFixture implements AutoCloseable {
         });
     }
 
+    long firstOffset(String topic) {
+        return shard.queues().minOffset(broker.catalog().topic(topic).queueNo(0));
+    }
+
     /** @return how many messages were stored in the topic; -1 when there is none of that name */
     long stored(String topic) {
         Topic known = broker.catalog().topic(topic);

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
-import io.ternmq.node.messaging.MqttRecords;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.pubsub.PagedMap;
 import io.ternmq.shard.command.StateCommands;
 import java.nio.file.Path;
@@ -57,7 +57,7 @@ class PagedRetainedTest {
                 verify(server);
             }
             assertThat(server.stored(PagedMap.TOPIC)).isPositive();
-            assertThat(other.stored(MqttRecords.RETAINED_TOPIC) > 0).isEqualTo(shardCount == 2);
+            assertThat(other.stored(Names.MQTT_RETAINED_TOPIC) > 0).isEqualTo(shardCount == 2);
         }
     }
 

@@ -102,7 +102,8 @@ final class BlockAllocator {
     boolean expectsSurplus() {
         int[] waitingCounts = new int[BlockSize.COUNT];
         for (FreedBlocks freed : waiting) {
-            freed.handles.forEachOrderedInt(handle -> waitingCounts[Blocks.sizeOf(handle).code()]++);
+            freed.handles.forEachOrderedInt(
+                    handle -> waitingCounts[Blocks.sizeOf(handle).code()]++);
         }
         return Arrays.stream(BlockSize.values())
                 .anyMatch(size ->

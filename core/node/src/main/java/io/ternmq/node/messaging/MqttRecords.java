@@ -13,9 +13,6 @@ public final class MqttRecords {
     /** The type of a subscription whose expression is an MQTT topic filter. */
     public static final String FILTER_TYPE = "MQTT";
 
-    /** Holds the latest retained message of each MQTT topic. Only the server writes to it. */
-    public static final String RETAINED_TOPIC = "TERN_MQTT_RETAINED";
-
     /** Receives delayed retained messages when they are due. Only the server writes to it. */
     public static final String DELAYED_TOPIC = "TERN_MQTT_DELAYED";
 
@@ -50,7 +47,8 @@ public final class MqttRecords {
      */
     private static boolean isNameOf(String name, String topic) {
         return TopicName.validate(name) == null
-                && (topic.equals(RETAINED_TOPIC) || TopicName.of(name).topic().equals(topic));
+                && (topic.equals(Names.MQTT_RETAINED_TOPIC)
+                        || TopicName.of(name).topic().equals(topic));
     }
 
     /**

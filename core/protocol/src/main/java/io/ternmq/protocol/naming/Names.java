@@ -27,6 +27,9 @@ public final class Names {
     /** Holds delayed messages that could not be delivered. */
     public static final String UNDELIVERED_TOPIC = "TERN_UNDELIVERED";
 
+    /** Holds the latest retained message of each MQTT topic. Only the server writes to it. */
+    public static final String MQTT_RETAINED_TOPIC = "TERN_MQTT_RETAINED";
+
     /** Holds messages on their way to another shard, one queue per destination. */
     public static final String FORWARD_TOPIC = "TERN_FORWARD";
     /** Receives the traces of clients that have tracing enabled. */

@@ -14,6 +14,14 @@ public final class ErasureRequests {
         }
     }
 
+    /** Call when a copy of a deleted message is dropped only now, since a pass may have taken it for live. */
+    public static void onCopyDropped(Decision decision) {
+        if (decision.featureLevel().has(Feature.FREED_RANGES)) {
+            decision.put(TopicDeletion.RETENTION_UNTIL, TopicDeletion.OPEN);
+            onDeletion(decision);
+        }
+    }
+
     public static void store(Decision decision, ErasureState erasure) {
         if (erasure.equals(ErasureState.IDLE)) {
             decision.delete(ErasureState.KEY);

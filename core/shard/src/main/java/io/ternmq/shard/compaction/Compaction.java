@@ -198,15 +198,16 @@ public final class Compaction implements Relocator {
      * @param bytes the size of the messages to move
      * @param keptBytes the part of {@code bytes} that is not subject to compaction
      * @param cost the work that the scan took, as a number of index entries
+     * @param hasObsolete whether compaction leaves a message out
      */
-    public record Found(long bytes, long keptBytes, long cost) {}
+    public record Found(long bytes, long keptBytes, long cost, boolean hasObsolete) {}
 
     /** Returns the result of the scan, or null while it is running. */
     public @Nullable Found found() {
         CompactionScan current = scan;
         return current == null || !current.isDone()
                 ? null
-                : new Found(current.liveBytes(), current.keptBytes(), current.cost());
+                : new Found(current.liveBytes(), current.keptBytes(), current.cost(), current.hasObsolete());
     }
 
     /**

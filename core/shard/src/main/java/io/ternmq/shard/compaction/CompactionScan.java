@@ -76,6 +76,7 @@ final class CompactionScan {
 
     private boolean remembersChunks = true;
     private boolean hasRetained;
+    private boolean hasObsolete;
     private long liveBytes;
     private long keptBytes;
     private long cost;
@@ -177,6 +178,11 @@ final class CompactionScan {
         return hasRetained;
     }
 
+    /** Returns whether the range has a message that a newer version replaces, or a tombstone that is not needed. */
+    boolean hasObsolete() {
+        return hasObsolete;
+    }
+
     /** Returns whether this scan is for the same queues and ends within the given range. */
     boolean covers(int[] requestedQueueNos, long from, long to) {
         return before > from && before <= to && Arrays.equals(queueNos, requestedQueueNos);
@@ -242,6 +248,8 @@ final class CompactionScan {
                     hasRetained = true;
                     complete &= retained.add(candidate.queueNo(), candidate.offset());
                 }
+            } else {
+                hasObsolete = true;
             }
         }
     }

@@ -2,25 +2,35 @@ package io.ternmq.shard.compaction;
 
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.EntryReader;
+import io.ternmq.log.ReadScratch;
 import io.ternmq.log.entry.EntryView;
 import io.ternmq.log.entry.RecordKind;
 import io.ternmq.log.entry.TableRows;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.batch.ThinnedBatch;
 import io.ternmq.protocol.message.MessageRecord;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether a log range holds the bytes of a message that is deleted, delivered or stored elsewhere by now.
- * {@link #work} runs on the log's background thread; the shard thread may read the result once {@link #isDone}.
+ * Finds out whether a log range holds the bytes of a message that is deleted, delivered, replaced or stored
+ * elsewhere by now. {@link #work} runs on the log's background thread; the shard thread may read the result once
+ * {@link #isDone}.
  */
 public final class DeadMessageScan {
     private static final int ENTRIES_PER_COPY = 256;
 
     private final CommitLog log;
     private final Liveness liveness;
+    private final long begin;
     private final long end;
     private final IndexEntries entries = new IndexEntries(ENTRIES_PER_COPY);
 
+    /** The queues with messages in the range that a newer version of their key would make dead. */
+    private final SortedSet<Integer> compactedQueueNos = new TreeSet<>();
+
+    private @Nullable CompactionScan versions;
     private long position;
     private boolean hasDead;
     private volatile boolean done;
@@ -29,6 +39,7 @@ public final class DeadMessageScan {
     public DeadMessageScan(CommitLog log, Liveness liveness, long begin, long end) {
         this.log = log;
         this.liveness = liveness;
+        this.begin = begin;
         this.position = begin;
         this.end = end;
     }
@@ -42,11 +53,24 @@ public final class DeadMessageScan {
         return hasDead;
     }
 
-    public void work() {
-        EntryReader.Step step = log.entryReader().read(position, end, this::visit);
-        position = step.position();
-        hasDead |= !step.isIntact();
-        done = hasDead || position >= end;
+    /** Runs one step. The caller owns the scratch buffers and reuses them across scans. */
+    public void work(ReadScratch scratch, ReadScratch versionScratch) {
+        if (position < end) {
+            EntryReader.Step step = log.entryReader().read(position, end, this::visit);
+            position = step.position();
+            hasDead |= !step.isIntact();
+            done = hasDead || (position >= end && compactedQueueNos.isEmpty());
+            return;
+        }
+        if (versions == null) {
+            int[] queueNos =
+                    compactedQueueNos.stream().mapToInt(Integer::intValue).toArray();
+            versions = new CompactionScan(
+                    log, Liveness.of(queueNos, liveness.compactBefore()), begin, end, 0, new SkippableChunks());
+        }
+        versions.work(new MessageSizes(log.queues(), log.reader(), scratch), scratch, versionScratch);
+        hasDead = versions.hasObsolete();
+        done = hasDead || versions.isDone();
     }
 
     private void visit(EntryView entry) {
@@ -56,6 +80,9 @@ public final class DeadMessageScan {
                 MessageRecord batch = row.batch() == null ? null : entry.message();
                 int blankCount = batch == null ? 0 : ThinnedBatch.blankCount(batch.flag());
                 hasDead = liveCount(row) + blankCount < row.messageCount();
+                if (row.queueOffset(0) < liveness.compactBefore().applyAsLong(row.queueNo(0))) {
+                    compactedQueueNos.add(row.queueNo(0));
+                }
             }
         }
     }

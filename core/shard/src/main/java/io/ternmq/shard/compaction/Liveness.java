@@ -33,6 +33,18 @@ public record Liveness(
         return new Liveness(queueNos, queueNo -> 0, compactBefore, Map.of(), -1, position -> false, false);
     }
 
+    /** Returns a copy in which only the latest message of each key is live in this queue, whatever its age. */
+    public Liveness compacting(int compactedQueueNo) {
+        return new Liveness(
+                queueNos,
+                firstOffsets,
+                queueNo -> queueNo == compactedQueueNo ? Long.MAX_VALUE : compactBefore.applyAsLong(queueNo),
+                cancelled,
+                halfQueueNo,
+                isPendingHalf,
+                keepsTransactions);
+    }
+
     boolean hasQueue(int queueNo) {
         return queueNo == halfQueueNo || Arrays.binarySearch(queueNos, queueNo) >= 0;
     }

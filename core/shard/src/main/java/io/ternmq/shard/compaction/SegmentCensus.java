@@ -58,10 +58,6 @@ public final class SegmentCensus {
         return done;
     }
 
-    public Liveness liveness() {
-        return liveness;
-    }
-
     /** Returns the segments as they were when the census began. */
     public List<SegmentExtent> segments() {
         return segments;

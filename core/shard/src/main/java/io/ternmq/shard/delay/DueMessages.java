@@ -9,6 +9,7 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.DeletedTopics;
+import io.ternmq.shard.command.ErasureRequests;
 import io.ternmq.shard.copy.DueDelivery;
 
 /** Reads a level's due messages and copies them to their destination queues. Shard thread only. */
@@ -24,6 +25,7 @@ final class DueMessages {
     private final ReadScratch scratch = new ReadScratch();
     private final MessageRecord record = new MessageRecord();
     private long nextDueMs;
+    private boolean hasDropped;
 
     DueMessages(CommitLog log, DueDelivery delivery) {
         this.log = log;
@@ -33,17 +35,23 @@ final class DueMessages {
     /** Returns the offset of the first undelivered message. */
     long deliver(Decision decision, int queueNo, long fromOffset, long delayMs) {
         nextDueMs = 0;
+        hasDropped = false;
         RecordSink sink = (buffer, index, length, offset) -> {
             long dueMs = record.wrap(buffer, index, length).storeTimestamp() + delayMs;
             // A message of a deleted topic is dropped early, because it keeps retention from trimming the log.
-            if (dueMs > decision.nowMs() && !DeletedTopics.of(decision.state()).contains(record)) {
+            boolean isDropped = DeletedTopics.of(decision.state()).contains(record);
+            if (dueMs > decision.nowMs() && !isDropped) {
                 nextDueMs = dueMs;
                 return false;
             }
+            hasDropped |= isDropped;
             delivery.deliver(record, queueNo, offset, decision);
             return true;
         };
         ReadResult result = log.reader().read(queueNo, fromOffset, LIMITS, TagFilter.ALL, sink, scratch);
+        if (hasDropped) {
+            ErasureRequests.onCopyDropped(decision);
+        }
         return result.end() == ReadResult.End.BEFORE_MIN ? log.queues().minOffset(queueNo) : result.nextOffset();
     }
 

@@ -1,6 +1,7 @@
 package io.ternmq.shard.retention;
 
 import io.ternmq.log.CommitLog;
+import io.ternmq.log.ReadScratch;
 import io.ternmq.log.SegmentExtent;
 import io.ternmq.protocol.attribute.CompactionSettings;
 import io.ternmq.shard.catalog.Topic;
@@ -26,11 +27,16 @@ final class Erasure {
     /** A pass may copy the whole log, so those for compaction are slowed down to this mean rate. */
     private static final long BYTES_PER_MS_MAX = 1_024;
 
+    /** The scans begin this late, because a fired timer is live until its second has ended. */
+    private static final long SCAN_DELAY_MS = 2_000;
+
     private static final long NONE = -1;
 
     private final CommitLog log;
     private final ShardState state;
     private final CheckpointPrompt prompt;
+    private final ReadScratch scratch = new ReadScratch();
+    private final ReadScratch versionScratch = new ReadScratch();
 
     private volatile @Nullable DeadMessageScan scan;
     private long scannedBegin = NONE;
@@ -65,7 +71,7 @@ final class Erasure {
         if (current == null || current.isDone()) {
             return false;
         }
-        current.work();
+        current.work(scratch, versionScratch);
         return true;
     }
 
@@ -93,7 +99,7 @@ final class Erasure {
             }
             return null;
         }
-        while (ErasureState.of(state).end() > 0 && !isScanning()) {
+        while (ErasureState.of(state).end() > 0 && !isScanning() && nowMs >= passMs + SCAN_DELAY_MS) {
             erasure = ErasureState.of(state);
             SegmentExtent next = segmentAt(log.deleted().skip(erasure.position()));
             DeadMessageScan finished = scan;

@@ -43,8 +43,9 @@ final class Evacuation {
      * @param bytes the size of the copies, as far as the index shows it
      * @param cost the work of the scan, as a number of index entries
      * @param isIntact false if corruption may hide a removal
+     * @param hasObsolete whether compaction leaves a message out
      */
-    record Found(long bytes, long cost, boolean isIntact) {}
+    record Found(long bytes, long cost, boolean isIntact, boolean hasObsolete) {}
 
     /** Begins the scans. No move may be pending. */
     Evacuation(
@@ -82,7 +83,11 @@ final class Evacuation {
         Compaction.Found messages = compaction.found();
         return messages == null || !removals.isDone()
                 ? null
-                : new Found(messages.bytes() + removals.bytes(), messages.cost(), removals.isIntact());
+                : new Found(
+                        messages.bytes() + removals.bytes(),
+                        messages.cost(),
+                        removals.isIntact(),
+                        messages.hasObsolete());
     }
 
     /** Copies a little, and returns whether nothing is left. */

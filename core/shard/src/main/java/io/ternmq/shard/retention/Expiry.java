@@ -224,6 +224,14 @@ public final class Expiry {
         }
     }
 
+    /** Call when freeing may have dropped some of MQTT's retained messages before they expired. */
+    void recountRetainedMessages() {
+        Topic retained = state.topics().get(Names.MQTT_RETAINED_TOPIC);
+        if (retained != null) {
+            sweptQueueNos.add(retained.queueNo(0));
+        }
+    }
+
     /** Returns whether aborted messages of a queue may be removed now. If so, the next survey counts it again. */
     public boolean admitsSweep(int queueNo) {
         Survey current = survey;

@@ -16,6 +16,19 @@ import org.agrona.collections.LongHashSet;
 final class LivenessSnapshot {
     private LivenessSnapshot() {}
 
+    /**
+     * Returns what must outlive its segment. MQTT's retained messages are copies that no purge or deletion reaches, so
+     * the replaced ones do not wait for the retention time.
+     */
+    static Liveness forFreeing(ShardState state, Expiry.Totals totals) {
+        Topic retained = state.topics().get(Names.MQTT_RETAINED_TOPIC);
+        Liveness liveness = of(state, totals);
+        return retained != null && state.isCompactedOnTrim(retained.queueNo(0))
+                ? liveness.compacting(retained.queueNo(0))
+                : liveness;
+    }
+
+    /** Counts the replaced retained messages as live, which needs no lookup of their keys. */
     static Liveness of(ShardState state, Expiry.Totals totals) {
         var firstOffsets = new Long2LongHashMap(0);
         WaitingTopics.forEachCursor(state, (queueNo, offset) -> {

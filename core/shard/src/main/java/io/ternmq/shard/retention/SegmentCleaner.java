@@ -81,6 +81,7 @@ public final class SegmentCleaner {
     private @Nullable SegmentRun victim;
     private double shareMax;
     private long foundBytes = NONE;
+    private boolean hasObsolete;
     private long copiedBytes;
     private long copyBegin;
     private long stepEnd;
@@ -174,7 +175,7 @@ public final class SegmentCleaner {
         }
         List<Usage> all = usages.of(current, log.deleted(), nowMs);
         double share = allowedShare(all, totals);
-        SegmentExtent due = erasure.advance(() -> LivenessSnapshot.of(state, totals), nowMs, executor);
+        SegmentExtent due = erasure.advance(() -> LivenessSnapshot.forFreeing(state, totals), nowMs, executor);
         long heldPosition = log.copiedFromPosition();
         Usage chosen = chooseAmong(all, share, due, heldPosition, nowMs, executor);
         boolean isCensusPostponed = wasCheap && isOutdated;
@@ -182,10 +183,11 @@ public final class SegmentCleaner {
         if (chosen == null) {
             return isCensusPostponed || erasure.isBusy() ? PAUSE_MS : intervalMs();
         }
-        // An erasure needs today's state, or it would copy what has died since the census.
+        // With the state of the census, what has died since would be copied past the end of an erasure.
+        Liveness liveness = LivenessSnapshot.forFreeing(state, totals);
         boolean isErased = due != null && chosen.segment().begin() == due.begin();
         if (isErased) {
-            begin(new SegmentRun(List.of(chosen)), Double.POSITIVE_INFINITY, LivenessSnapshot.of(state, totals));
+            begin(new SegmentRun(List.of(chosen)), Double.POSITIVE_INFINITY, liveness);
         } else {
             long endMax = Math.min(
                     log.checkpointedPosition(), chosen.segment().end() <= heldPosition ? heldPosition : Long.MAX_VALUE);
@@ -195,7 +197,7 @@ public final class SegmentCleaner {
                     && usages.mayJoinRun(usage.segment())
                     && (due == null || usage.segment().begin() != due.begin());
             long liveBytesMax = Math.min(segmentBytes, log.diskSpace().usableBytes()) / 2;
-            begin(SegmentRun.around(chosen, all, mayJoin, liveBytesMax), share, current.liveness());
+            begin(SegmentRun.around(chosen, all, mayJoin, liveBytesMax), share, liveness);
         }
         return COPY_PAUSE_MS;
     }
@@ -313,6 +315,7 @@ public final class SegmentCleaner {
                 && (run.isSingle() || bytes <= segmentBytes)
                 && fits(bytes, log.diskSpace().usableBytes())) {
             foundBytes = found.bytes();
+            hasObsolete = found.hasObsolete();
             copiedBytes = 0;
             copyBegin = log.endPosition();
             stepEnd = copyBegin;
@@ -340,6 +343,9 @@ public final class SegmentCleaner {
         if (isCopied && current.finish(executor)) {
             usages.onCopied(log.segments(), copyBegin, stepEnd, foundBytes, copiedBytes);
             prompt.onDeleted(nowMs);
+            if (hasObsolete) {
+                expiry.recountRetainedMessages();
+            }
             endEvacuation();
             return 0;
         }

@@ -171,7 +171,9 @@ public final class TimedDelivery implements Relocator {
         }
         long last = Math.min(nowSecond, Math.min(lastBeforeBusy(1, hand), lastBeforeBusy(2, hand)));
         long busy = nextBusySlot(0, hand, Math.min(last + 1, TimerSlots.windowEnd(0, hand)));
-        return busy <= last || nowSecond - hand >= LAG_SECONDS_MAX ? Math.min(busy, last) : hand;
+        // Fired timers are live, and so are not erased, until the cursor leaves their slot.
+        boolean moves = busy <= last || occupied.get(watchedSlot) || nowSecond - hand >= LAG_SECONDS_MAX;
+        return moves ? Math.min(busy, last) : hand;
     }
 
     /**
@@ -212,7 +214,7 @@ public final class TimedDelivery implements Relocator {
         if (order.hasNext()) {
             return order.nextMs();
         }
-        long last = hand + LAG_SECONDS_MAX;
+        long last = hand + (occupied.get(watchedSlot) ? 1 : LAG_SECONDS_MAX);
         return Math.min(nextBusySlot(0, hand, last), last) * TimerSlots.SECOND_MS;
     }
 

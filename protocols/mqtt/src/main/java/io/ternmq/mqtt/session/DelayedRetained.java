@@ -211,7 +211,9 @@ final class DelayedRetained {
         if (--runningCount == 0 && due.isEmpty()) {
             publishedOffset = readOffset;
             charge.resize(0);
-            state.store(progress(), new LoggingCallback<>("the progress of delayed retained messages"));
+            AtomicBatch batch = progress();
+            batch.trimQueue(TOPIC, topicId, publishedOffset);
+            state.store(batch, new LoggingCallback<>("the progress of delayed retained messages"));
             pubSub.later(0, this::sweep);
         }
     }

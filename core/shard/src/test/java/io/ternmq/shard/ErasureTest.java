@@ -1,0 +1,136 @@
+package io.ternmq.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ternmq.log.LogSettings;
+import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.shard.transaction.TransactionEnd.Verdict;
+import java.io.IOException;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The copies that internal topics have of a message are erased with it. */
+class ErasureTest {
+    private static final long MINUTE_MS = 60_000;
+    private static final long ERASURE_MS = MINUTE_MS;
+    private static final String SECRET = "<secret>";
+
+    private final FaultyDisk disk = new FaultyDisk(1);
+    private final ShardFixture shard = new ShardFixture(
+            disk::root,
+            RetentionSimulation.SETTINGS.withSpace(
+                    new LogSettings.RetentionPolicy(1_000 * MINUTE_MS, Long.MAX_VALUE, 0, false, ERASURE_MS), 1 << 20));
+
+    @BeforeEach
+    void createTopics() {
+        shard.topic("kept", 1);
+        shard.topic("erased", 1);
+    }
+
+    @AfterEach
+    void close() {
+        shard.stopQuietly();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFiredTimerIsErased(boolean isAnotherPending) throws IOException {
+        if (isAnotherPending) {
+            shard.sendTimed("kept", 0, "later", shard.clock.time() + 100 * MINUTE_MS);
+        }
+        shard.sendTimed("erased", 0, SECRET, shard.clock.time() + 1_000);
+        elapse(2_000);
+
+        assertThat(shard.purge("erased").result).isOne();
+
+        assertErasedWithin(ERASURE_MS);
+    }
+
+    @Test
+    void aTimerThatFiresJustBeforeThePassOfAnEarlierPurgeIsErased() throws IOException {
+        shard.sendTimed("erased", 0, SECRET, shard.clock.time() + ERASURE_MS);
+        fillSegment();
+        shard.send("erased", "earlier");
+        assertThat(shard.purge("erased").result).isOne();
+        shard.advance(ERASURE_MS / 2 - 1_000);
+        shard.clock.advance(ERASURE_MS / 2 + 1_000); // a pause, after which both are due
+        shard.work();
+        assertThat(shard.isErasing()).isFalse();
+
+        assertThat(shard.purge("erased").result).isOne();
+
+        assertErasedWithin(ERASURE_MS);
+    }
+
+    @Test
+    void aCommittedHalfMessageIsErased() throws IOException {
+        assertThat(shard.end(shard.prepare("erased", SECRET), Verdict.COMMIT).errorCode)
+                .isNull();
+
+        assertThat(shard.purge("erased").result).isOne();
+
+        assertErasedWithin(ERASURE_MS);
+    }
+
+    @Test
+    void aDelayedMessageOfADeletedTopicIsErasedOnceThoseBeforeItAreDue() throws IOException {
+        int twoMinutes = 6;
+        shard.sendDelayed("kept", "before", twoMinutes);
+        shard.sendDelayed("erased", SECRET, twoMinutes);
+
+        shard.delete("erased");
+
+        assertErasedWithin(2 * MINUTE_MS + ERASURE_MS);
+        assertThat(shard.read("kept")).containsExactly("before");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "replacement"})
+    void aFormerRetainedMessageIsErasedAndNeverReturns(String successor) throws IOException {
+        shard.topic(Names.MQTT_RETAINED_TOPIC, 1, "COMPACTION");
+        retain("/other", "current");
+        fillSegment();
+        retain("/erased", SECRET);
+        fillSegment();
+        shard.send("erased", SECRET);
+        retain("/erased", successor);
+
+        shard.delete("erased");
+
+        assertErasedWithin(ERASURE_MS);
+        disk.crash();
+        disk.paths().stream().filter(path -> path.startsWith("index/")).forEach(disk::lose);
+        shard.reopenAfterCrash();
+        assertThat(shard.read(Names.MQTT_RETAINED_TOPIC)).containsExactly("current", successor);
+    }
+
+    private void retain(String name, String body) {
+        shard.send(Names.MQTT_RETAINED_TOPIC, 0, body, Map.of(PropertyNames.KEYS, name));
+        shard.work();
+    }
+
+    private void fillSegment() {
+        shard.send("kept", "x".repeat(RetentionSimulation.SEGMENT_BYTES));
+    }
+
+    private void elapse(long millis) {
+        for (long ms = 0; ms < millis; ms += 20) {
+            shard.advance(20);
+            shard.maintain();
+        }
+    }
+
+    private void assertErasedWithin(long millis) throws IOException {
+        assertThat(RetentionSimulation.logText(disk).contains(SECRET)).isTrue();
+        elapse(millis);
+        assertThat(RetentionSimulation.logText(disk).contains(SECRET))
+                .as("a segment has the secret")
+                .isFalse();
+    }
+}
