@@ -434,6 +434,22 @@ class ProducerTransactionsTest {
         assertThat(readUncommitted()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLastMarkerExpiresAfterItsMessages(boolean commits) {
+        Topic topic = shard.ask(ShardFixture.put(TOPIC, 1, Map.of("retention.time", "2h")));
+        var transaction = new Transaction(1);
+        transaction.send("x", "y");
+        shard.run(HOUR_MS);
+        transaction.end(commits);
+
+        shard.run(HOUR_MS + HOUR_MS / 2);
+        assertThat(shard.log().queues().minOffset(topic.queueNo(0))).isEqualTo(2);
+
+        shard.run(HOUR_MS);
+        assertThat(shard.log().queues().minOffset(topic.queueNo(0))).isEqualTo(3);
+    }
+
     @Test
     void abortedRangesBeyondTheLimitStayHidden() {
         int count = ProducerTransactions.ABORTED_RANGES_MAX + 100;

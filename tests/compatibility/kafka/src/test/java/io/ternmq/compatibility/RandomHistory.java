@@ -28,7 +28,6 @@ final class RandomHistory implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final List<Integer> GAPS = List.of(10, 4_096, 66_000, 300_000, 1_000_000);
-    private static final Duration EXPIRY_ROUND = Duration.ofSeconds(15);
     private static final int KEY_COUNT = 20;
 
     /** What becomes of the older part of a history. */
@@ -108,15 +107,12 @@ final class RandomHistory implements AutoCloseable {
                     .all()
                     .get();
         } else if (aging == Aging.EXPIRED) {
-            var records = clients.readAll(topic(), "read_committed");
-            long recordsEnd =
-                    records.isEmpty() ? 0 : records.get(records.size() - 1).offset() + 1;
+            long end = offset(OffsetSpec.latest());
             set("retention.ms", "1000");
-            // A start that stops before the last markers is left to the comparison.
             Waiting.within(TIMEOUT)
+                    .alias("the expiry of all records and markers of " + topic())
                     .pollInterval(Duration.ofSeconds(1))
-                    .during(EXPIRY_ROUND)
-                    .until(() -> offset(OffsetSpec.earliest()) >= recordsEnd);
+                    .until(() -> offset(OffsetSpec.earliest()) == end);
             set("retention.ms", "-1");
         }
     }
