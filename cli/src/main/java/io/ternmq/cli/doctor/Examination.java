@@ -198,7 +198,6 @@ public final class Examination {
                 : Finding.ok("backup", detail);
     }
 
-    /** The failure reason of a dead letter is left out, because it may quote the message. */
     private void storage() {
         Map<String, Long> timerCounts = admin.capabilities().contains(Capability.TIMERS)
                 ? admin.timers().counts()
@@ -206,6 +205,7 @@ public final class Examination {
         StorageCheck.of(admin.monitor().storage(), timerCounts).forEach(findings);
     }
 
+    /** The failure reason of a dead letter is left out, because it may quote the message. */
     private void groups() {
         List<Finding> issues = new ArrayList<>();
         for (MonitorAdmin.Attention issue : admin.monitor().attention()) {

@@ -15,7 +15,7 @@ final class TransactionRejection extends RuntimeException {
         return new TransactionRejection(
                 error,
                 "transactional id: '" + id
-                        + "' (expected: one that a producer has initialized, and that neither expiry nor a restore has removed)");
+                        + "' (expected: one that a producer has initialized, and that no expiry or restore has removed)");
     }
 
     TransactionError error() {
