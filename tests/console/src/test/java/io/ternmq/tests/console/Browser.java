@@ -129,8 +129,17 @@ final class Browser implements AutoCloseable {
     @Override
     public void close() {
         socket.abort();
+        List<ProcessHandle> children = process.descendants().toList();
         process.destroy();
         process.onExit().join();
+        // They outlive the browser, and would write to the profile while the test deletes it.
+        children.forEach(ProcessHandle::destroyForcibly);
+        await().atMost(START_MAX).until(() -> children.stream().noneMatch(Browser::isRunning));
+    }
+
+    /** A process that has ended stays alive until it is reaped, but has no command. */
+    private static boolean isRunning(ProcessHandle child) {
+        return child.isAlive() && child.info().command().isPresent();
     }
 
     /** Puts messages together and gives them to who waits. */
