@@ -25,6 +25,15 @@ public final class Records {
         return bytes;
     }
 
+    /** Returns the size of the parts that were encoded, and not read into direct memory. */
+    public int heapBytes() {
+        int bytes = 0;
+        for (ByteBuffer part : parts) {
+            bytes += part.isDirect() ? 0 : part.remaining();
+        }
+        return bytes;
+    }
+
     /** Returns a copy in one buffer. */
     public ByteBuffer join() {
         ByteBuffer all = ByteBuffer.allocate(sizeBytes());

@@ -2,7 +2,6 @@ package io.ternmq.kafka.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.handler.ssl.SslHandler;
 import io.ternmq.kafka.api.ApiVersionsApi;
 import io.ternmq.kafka.codec.Api;
 import io.ternmq.kafka.codec.KafkaError;
@@ -36,7 +35,12 @@ final class RequestPipeline {
     private static final int UNCHECKED_ELEMENTS_MAX = 16;
 
     private static final long MEMORY_RETRY_MS = 20;
-    private static final int TLS_FLUSH_BYTES = 64 * 1024;
+
+    /**
+     * A client would wait during a larger flush: TLS encrypts all of it before it sends any, and Linux defers the
+     * client's TCP acknowledgements while it copies into the socket.
+     */
+    private static final int FLUSH_BYTES = 64 * 1024;
 
     private final KafkaConnection connection;
     private final Channel channel;
@@ -275,9 +279,8 @@ final class RequestPipeline {
         ByteBuf frame = ResponseFrames.of(response, records, channel.alloc());
         long bytes = ResponseFrames.heldBytes(frame, records);
         connection.memory().hold(bytes);
-        // A flush encrypts all that was written before it sends any of it, and the client would wait meanwhile.
-        while (frame.readableBytes() > TLS_FLUSH_BYTES && channel.pipeline().get(SslHandler.class) != null) {
-            channel.writeAndFlush(frame.readRetainedSlice(TLS_FLUSH_BYTES));
+        while (frame.readableBytes() > FLUSH_BYTES) {
+            channel.writeAndFlush(frame.readRetainedSlice(FLUSH_BYTES));
         }
         channel.write(frame).addListener(written -> {
             connection.memory().release(bytes);

@@ -2,6 +2,7 @@ package io.ternmq.kafka.fetch;
 
 import io.ternmq.kafka.codec.Records;
 import io.ternmq.kafka.record.BatchEncoder;
+import io.ternmq.node.messaging.Fetch;
 import io.ternmq.node.messaging.Fetched;
 import io.ternmq.protocol.batch.BatchCompression;
 import io.ternmq.protocol.batch.BatchExpander;
@@ -12,7 +13,9 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.receive.OffsetReadResult;
 import io.ternmq.protocol.receive.TransactionMarker;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Encodes the records and markers of one Fetch response, within its size limit. Not thread-safe. */
 final class FetchEncoder {
@@ -35,14 +38,27 @@ final class FetchEncoder {
     private int encodedBytes;
     private int decompressedBytes;
 
-    FetchEncoder(int version, boolean readsUncommitted, int bytesMax) {
+    private FetchEncoder(int version, boolean readsUncommitted, int bytesMax) {
         this.version = version;
         this.readsUncommitted = readsUncommitted;
         this.bytesMax = Math.max(0, Math.min(bytesMax, RESPONSE_BYTES_MAX));
     }
 
-    /** Returns the batches of a partition that was read from this offset. */
-    Records encode(long offset, Fetched.Part part, boolean isCompacted) {
+    /** Returns the batches of each partition of a fetch. Overwrites the records that were read. */
+    static List<Records> encode(int version, Fetch fetch, List<Fetched.Part> parts, Predicate<String> isCompacted) {
+        var encoder = new FetchEncoder(version, fetch.readsUncommitted(), fetch.bytesMax());
+        List<Records> encoded = new ArrayList<>();
+        for (Fetched.Part part : parts) {
+            Fetch.Position position = fetch.positions().get(encoded.size());
+            encoded.add(
+                    part.error() != null || part.result().kind() == OffsetReadResult.Kind.OUT_OF_RANGE
+                            ? Records.NONE
+                            : encoder.encode(position.offset(), part, isCompacted.test(position.topic())));
+        }
+        return encoded;
+    }
+
+    private Records encode(long offset, Fetched.Part part, boolean isCompacted) {
         OffsetReadResult result = part.result();
         long endOffset = readsUncommitted ? result.highWatermark() : result.maxOffset();
         boolean isGap = part.sizeBytes() == 0;

@@ -1,5 +1,6 @@
 package io.ternmq.kafka.fetch;
 
+import io.ternmq.kafka.codec.Records;
 import io.ternmq.kafka.connection.FetchMemory;
 import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.node.messaging.Fetch;
@@ -12,14 +13,16 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a lagging consumer's next fetch while it processes the last response, because Java's consumer has no fetch in
- * flight during that time. It does so only while the consumer's fetches are predictable and memory is plentiful.
- * Confined to the connection's event loop.
+ * Reads and encodes a lagging consumer's next fetch while it processes the last response, because Java's consumer has
+ * no fetch in flight during that time. It does so only while the consumer's fetches are predictable and memory is
+ * plentiful. Confined to the connection's event loop.
  */
 final class FetchReadAhead {
     /** A client's share has this much while half of the memory for responses is free. */
@@ -30,9 +33,11 @@ final class FetchReadAhead {
 
     private final Messaging messaging;
     private final KafkaConnection connection;
+    private final Predicate<String> isCompacted;
     private @Nullable Fetch predicted;
     private @Nullable Prepared prepared;
     private long predictedMs;
+    private int predictedVersion;
     private boolean isPredictable;
     private boolean isExpiryScheduled;
 
@@ -41,6 +46,7 @@ final class FetchReadAhead {
         final FetchMemory memory = connection.newFetchMemory();
         private final MemoryLimit.Share share;
         private final Map<Fetch.Position, Fetched.Part> parts = new HashMap<>();
+        private final Map<Fetch.Position, Records> records = new HashMap<>();
         private Runnable cancellation = () -> {};
         private Runnable whenRead = () -> {};
         private boolean isRead;
@@ -49,19 +55,31 @@ final class FetchReadAhead {
             this.share = share;
         }
 
-        private void start(Fetch fetch) {
-            Consumer<List<Fetched.Part>> onRead = read -> {
-                for (int i = 0; i < read.size(); i++) {
-                    parts.put(fetch.positions().get(i), read.get(i));
-                }
-                share.hold(memory.capacityBytes());
-                isRead = true;
-                whenRead.run();
-            };
+        private void start(Fetch fetch, int version) {
+            Consumer<List<Fetched.Part>> next = read -> connection.guard(() -> onRead(fetch, version, read));
             cancellation = messaging.fetch(
                     new FetchCaller(connection, share, memory),
                     fetch,
-                    Callback.of(fetched -> onRead.accept(fetched.parts()), failure -> onRead.accept(List.of())));
+                    Callback.of(fetched -> next.accept(fetched.parts()), failure -> next.accept(List.of())));
+        }
+
+        private void onRead(Fetch fetch, int version, List<Fetched.Part> read) {
+            List<Records> encoded = FetchEncoder.encode(version, fetch, read, isCompacted);
+            for (int i = 0; i < read.size(); i++) {
+                parts.put(fetch.positions().get(i), read.get(i));
+                records.put(fetch.positions().get(i), encoded.get(i));
+                share.hold(encoded.get(i).heapBytes());
+            }
+            share.hold(memory.capacityBytes());
+            isRead = true;
+            whenRead.run();
+        }
+
+        /** Returns the batches of positions that {@link #revalidate} has accepted. */
+        List<Records> records(List<Fetch.Position> positions) {
+            return positions.stream()
+                    .map(position -> Objects.requireNonNull(records.get(position)))
+                    .toList();
         }
 
         void whenRead(Runnable step) {
@@ -87,7 +105,7 @@ final class FetchReadAhead {
             List<Fetched.Part> valid = new ArrayList<>();
             boolean hasRecords = false;
             for (int i = 0; i < positions.size(); i++) {
-                // Removed, because a request may name a partition twice, and encoding overwrites the records.
+                // Removed, because a request may name a partition twice, and the size limit counts it once.
                 Fetched.Part part = parts.remove(positions.get(i));
                 OffsetReadResult now = ranges.get(i).result();
                 if (part == null
@@ -119,16 +137,18 @@ final class FetchReadAhead {
         }
     }
 
-    FetchReadAhead(Messaging messaging, KafkaConnection connection) {
+    FetchReadAhead(Messaging messaging, KafkaConnection connection, Predicate<String> isCompacted) {
         this.messaging = messaging;
+        this.isCompacted = isCompacted;
         this.connection = connection;
         connection.onClose(this::drop);
     }
 
     /** Returns what was read for this fetch, or null. The caller must free its memory, or drop it. */
     @Nullable
-    Prepared take(Fetch fetch) {
+    Prepared take(Fetch fetch, int version) {
         isPredictable = predicted != null
+                && predictedVersion == version
                 && messaging.node().timeMs() - predictedMs < EXPIRY_PERIOD_MS
                 && predicted.bytesMax() == fetch.bytesMax()
                 && predicted.readsUncommitted() == fetch.readsUncommitted()
@@ -143,14 +163,15 @@ final class FetchReadAhead {
     }
 
     /** Notes the fetch that will probably come next, and starts to read it. */
-    void predict(Fetch next) {
+    void predict(Fetch next, int version) {
         drop();
+        predictedVersion = version;
         predicted = next;
         predictedMs = messaging.node().timeMs();
         MemoryLimit.Share share = connection.newMemoryShare();
         if (isPredictable && connection.isOpen() && share.availableBytes() >= AVAILABLE_BYTES_MIN) {
             prepared = new Prepared(share);
-            prepared.start(next);
+            prepared.start(next, version);
             scheduleExpiry();
         }
     }

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** One Fetch request. Confined to the connection's event loop. */
@@ -55,7 +56,6 @@ final class PendingFetch {
     private final long deadlineMs;
     private final List<TopicData> responses = new ArrayList<>();
     private final List<Source> sources = new ArrayList<>();
-    private final FetchEncoder encoder;
     private final FetchReadAhead readAhead;
     private long leaderOverlapMs;
 
@@ -91,9 +91,9 @@ final class PendingFetch {
         this.request = request;
         this.exchange = exchange;
         this.client = exchange.connection();
-        this.readAhead =
-                client.attachment(FetchReadAhead.class, () -> new FetchReadAhead(messaging, exchange.connection()));
-        this.encoder = new FetchEncoder(exchange.version(), readsUncommitted(), request.maxBytes());
+        this.readAhead = client.attachment(
+                FetchReadAhead.class,
+                () -> new FetchReadAhead(messaging, exchange.connection(), topics.directory()::isCompacted));
         this.deadlineMs = messaging.node().timeMs() + Math.min(request.maxWaitMs(), Profile.KAFKA.waitMsMax());
     }
 
@@ -169,7 +169,7 @@ final class PendingFetch {
 
     private void readOrTakePrepared(long waitMs) {
         List<Fetch.Position> positions = positions();
-        FetchReadAhead.Prepared prepared = readAhead.take(fetch(positions, bytesMax(), 0));
+        FetchReadAhead.Prepared prepared = readAhead.take(fetch(positions, bytesMax(), 0), exchange.version());
         if (prepared == null) {
             read(waitMs);
             return;
@@ -181,7 +181,7 @@ final class PendingFetch {
             if (parts == null) {
                 read(waitMs);
             } else {
-                onFetched(parts, waitMs > 0);
+                onFetched(parts, () -> prepared.records(positions), waitMs > 0);
             }
         }));
     }
@@ -190,8 +190,13 @@ final class PendingFetch {
         if (client.isOpen() && !exchange.isComplete()) {
             FetchMemory memory = client.newFetchMemory();
             exchange.setMemory(memory);
-            call(fetch(positions(), bytesMax(), waitMs), memory, parts -> onFetched(parts, waitMs > 0));
+            Fetch fetch = fetch(positions(), bytesMax(), waitMs);
+            call(fetch, memory, parts -> onFetched(parts, () -> encode(fetch, parts), waitMs > 0));
         }
+    }
+
+    private List<Records> encode(Fetch fetch, List<Fetched.Part> parts) {
+        return FetchEncoder.encode(exchange.version(), fetch, parts, topics.directory()::isCompacted);
     }
 
     private void call(Fetch fetch, ResponseMemory memory, Consumer<List<Fetched.Part>> next) {
@@ -210,7 +215,7 @@ final class PendingFetch {
         }
     }
 
-    private void onFetched(List<Fetched.Part> parts, boolean mayWait) {
+    private void onFetched(List<Fetched.Part> parts, Supplier<List<Records>> encoding, boolean mayWait) {
         if (leaderOverlapMs > 0 && isBeyondEnd(parts)) {
             // A deposed leader lacks records that the consumer has read at the new one. An error from it would make the
             // consumer reset its position, so read again once such a leader must have resigned.
@@ -219,9 +224,10 @@ final class PendingFetch {
         } else if (mayWait && remainingMs() > 0 && isTooSmall(parts)) {
             client.later(Math.min(ACCUMULATE_MS, remainingMs()), () -> read(remainingMs()));
         } else {
+            List<Records> records = encoding.get();
             for (int i = 0; i < parts.size(); i++) {
                 Source source = sources.get(i);
-                source.siblings.set(source.index, encode(source, parts.get(i)));
+                source.siblings.set(source.index, partitionData(source, parts.get(i), records.get(i)));
             }
             predictNext(parts);
             respond();
@@ -245,7 +251,7 @@ final class PendingFetch {
         }
         if (isLagging && bytes >= READ_AHEAD_BYTES_MIN) {
             Collections.rotate(next, -rotation().next(next.size()));
-            exchange.onWritten(() -> readAhead.predict(fetch(next, bytesMax(), 0)));
+            exchange.onWritten(() -> readAhead.predict(fetch(next, bytesMax(), 0), exchange.version()));
         }
     }
 
@@ -266,7 +272,7 @@ final class PendingFetch {
                         < Math.min(request.minBytes(), WAITED_BYTES_MAX);
     }
 
-    private PartitionData encode(Source source, Fetched.Part part) {
+    private PartitionData partitionData(Source source, Fetched.Part part, Records records) {
         OffsetReadResult result = part.result();
         ErrorCode error = part.error();
         if (error != null) {
@@ -288,8 +294,7 @@ final class PendingFetch {
                 result.minOffset(),
                 readsUncommitted() ? null : List.of(), // the shard has left the aborted batches out
                 NONE,
-                encoder.encode(
-                        source.position.offset(), part, topics.directory().isCompacted(source.position.topic())));
+                records);
     }
 
     private static PartitionData withoutRange(int partition, KafkaError error) {

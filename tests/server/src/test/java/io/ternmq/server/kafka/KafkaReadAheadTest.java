@@ -16,6 +16,7 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -86,13 +87,24 @@ class KafkaReadAheadTest {
         assertThat(data.records().sizeBytes()).isZero();
     }
 
+    @Test
+    void aFetchInAnOlderVersionGetsNoBatchThatWasEncodedForANewerOne() throws Exception {
+        send(COUNT, 2 * COUNT, "compression.type=zstd");
+        position = COUNT;
+        readUntilPredictable();
+
+        var batches = MemoryRecords.readableRecords(fetch(9).records().join()).batches();
+
+        assertThat(batches).isNotEmpty().noneMatch(RecordBatch::isCompressed);
+    }
+
     private void create() throws Exception {
         admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1))).all().get();
         send(0, COUNT);
     }
 
-    private void send(int from, int to) {
-        try (var producer = server.producer()) {
+    private void send(int from, int to, String... settings) {
+        try (var producer = server.producer(settings)) {
             for (int offset = from; offset < to; offset++) {
                 var unused = producer.send(new ProducerRecord<>(TOPIC, value(offset)));
             }
@@ -112,12 +124,16 @@ class KafkaReadAheadTest {
         }
     }
 
-    /** Verifies the records, and advances the position. */
     private FetchApi.PartitionData fetch() throws IOException {
+        return fetch(12);
+    }
+
+    /** Verifies the records, and advances the position. */
+    private FetchApi.PartitionData fetch(int version) throws IOException {
         var wanted = List.of(new FetchApi.WantedPartition(0, -1, position, -1, -1, 160_000));
         var topics = List.of(new FetchApi.WantedTopic(TOPIC, wanted));
         var request = new FetchApi.Request(-1, 0, 1, 1 << 20, (byte) 0, 0, -1, topics, List.of(), "");
-        var data = client.call(FetchApi.API, 12, request)
+        var data = client.call(FetchApi.API, version, request)
                 .responses()
                 .get(0)
                 .partitions()
