@@ -87,7 +87,7 @@ public final class BenchMain {
             case "kafka" -> new KafkaBench(options, System.out).run();
             case "kafka-tools" -> new KafkaToolsBench(options, System.out).run();
             case "events" -> new EventsBench(options, System.out).run();
-            case "events-load" -> new EventsLoad(options, System.out).run();
+            case "events-load" -> new EventsLoad(options, System.in, System.out).run();
             case "transactions" -> new TransactionsBench(options, System.out).run();
             case "transactions-load" -> new TransactionsLoad(options, System.out).run();
             case "throughput" -> new ThroughputLoad(options, System.out).run();

@@ -29,6 +29,7 @@ public final class EventsBench {
     private final int nodes;
     private final Flush flush;
     private final boolean usesTls;
+    private final boolean alternates;
     private final int linkUs;
     private final int fsyncUs;
     private final Map<String, String> environment = new HashMap<>();
@@ -46,6 +47,7 @@ public final class EventsBench {
         String mode = nodes == 1 ? options.oneOf("flush", "async", "sync") : options.oneOf("flush", "sync");
         flush = Flush.valueOf(mode.toUpperCase(Locale.ROOT));
         usesTls = options.flag("tls");
+        alternates = options.flag("alternate");
         linkUs = options.count("link-us", 0);
         fsyncUs = options.count("fsync-us", 0);
         String javaOptions = options.text("java-opts", "");
@@ -55,6 +57,11 @@ public final class EventsBench {
         options.rejectUnknown();
         if (usesTls && nodes > 1) {
             throw new IllegalArgumentException("--nodes " + nodes + " (expected with --tls: 1)");
+        }
+        if (alternates && (!servers.contains("ternmq") || kafkaCases().isEmpty())) {
+            throw new IllegalArgumentException("--servers " + String.join(",", servers) + " --cases "
+                    + String.join(",", EventsCase.labels(cases))
+                    + " (expected with --alternate: both servers, and a case that Kafka runs)");
         }
         if (hasDelays() && (nodes == 1 || servers.contains("kafka"))) {
             throw new IllegalArgumentException("--nodes " + nodes + " --servers " + String.join(",", servers)
@@ -74,17 +81,28 @@ public final class EventsBench {
             for (EventsCase load : cases) {
                 print(load.label() + " | with delays | without", rounds(lines, load, true), rounds(lines, load, false));
             }
-        } else {
-            List<JsonLine> ours = servers.contains("ternmq") ? measureTern() : List.of();
-            List<JsonLine> theirs = servers.contains("kafka") ? measureKafka() : List.of();
-            for (EventsCase load : cases) {
-                List<JsonLine> baseline =
-                        load.onKafka().map(peer -> rounds(theirs, peer, false)).orElse(List.of());
-                print(load.label() + " | TernMQ | Kafka", rounds(ours, load, false), baseline);
+        } else if (alternates) {
+            try (EventsRun ours = startTern();
+                    EventsRun theirs = startKafka()) {
+                EventsRun.measure(List.of(ours, theirs), out);
+                theirs.killServer();
+                printComparison(ours.rounds(), theirs.rounds());
             }
+        } else {
+            printComparison(
+                    servers.contains("ternmq") ? measureTern() : List.of(),
+                    kafkaCases().isEmpty() ? List.of() : measureKafka());
         }
         out.flush();
         return 0;
+    }
+
+    private void printComparison(List<JsonLine> ours, List<JsonLine> theirs) {
+        for (EventsCase load : cases) {
+            List<JsonLine> baseline =
+                    load.onKafka().map(peer -> rounds(theirs, peer, false)).orElse(List.of());
+            print(load.label() + " | TernMQ | Kafka", rounds(ours, load, false), baseline);
+        }
     }
 
     private static List<JsonLine> rounds(List<JsonLine> lines, EventsCase load, boolean isDelayed) {
@@ -99,32 +117,45 @@ public final class EventsBench {
         EventsTable.rows(measured, baseline).forEach(out::println);
     }
 
-    private List<JsonLine> measureKafka() throws IOException, InterruptedException {
-        List<EventsCase> loads = cases.stream()
+    private List<EventsCase> kafkaCases() {
+        return cases.stream()
                 .flatMap(load -> load.onKafka().stream())
+                .filter(load -> servers.contains("kafka"))
                 .distinct()
                 .toList();
-        if (loads.isEmpty()) {
-            return List.of();
-        }
-        try (Server server = kafka.start(nodes, tls == null ? List.of() : tls.ofKafka())) {
-            List<JsonLine> lines = measure(kafka.name(), server, kafka.dataDirectory(), loads, List.of());
-            server.kill(); // saves the controlled shutdown; TernMQ stops normally, so that JFR writes its recording
-            return lines;
+    }
+
+    private List<JsonLine> measureKafka() throws IOException, InterruptedException {
+        try (EventsRun run = startKafka()) {
+            EventsRun.measure(List.of(run), out);
+            run.killServer();
+            return run.rounds();
         }
     }
 
     private List<JsonLine> measureTern() throws IOException, InterruptedException {
+        try (EventsRun run = startTern()) {
+            EventsRun.measure(List.of(run), out);
+            return run.rounds();
+        }
+    }
+
+    private EventsRun startKafka() throws IOException, InterruptedException {
+        Server server = kafka.start(nodes, tls == null ? List.of() : tls.ofKafka());
+        return startLoad(kafka.name(), server, kafka.dataDirectory(), kafkaCases(), List.of());
+    }
+
+    private EventsRun startTern() throws IOException, InterruptedException {
         if (nodes == 1) {
             var single = new TernMq(tern, work, environment);
-            try (Server server = single.start(flush, tls == null ? new String[0] : tls.ofTern())) {
-                return measure(single.name(), server, single.dataDirectory(), cases, List.of());
-            }
+            List<String> settings = new ArrayList<>(tls == null ? List.of() : List.of(tls.ofTern()));
+            settings.add("kafka.port=" + Ports.KAFKA_BESIDE);
+            Server server = single.start(flush, settings.toArray(String[]::new));
+            List<String> address = List.of("--address", "127.0.0.1:" + Ports.KAFKA_BESIDE);
+            return startLoad(single.name(), server, single.dataDirectory(), cases, address);
         }
         var cluster = new TernMqCluster(tern, work, 1, environment);
-        try (Server server = cluster.start(flush)) {
-            return measure(cluster.name(), server, cluster.dataDirectory(), cases, addresses(cluster));
-        }
+        return startLoad(cluster.name(), cluster.start(flush), cluster.dataDirectory(), cases, addresses(cluster));
     }
 
     private List<JsonLine> measureWithDelays() throws IOException, InterruptedException {
@@ -133,9 +164,11 @@ public final class EventsBench {
             var cluster = new TernMqCluster(tern, work, 1, environment);
             List<String> arguments = new ArrayList<>(addresses(cluster));
             arguments.addAll(List.of("--delay-switch", delays.switchFile().toString()));
-            try (Server server = cluster.start(flush)) {
+            Server server = cluster.start(flush);
+            try (EventsRun run = startLoad(cluster.name(), server, cluster.dataDirectory(), cases, arguments)) {
                 delays.requireInUse();
-                return measure(cluster.name(), server, cluster.dataDirectory(), cases, arguments);
+                EventsRun.measure(List.of(run), out);
+                return run.rounds();
             }
         }
     }
@@ -148,7 +181,7 @@ public final class EventsBench {
                 "tern://" + cluster.address().replace(';', ','));
     }
 
-    private List<JsonLine> measure(String name, Server server, Path data, List<EventsCase> loads, List<String> more)
+    private EventsRun startLoad(String name, Server server, Path data, List<EventsCase> loads, List<String> more)
             throws IOException {
         List<String> arguments = new ArrayList<>(plan.arguments());
         arguments.addAll(List.of("--cases", String.join(",", EventsCase.labels(loads))));
@@ -157,16 +190,10 @@ public final class EventsBench {
         if (tls != null) {
             arguments.addAll(List.of("--kafka-settings", tls.ofClient()));
         }
-        List<JsonLine> lines = new ArrayList<>();
-        try (Tool.Running client =
-                new Tool(work).with(tern.resolve("lib"), "netty-").start("events-load", arguments)) {
-            while (lines.size() < loads.size() * plan.runs() * (hasDelays() ? 2 : 1)) {
-                JsonLine line = client.nextLine();
-                lines.add(line);
-                out.println(name + " " + line);
-                out.flush();
-            }
+        if (alternates) {
+            arguments.add("--shared-disk");
         }
-        return lines;
+        Tool.Running client = new Tool(work).with(tern.resolve("lib"), "netty-").start("events-load", arguments);
+        return new EventsRun(name, server, client, loads.size() * plan.runs() * (hasDelays() ? 2 : 1));
     }
 }

@@ -13,6 +13,9 @@ final class Ports {
     static final int KAFKA = 9_092;
     static final int KAFKA_CONTROLLER = 9_093;
 
+    /** TernMQ's port for Kafka's clients, while Kafka may run too. */
+    static final int KAFKA_BESIDE = 9_094;
+
     private static final int CONNECT_TIMEOUT_MS = 200;
 
     private Ports() {}

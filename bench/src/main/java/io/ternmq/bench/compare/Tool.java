@@ -92,6 +92,12 @@ record Tool(Path workDirectory, String classPath) {
             lines = process.inputReader(StandardCharsets.UTF_8);
         }
 
+        /** Writes one byte to the tool's input. */
+        void signal() throws IOException {
+            process.getOutputStream().write('\n');
+            process.getOutputStream().flush();
+        }
+
         /** Blocks until the next result line. */
         JsonLine nextLine() throws IOException {
             String line = nextResult();

@@ -6,6 +6,7 @@ import io.ternmq.bench.measure.JsonLine;
 import io.ternmq.bench.measure.Options;
 import io.ternmq.bench.measure.ProcessGroup;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -17,11 +18,13 @@ import java.util.concurrent.ExecutionException;
 
 /**
  * Runs each {@link EventsCase} against a running server: a warm-up round that verifies the events, then the measured
- * rounds. Prints a JSON line with the rates and costs of each of those. Takes an {@link EventsPlan}, and:
+ * rounds. Prints a JSON line with the rates and costs of each of those. Before the work for a line, it waits for a byte
+ * of input or for the input's end. Takes an {@link EventsPlan}, and:
  * <pre>
  *   --cases CASE,…   --address ADDRESS (for Kafka's client)   --tern-address URL   --pids PID,…   --data DIR
  *   --kafka-settings NAME=VALUE,…   what Kafka's client needs to connect
  *   --delay-switch FILE   repeats each round with the delays on
+ *   --shared-disk   another server writes between the rounds, so the machine's written bytes are left out
  * </pre>
  */
 public final class EventsLoad {
@@ -30,6 +33,7 @@ public final class EventsLoad {
     private static final int REPEATED_WARM_UP_DIVISOR = 4;
     private static final int SYNC_WARM_UP_FACTOR = 3;
 
+    private final InputStream turns;
     private final PrintStream out;
     private final Map<String, Object> kafkaSettings = new HashMap<>();
     private final String ternAddress;
@@ -38,13 +42,15 @@ public final class EventsLoad {
     private final List<EventsCase> cases;
     private final EventsPlan plan;
     private final Optional<DelaySwitch> delays;
+    private final boolean isDiskShared;
     private final OrderEvents events;
 
     private interface Driver {
         void run(EventsRound round) throws InterruptedException, ExecutionException;
     }
 
-    public EventsLoad(Options options, PrintStream out) throws IOException {
+    public EventsLoad(Options options, InputStream turns, PrintStream out) throws IOException {
+        this.turns = turns;
         this.out = out;
         kafkaSettings.put("bootstrap.servers", options.text("address", "127.0.0.1:9092"));
         kafkaSettings.putAll(options.settings("kafka-settings"));
@@ -54,12 +60,14 @@ public final class EventsLoad {
         cases = EventsCase.read(options);
         plan = EventsPlan.read(options);
         String switchFile = options.text("delay-switch", "");
+        isDiskShared = options.flag("shared-disk");
         options.rejectUnknown();
         delays = switchFile.isEmpty() ? Optional.empty() : Optional.of(new DelaySwitch(Path.of(switchFile)));
         events = new OrderEvents(Math.max(plan.messages(), plan.warmUpMessages()));
     }
 
     public int run() throws IOException, InterruptedException, ExecutionException {
+        awaitTurn();
         int bulkWarmUp = plan.warmUpMessages();
         for (EventsCase load : cases) {
             switch (load) {
@@ -129,8 +137,13 @@ public final class EventsLoad {
                 DiskCounters after = DiskCounters.read(server, data);
                 print(line, before, after);
                 before = after;
+                awaitTurn();
             }
         }
+    }
+
+    private void awaitTurn() throws IOException {
+        int unused = turns.read();
     }
 
     private EventsRound round(boolean isWarmUp, JsonLine line) {
@@ -139,8 +152,10 @@ public final class EventsLoad {
 
     private void print(JsonLine line, DiskCounters before, DiskCounters after) {
         double count = line.number("events").orElseThrow();
-        out.println(line.put("disk_bytes", (after.written() - before.written()) / count)
-                .put("dirtied_bytes", (after.dirtied() - before.dirtied()) / count)
+        if (!isDiskShared) {
+            line.put("disk_bytes", (after.written() - before.written()) / count);
+        }
+        out.println(line.put("dirtied_bytes", (after.dirtied() - before.dirtied()) / count)
                 .put("growth_bytes", (after.allocated() - before.allocated()) / count)
                 .put("rss_mib", server.residentMib())
                 .put("anon_mib", server.anonymousMib()));

@@ -40,6 +40,7 @@ final class EventsBenchTest {
         assertRejected("--cases zstd,gzip", "--cases: 'gzip'");
         assertRejected("--client-settings zone", "'zone' (expected: NAME=VALUE)");
         assertRejected("--nodes 3 --flush async", "--flush: 'async'");
+        assertRejected("--alternate --servers ternmq", "expected with --alternate: both servers");
         assertRejected("--nodes 3 --link-us 1000", "--nodes 3 --servers ternmq");
     }
 
