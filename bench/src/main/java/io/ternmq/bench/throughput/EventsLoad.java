@@ -93,7 +93,7 @@ public final class EventsLoad {
         measure(
                 load,
                 round -> new KafkaEvents(kafkaSettings, load, Math.max(1, round.isWarmUp() ? warmUpCount : count))
-                        .sendAndRead(round, events));
+                        .sendAndRead(round, events, plan.warmUpReads()));
     }
 
     private void runPaced() throws IOException, InterruptedException, ExecutionException {

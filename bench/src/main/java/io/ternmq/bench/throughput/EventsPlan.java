@@ -7,13 +7,20 @@ import java.util.stream.Collectors;
 
 /** The options that {@code events} passes on to {@link EventsLoad}. See {@code bench/README.md}. */
 public record EventsPlan(
-        int runs, int messages, int warmUpMessages, long roundMs, int inFlightMax, Map<String, String> clientSettings) {
+        int runs,
+        int messages,
+        int warmUpMessages,
+        int warmUpReads,
+        long roundMs,
+        int inFlightMax,
+        Map<String, String> clientSettings) {
     public static EventsPlan read(Options options) {
         int messages = options.positiveCount("messages", 1_000_000);
         return new EventsPlan(
                 options.positiveCount("runs", 3),
                 messages,
                 options.positiveCount("warmup", messages),
+                options.count("warmup-reads", 0),
                 options.secondsAsMs("seconds", 2),
                 options.positiveCount("inflight", 8_192),
                 options.settings("client-settings"));
@@ -28,6 +35,7 @@ public record EventsPlan(
                 "--runs", Integer.toString(runs),
                 "--messages", Integer.toString(messages),
                 "--warmup", Integer.toString(warmUpMessages),
+                "--warmup-reads", Integer.toString(warmUpReads),
                 "--seconds", Double.toString(roundMs / 1e3),
                 "--inflight", Integer.toString(inFlightMax),
                 "--client-settings", settings);

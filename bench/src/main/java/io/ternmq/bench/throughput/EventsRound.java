@@ -17,6 +17,7 @@ record EventsRound(String topic, boolean isWarmUp, ProcessGroup server, JsonLine
 
     /** The server's CPU time includes the background writes that the step leaves behind. */
     void measure(String name, Step step) throws InterruptedException, ExecutionException {
+        System.gc(); // otherwise, collecting the producer's garbage takes up to a third of a read's CPU time
         double serverSeconds = server.cpuSeconds();
         double clientSeconds = MachineCpu.ownSeconds();
         double busySeconds = MachineCpu.busySeconds();

@@ -66,9 +66,22 @@ final class KafkaEvents {
         return Math.toIntExact(durationMs * PACED_PER_SECOND / 1_000);
     }
 
-    void sendAndRead(EventsRound round, OrderEvents events) throws InterruptedException, ExecutionException {
+    /** @param warmUpReads how often a warm-up round reads its events again, after it has verified them */
+    void sendAndRead(EventsRound round, OrderEvents events, int warmUpReads)
+            throws InterruptedException, ExecutionException {
         List<TopicPartition> partitions = create(round.topic());
         List<IntArrayList> sent = send(events.records(round.topic()), round);
+        measureRead(partitions, round);
+        if (round.isWarmUp()) {
+            verify(partitions, events, sent);
+            for (int i = 0; i < warmUpReads; i++) {
+                measureRead(partitions, round);
+            }
+        }
+    }
+
+    private void measureRead(List<TopicPartition> partitions, EventsRound round)
+            throws InterruptedException, ExecutionException {
         var consumers =
                 Stream.generate(() -> consumer(partitions)).limit(groups).toList();
         ExecutorService threads = Executors.newFixedThreadPool(groups);
@@ -88,9 +101,6 @@ final class KafkaEvents {
         } finally {
             threads.shutdownNow();
             consumers.forEach(KafkaConsumer::close);
-        }
-        if (round.isWarmUp()) {
-            verify(partitions, events, sent);
         }
     }
 

@@ -30,7 +30,7 @@ final class EventsBenchTest {
 
     @Test
     void theLoadGetsTheWholePlan() {
-        var plan = new EventsPlan(1, 2, 3, 400, 5, Map.of("io.threads", "1", "zone", "a"));
+        var plan = new EventsPlan(1, 2, 3, 6, 400, 5, Map.of("io.threads", "1", "zone", "a"));
 
         assertThat(EventsPlan.read(new Options(plan.arguments()))).isEqualTo(plan);
     }
