@@ -2,6 +2,7 @@ package io.ternmq.kafka.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
 import io.ternmq.kafka.api.ApiVersionsApi;
 import io.ternmq.kafka.codec.Api;
 import io.ternmq.kafka.codec.KafkaError;
@@ -36,11 +37,11 @@ final class RequestPipeline {
 
     private static final long MEMORY_RETRY_MS = 20;
 
-    /**
-     * A client would wait during a larger flush: TLS encrypts all of it before it sends any, and Linux defers the
-     * client's TCP acknowledgements while it copies into the socket.
-     */
-    private static final int FLUSH_BYTES = 64 * 1024;
+    /** A client stalls during a larger write, and smaller ones cost more CPU time. */
+    private static final int FLUSH_BYTES = 512 * 1024;
+
+    /** TLS encrypts all of a flush before it sends any. */
+    private static final int TLS_FLUSH_BYTES = 64 * 1024;
 
     private final KafkaConnection connection;
     private final Channel channel;
@@ -279,8 +280,9 @@ final class RequestPipeline {
         ByteBuf frame = ResponseFrames.of(response, records, channel.alloc());
         long bytes = ResponseFrames.heldBytes(frame, records);
         connection.memory().hold(bytes);
-        while (frame.readableBytes() > FLUSH_BYTES) {
-            channel.writeAndFlush(frame.readRetainedSlice(FLUSH_BYTES));
+        int flushBytes = channel.pipeline().get(SslHandler.class) == null ? FLUSH_BYTES : TLS_FLUSH_BYTES;
+        while (frame.readableBytes() > flushBytes) {
+            channel.writeAndFlush(frame.readRetainedSlice(flushBytes));
         }
         channel.write(frame).addListener(written -> {
             connection.memory().release(bytes);
