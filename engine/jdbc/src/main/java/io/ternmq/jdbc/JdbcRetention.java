@@ -4,6 +4,7 @@ import io.ternmq.TernMQException;
 import io.ternmq.jdbc.retention.TopicExpiry;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
+import io.ternmq.protocol.limit.DutyCycle;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -55,6 +56,7 @@ final class JdbcRetention {
     private final LogTable table;
     private final TopicExpiry topics;
     private final LongSupplier nanoTime;
+    private final DutyCycle cleanups = new DutyCycle(CLEANUP_COST_FACTOR);
 
     /** The earliest time for the next cleanup. Confined to the thread that holds the connection. */
     private long nextCleanupNanos;
@@ -161,7 +163,7 @@ final class JdbcRetention {
             long beganNanos = nanoTime.getAsLong();
             cleanUp(connection);
             long endNanos = nanoTime.getAsLong();
-            nextCleanupNanos = endNanos + CLEANUP_COST_FACTOR * (endNanos - beganNanos);
+            nextCleanupNanos = endNanos + cleanups.pauseAfter(endNanos - beganNanos);
         }
         return true;
     }

@@ -4,6 +4,7 @@ import io.ternmq.log.LogSettings;
 import io.ternmq.log.index.Holes;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.attribute.TopicRetention;
+import io.ternmq.protocol.limit.DutyCycle;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.shard.catalog.Topic;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * as not to delay other commands. Admin threads only.
  */
 public final class Backlog {
-    /** A result is cached for this long, or for twenty times its computation time if that is longer. */
+    /** A result is cached for this long, or for twenty times its usual computation time if that is longer. */
     private static final long AGE_MS_MAX = 1_000;
 
     private static final int AGE_COST_FACTOR = 20;
@@ -34,6 +35,7 @@ public final class Backlog {
     private final PeerGroupTopics peers;
     private final StoreTimeCache storeTimeCache;
     private final IndexEntries entry = new IndexEntries(1);
+    private final DutyCycle cycle = new DutyCycle(AGE_COST_FACTOR);
     private @Nullable Snapshot snapshot;
     private List<Lag> sampled = List.of();
     private long caughtUpAt = NEVER;
@@ -105,7 +107,7 @@ public final class Backlog {
                     lags,
                     lags.stream().collect(Collectors.groupingBy(Lag::topic)),
                     lags.stream().collect(Collectors.groupingBy(Lag::group)),
-                    doneMs + Math.max(AGE_MS_MAX, AGE_COST_FACTOR * (doneMs - startMs)));
+                    doneMs + Math.max(AGE_MS_MAX, cycle.pauseAfter(doneMs - startMs)));
         }
         return snapshot;
     }

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 
@@ -31,6 +32,7 @@ final class OpenShard implements MetadataShardView, AutoCloseable {
     private final Path folder;
     private final int number;
     private final FeatureLevel level;
+    private final EpochClock clock;
     private List<OpenShard> peers = List.of();
     private Shard shard;
     private Broker broker;
@@ -41,6 +43,11 @@ final class OpenShard implements MetadataShardView, AutoCloseable {
     }
 
     OpenShard(Path folder, int number, FeatureLevel level) {
+        this(folder, number, level, SystemEpochClock.INSTANCE);
+    }
+
+    OpenShard(Path folder, int number, FeatureLevel level, EpochClock clock) {
+        this.clock = clock;
         this.level = level;
         this.folder = folder;
         this.number = number;
@@ -64,7 +71,7 @@ final class OpenShard implements MetadataShardView, AutoCloseable {
                     ShardSettings.of(LogSettings.defaults().withSizes(1 << 20, 16_384, 4_096), Flush.ASYNC)
                             .withInitialLevel(level),
                     DiskDirectory.open(folder),
-                    SystemEpochClock.INSTANCE,
+                    clock,
                     SystemNanoClock.INSTANCE,
                     new ShardListener() {
                         @Override
@@ -76,7 +83,7 @@ final class OpenShard implements MetadataShardView, AutoCloseable {
             throw new UncheckedIOException(e);
         }
         shard.start();
-        broker = new Broker(shard, new Membership(SystemNanoClock.INSTANCE), replies, SystemEpochClock.INSTANCE);
+        broker = new Broker(shard, new Membership(SystemNanoClock.INSTANCE), replies, clock);
         broker.setPeerShards(() -> peers.stream()
                 .map(peer -> new PeerShard(peer.number, "peer", "", "", 0, peer.catalog()))
                 .toList());

@@ -8,6 +8,7 @@ import io.ternmq.admin.TimerAdmin;
 import io.ternmq.admin.common.PageSize;
 import io.ternmq.jdbc.admin.WaitingRows.Waiting;
 import io.ternmq.jdbc.send.JdbcRecallHandle;
+import io.ternmq.protocol.limit.DutyCycle;
 import io.ternmq.runtime.message.EpochMillis;
 import java.time.Instant;
 import java.util.Collections;
@@ -26,6 +27,7 @@ final class DatabaseTimerAdmin implements TimerAdmin {
 
     private final AdminContext context;
     private final WaitingRows rows;
+    private final DutyCycle cycle = new DutyCycle(COST_FACTOR);
     private Map<String, Long> counts = Map.of();
     private long recountMs = Long.MIN_VALUE;
 
@@ -40,7 +42,8 @@ final class DatabaseTimerAdmin implements TimerAdmin {
         if (beganMs >= recountMs) {
             counts = Collections.unmodifiableMap(rows.counts());
             long costMs = context.nowMs() - beganMs;
-            recountMs = costMs < SLOW_MS ? Long.MIN_VALUE : beganMs + COST_FACTOR * costMs;
+            long pauseMs = cycle.pauseAfter(costMs);
+            recountMs = costMs < SLOW_MS ? Long.MIN_VALUE : beganMs + pauseMs;
         }
         return counts;
     }

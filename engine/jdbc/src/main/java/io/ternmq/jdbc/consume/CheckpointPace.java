@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.consume;
 
+import io.ternmq.protocol.limit.DutyCycle;
 import java.time.Duration;
 
 /**
@@ -15,9 +16,9 @@ final class CheckpointPace {
     /** The checkpoint interval is the duration of a checkpoint times this factor. */
     private static final long COST_FACTOR = 50;
 
+    private final DutyCycle cycle = new DutyCycle(COST_FACTOR);
     private volatile long pauseMs = PAUSE_MS_MIN;
     private long beganMs;
-    private long costMs;
 
     Duration pause() {
         return Duration.ofMillis(pauseMs);
@@ -36,13 +37,7 @@ final class CheckpointPace {
         beganMs = nowMs;
     }
 
-    /**
-     * Records a completed checkpoint. The interval follows the shorter of the last two durations, so a single slow
-     * checkpoint does not lengthen it.
-     */
     void end(long nowMs) {
-        long lastMs = costMs;
-        costMs = Math.max(0, nowMs - beganMs);
-        pauseMs = Math.max(PAUSE_MS_MIN, Math.min(PAUSE_MS_MAX, COST_FACTOR * Math.min(lastMs, costMs)));
+        pauseMs = Math.max(PAUSE_MS_MIN, Math.min(PAUSE_MS_MAX, cycle.pauseAfter(nowMs - beganMs)));
     }
 }
