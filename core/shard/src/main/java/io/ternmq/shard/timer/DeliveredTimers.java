@@ -7,6 +7,7 @@ import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.naming.Names;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.agrona.collections.LongArrayList;
@@ -23,11 +24,15 @@ public final class DeliveredTimers {
         this.reader = reader;
     }
 
-    /** Returns whether the log has a delivered message with this key and due time. */
+    /** Returns whether the log has a delivered or forwarded message with this key and due time. */
     public boolean contains(TimerKey key, ReadScratch scratch) {
+        return isStoredIn(key.topic(), key, scratch) || isStoredIn(Names.FORWARD_TOPIC, key, scratch);
+    }
+
+    private boolean isStoredIn(String topic, TimerKey key, ReadScratch scratch) {
         LongArrayList positions = new LongArrayList();
         try {
-            keys.find(KeyHash.of(key.topic(), key.uniqueKey()), 0, Long.MAX_VALUE, CANDIDATES_MAX, positions);
+            keys.find(KeyHash.of(topic, key.uniqueKey()), 0, Long.MAX_VALUE, CANDIDATES_MAX, positions);
         } catch (IOException e) {
             throw new UncheckedIOException("key index: query failed", e);
         }
@@ -38,7 +43,9 @@ public final class DeliveredTimers {
                     positions.getLong(i),
                     (buffer, index, length, offset) -> {
                         record.wrap(buffer, index, length);
-                        found[0] = record.topic().equals(key.topic())
+                        found[0] = record.topic().equals(topic)
+                                && (topic.equals(key.topic())
+                                        || key.topic().equals(record.property(PropertyNames.REAL_TOPIC)))
                                 && key.uniqueKey().equals(record.property(PropertyNames.UNIQUE_KEY))
                                 && MessageProperties.number(record.property(PropertyNames.TIMER_OUT_MS), -1)
                                         == key.dueMs();
