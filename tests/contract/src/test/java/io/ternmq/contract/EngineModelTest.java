@@ -70,7 +70,7 @@ class EngineModelTest {
     enum Kind {
         DELIVERY(2, 14, 16),
         LOG(1, 1002),
-        DEAD_LETTERS(1),
+        DEAD_LETTERS(1, 993_359_994),
         /** Deliveries with crashes, transaction checks and handlers that outlast their leases. */
         FAULTS(2, 4, 1002);
 

@@ -11,6 +11,7 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.Lease;
 import io.ternmq.Message;
 import io.ternmq.MessageSelection;
+import io.ternmq.RecallResult;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
 import io.ternmq.Retry;
@@ -228,6 +229,43 @@ class RetentionContractTest {
         eventually(() -> assertThat(handled).contains("new2"));
         second.close();
         assertThat(handled).containsOnly("new1", "new2");
+    }
+
+    @OnEachEngine
+    void aTwiceDeadLetteredMessageDoesNotReachItsTopicsSuccessor(Setup setup) throws Exception {
+        open(setup);
+        String auditor = group + "-auditor";
+        String id = mq.send(Message.to(topic)).id();
+        try (Receiver receiver = mq.receiver(group, topic).open()) {
+            receive(receiver).deadLetter();
+        }
+        try (Receiver receiver =
+                mq.receiver(auditor, admin.deadLetterTopic(group)).open()) {
+            receive(receiver).deadLetter();
+            admin.deadLetters(auditor).retry(id);
+            receive(receiver).deadLetter();
+        }
+
+        admin.deleteTopic(topic);
+        admin.putTopic(topic, 1);
+
+        assertThat(admin.deadLetters(auditor).browse(MessageSelection.ALL))
+                .hasSize(2)
+                .allSatisfy(letter -> assertThatThrownBy(
+                                () -> admin.deadLetters(auditor).redrive(letter.handle(), UnaryOperator.identity()))
+                        .hasMessageContaining("was deleted"));
+    }
+
+    @Test
+    void aTimerThatFiredIntoAnotherShardIsReportedAsDelivered() throws Exception {
+        open(Setup.SHARDS);
+        List<SendReceipt> receipts = IntStream.range(0, 16)
+                .mapToObj(i -> mq.send(Message.to(topic).key("k" + i).delay(Duration.ofSeconds(3))))
+                .toList();
+        admin.putTopic(topic, 6);
+        eventually(() -> assertThat(stored(topic)).hasSameSizeAs(receipts));
+
+        assertThat(receipts).map(mq::recall).containsOnly(RecallResult.DELIVERED);
     }
 
     @OnEachEngine

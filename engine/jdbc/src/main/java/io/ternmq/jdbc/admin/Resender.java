@@ -100,6 +100,10 @@ final class Resender {
             String source = ResentProperties.deadLetterSource(dead::property);
             if (source != null) {
                 properties.put(PropertyNames.RETRY_TOPIC, topic);
+                String origin = JdbcTopics.origin(dead.row().all());
+                if (origin != null) {
+                    properties.put(PropertyNames.DEAD_LETTER_ORIGIN_MESSAGE_ID, origin);
+                }
                 NewMessage copy =
                         MessageRows.create(dead.row().id(), dead.row().sentMs(), properties, body(dead, edit));
                 return retryInDeadLetterTopic(dead, resend, source, copy);

@@ -309,13 +309,26 @@ public final class JdbcTopics {
         JdbcTopic topic = known.get(properties.getOrDefault(PropertyNames.RETRY_TOPIC, ""));
         return topic != null
                 && !properties.containsKey(PropertyNames.DEAD_LETTER_RETRIES) // its origin may be the dead letter
-                && originPart(properties).orElse(Integer.MAX_VALUE)
+                && partOf(properties.get(PropertyNames.ORIGIN_MESSAGE_ID)).orElse(Integer.MAX_VALUE)
                         < topic.parts().get(0).id();
     }
 
-    /** Returns the id of the partition that a retry or dead letter comes from, if its properties name it. */
+    /**
+     * Returns where a retry or dead letter was in its original topic, as {@code PART:POS}; null if unknown. A retry in
+     * another group's dead-letter topic is a new message there, and so keeps this in a property of its own.
+     */
+    public static @Nullable String origin(Map<String, String> properties) {
+        String kept = properties.get(PropertyNames.DEAD_LETTER_ORIGIN_MESSAGE_ID);
+        return kept == null ? properties.get(PropertyNames.ORIGIN_MESSAGE_ID) : kept;
+    }
+
+    /** Returns the partition id of the {@link #origin}. */
     public static OptionalInt originPart(Map<String, String> properties) {
-        Matcher origin = ORIGIN.matcher(properties.getOrDefault(PropertyNames.ORIGIN_MESSAGE_ID, ""));
+        return partOf(origin(properties));
+    }
+
+    private static OptionalInt partOf(@Nullable String position) {
+        Matcher origin = ORIGIN.matcher(position == null ? "" : position);
         return origin.matches() ? OptionalInt.of(Integer.parseInt(origin.group(1))) : OptionalInt.empty();
     }
 
