@@ -249,10 +249,21 @@ class RetentionContractTest {
         admin.deleteTopic(topic);
         admin.putTopic(topic, 1);
 
-        assertThat(admin.deadLetters(auditor).browse(MessageSelection.ALL))
-                .hasSize(2)
+        assertRedrivesRejected(auditor, 2);
+
+        String latecomer = group + "-latecomer";
+        try (Receiver receiver =
+                mq.receiver(latecomer, admin.deadLetterTopic(group)).open()) {
+            receive(receiver).deadLetter();
+        }
+        assertRedrivesRejected(latecomer, 1);
+    }
+
+    private void assertRedrivesRejected(String owner, int count) {
+        assertThat(admin.deadLetters(owner).browse(MessageSelection.ALL))
+                .hasSize(count)
                 .allSatisfy(letter -> assertThatThrownBy(
-                                () -> admin.deadLetters(auditor).redrive(letter.handle(), UnaryOperator.identity()))
+                                () -> admin.deadLetters(owner).redrive(letter.handle(), UnaryOperator.identity()))
                         .hasMessageContaining("was deleted"));
     }
 

@@ -71,6 +71,7 @@ public final class SendBackService {
             GroupConfig group,
             Callback<Integer> callback,
             ReadScratch scratch) {
+        var copier = new SendBackCopier(DeletedTopics.of(shard.catalog())::containsOriginOf);
         SendBackCopier.Copy[] copy = {null};
         boolean found = broker.readMessage(
                 request.position(),
@@ -79,8 +80,7 @@ public final class SendBackService {
                     // Authorize the topic: the client can pass the position of any message, and the whole group can
                     // read the copy.
                     if (broker.authorizer().mayDeliver(principal, record, request.group())) {
-                        copy[0] = unlessDeleted(
-                                record, new SendBackCopier().copy(record, group, request.wish(), shard.timeMs()));
+                        copy[0] = unlessDeleted(record, copier.copy(record, group, request.wish(), shard.timeMs()));
                     }
                     return true;
                 },

@@ -87,6 +87,9 @@ public final class PropertyNames {
     /** Database engine only: the number of redeliveries before the message became a dead letter. */
     public static final String DEAD_LETTER_RETRIES = "TERN_DLQ_RETRIES";
 
+    /** Marks a copy of a dead letter that was made after its original topic had been deleted. */
+    public static final String ORIGIN_DELETED = "TERN_ORIGIN_DELETED";
+
     // These hold the BinaryFields of a message.
     public static final String BINARY_KEY = "__TERN_KEY";
     public static final String BINARY_HEADERS = "__TERN_HEADERS";

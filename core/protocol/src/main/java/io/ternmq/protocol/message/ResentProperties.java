@@ -17,6 +17,7 @@ public final class ResentProperties {
             PropertyNames.DEAD_LETTER_ORIGIN_TOPIC,
             PropertyNames.DEAD_LETTER_ORIGIN_MESSAGE_ID,
             PropertyNames.DEAD_LETTER_RETRIES,
+            PropertyNames.ORIGIN_DELETED,
             PropertyNames.RECONSUME_TIME,
             PropertyNames.MAX_RECONSUME_TIMES,
             PropertyNames.FIRST_POP_TIME,

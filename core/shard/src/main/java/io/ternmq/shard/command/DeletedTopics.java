@@ -53,6 +53,8 @@ public record DeletedTopics(StateTable table) {
 
     /** Returns whether the topic that a dead letter comes from was deleted since. */
     public boolean containsOriginOf(MessageRecord deadLetter) {
-        return wasDeletedAfter(ResentProperties.originTopic(deadLetter::property), FormerPosition.first(deadLetter));
+        return deadLetter.property(PropertyNames.ORIGIN_DELETED) != null
+                || wasDeletedAfter(
+                        ResentProperties.originTopic(deadLetter::property), FormerPosition.first(deadLetter));
     }
 }

@@ -46,7 +46,7 @@ final class FailedMessages {
 
     FailedMessages(CommitLog log, ShardState state) {
         this.state = state;
-        this.copier = new RetryCopier(log);
+        this.copier = new RetryCopier(log, state);
     }
 
     /**

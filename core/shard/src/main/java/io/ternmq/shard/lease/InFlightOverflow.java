@@ -34,7 +34,7 @@ final class InFlightOverflow {
 
     InFlightOverflow(CommitLog log, ShardState state, InFlightLimit limit) {
         this.state = state;
-        this.copier = new RetryCopier(log);
+        this.copier = new RetryCopier(log, state);
         this.limit = limit;
     }
 

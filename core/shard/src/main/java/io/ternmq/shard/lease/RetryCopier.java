@@ -18,6 +18,7 @@ import io.ternmq.shard.command.DeletedTopics;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.retry.EarlierAttempts;
 import io.ternmq.shard.retry.SendBackCopier;
+import io.ternmq.shard.state.ShardState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -29,7 +30,7 @@ final class RetryCopier {
     static final int OVERHEAD_BYTES = 512 * 1024;
 
     private final CommitLog log;
-    private final SendBackCopier sendBackCopier = new SendBackCopier();
+    private final SendBackCopier sendBackCopier;
     private final ReadScratch scratch = new ReadScratch();
     private final IndexEntries entry = new IndexEntries(1);
     private long copiedBytes;
@@ -46,8 +47,10 @@ final class RetryCopier {
     /** A failed message's location, its delivery count in that queue, and the last failure reason. */
     record Failed(int queueNo, long offset, int attempts, String failure) {}
 
-    RetryCopier(CommitLog log) {
+    RetryCopier(CommitLog log, ShardState state) {
         this.log = log;
+        this.sendBackCopier =
+                new SendBackCopier(record -> DeletedTopics.of(state).containsOriginOf(record));
     }
 
     Result copyToDeadLetters(Failed failed, GroupConfig group, Decision decision) {

@@ -21,10 +21,17 @@ import io.ternmq.shard.timer.TimerRule;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 
 /** Copies messages that consumers sent back to the destination chosen by {@link RetryRule}. Not thread-safe. */
 public final class SendBackCopier {
     private final MessageCopier copier = new MessageCopier();
+    private final Predicate<MessageRecord> isOriginDeleted;
+
+    /** @param isOriginDeleted tests whether the topic that a dead letter comes from was deleted since */
+    public SendBackCopier(Predicate<MessageRecord> isOriginDeleted) {
+        this.isOriginDeleted = isOriginDeleted;
+    }
 
     /**
      * The consumer's send-back options.
@@ -188,7 +195,7 @@ public final class SendBackCopier {
         return MessageProperties.format(properties).length <= record.propertiesBytesMax();
     }
 
-    private static void setOriginalTopic(MessageRecord record, Map<String, String> properties) {
+    private void setOriginalTopic(MessageRecord record, Map<String, String> properties) {
         if (!Names.isRetryTopic(record.topic())) {
             // The property decides who receives the copy, so a producer's value must not survive. For a group that
             // consumes a dead-letter topic, that topic is the original one.
@@ -199,6 +206,10 @@ public final class SendBackCopier {
         properties.putIfAbsent(
                 PropertyNames.ORIGIN_MESSAGE_ID, new OffsetMessageId(record.storeHost(), record.position()).encode());
         properties.remove(PropertyNames.DELAY_LEVEL);
+        properties.remove(PropertyNames.ORIGIN_DELETED);
+        if (ResentProperties.deadLetterSource(properties::get) != null && isOriginDeleted.test(record)) {
+            properties.put(PropertyNames.ORIGIN_DELETED, "true"); // the copy's position no longer shows it
+        }
     }
 
     private static void setFailure(MessageRecord record, Map<String, String> properties, String failure, long nowMs) {

@@ -30,7 +30,7 @@ class SendBackCopierTest {
             HostAddress.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 10911));
 
     private final GroupConfig group = GroupConfig.of("g");
-    private final SendBackCopier sendBackCopier = new SendBackCopier();
+    private final SendBackCopier sendBackCopier = new SendBackCopier(record -> false);
 
     @Test
     void theFirstFailureWaitsInTheThirdLevelForTheRetryTopic() {
