@@ -41,6 +41,9 @@ public final class ReplicaBalancer implements AutoCloseable {
     private static final long ZONES_MS = 10_000;
     private static final int FAILED_ROUNDS_MAX = 20;
 
+    /** A move closes a node's connections, of which one may still await the response to adding the shard. */
+    private static final long NEW_SHARD_PAUSE_MS = 10_000;
+
     private final ClusterSettings settings;
     private final Supplier<ReplicaPlacement> placement;
     private final Supplier<ClusterLayout> layout;
@@ -51,6 +54,8 @@ public final class ReplicaBalancer implements AutoCloseable {
     private int failedRounds;
     private NodeZones zones = NodeZones.NONE;
     private long zonesDueMs;
+    private int shardCount = Integer.MAX_VALUE;
+    private long pausedUntilMs;
     private long leaderSinceMs = Long.MAX_VALUE;
 
     public ReplicaBalancer(
@@ -89,7 +94,10 @@ public final class ReplicaBalancer implements AutoCloseable {
             return;
         }
         ReplicaPlacement now = placement.get();
-        if (now.equals(ReplicaPlacement.UNKNOWN) || clock.time() - leaderSinceMs < Observers.HEARTBEAT_TIMEOUT_MS) {
+        if (now.equals(ReplicaPlacement.UNKNOWN) || hasNewShard(now)) {
+            return;
+        }
+        if (clock.time() - leaderSinceMs < Observers.HEARTBEAT_TIMEOUT_MS) {
             return; // a new leader may not have heard from all live nodes yet
         }
         List<NodeAddress> nodes = alive.get();
@@ -115,6 +123,15 @@ public final class ReplicaBalancer implements AutoCloseable {
                         String.valueOf(e.getMessage()));
             }
         }
+    }
+
+    private boolean hasNewShard(ReplicaPlacement now) {
+        if (now.members().size() > shardCount) {
+            pausedUntilMs = clock.time() + NEW_SHARD_PAUSE_MS;
+        }
+        shardCount = now.members().size();
+        long leftMs = pausedUntilMs - clock.time();
+        return leftMs > 0 && leftMs <= NEW_SHARD_PAUSE_MS; // a clock that is set back ends the pause
     }
 
     /**
