@@ -193,6 +193,7 @@ abstract class ConsoleScenarios {
             page.go(console.page("groups/teller"));
             page.sees("Blocked keys");
             page.sees("account-7");
+            page.settles(); // a card that loads later would move the button
             page.click("Skip");
             page.click("Skip 1 message");
             page.sees("Skipped 1 message");
