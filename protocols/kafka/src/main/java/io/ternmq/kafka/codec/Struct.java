@@ -158,10 +158,10 @@ public final class Struct implements FieldType {
         for (Field field : present) {
             var content = new WireOutput();
             field.type.write(content, get(field, record), version, true);
-            ByteBuffer bytes = content.finish().nioBuffer();
+            List<ByteBuffer> parts = content.finish();
             out.unsignedVarint(field.tag);
-            out.unsignedVarint(bytes.remaining());
-            out.raw(bytes);
+            out.unsignedVarint(parts.stream().mapToInt(ByteBuffer::remaining).sum());
+            parts.forEach(out::raw);
         }
     }
 

@@ -15,7 +15,7 @@ public final class WireOutput {
     private static final int VARINT_MORE = 0x80;
     private static final int COPIED_BYTES_MAX = 4 * 1024;
 
-    private final List<ByteBuf> parts = new ArrayList<>();
+    private final List<ByteBuffer> parts = new ArrayList<>();
     private ByteBuf out = Unpooled.buffer();
 
     public void int8(int value) {
@@ -54,10 +54,10 @@ public final class WireOutput {
             out.writeBytes(value.duplicate());
         } else {
             if (out.isReadable()) {
-                parts.add(out);
+                parts.add(out.nioBuffer());
                 out = Unpooled.buffer();
             }
-            parts.add(Unpooled.wrappedBuffer(value));
+            parts.add(value);
         }
     }
 
@@ -83,8 +83,8 @@ public final class WireOutput {
     }
 
     /** Returns everything written. Call once. */
-    public ByteBuf finish() {
-        parts.add(out);
-        return Unpooled.wrappedBuffer(parts.size(), parts.toArray(ByteBuf[]::new));
+    public List<ByteBuffer> finish() {
+        parts.add(out.nioBuffer());
+        return parts;
     }
 }

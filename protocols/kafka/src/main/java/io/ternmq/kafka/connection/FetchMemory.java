@@ -25,7 +25,9 @@ public final class FetchMemory implements ResponseMemory {
     /** The free space of the last buffer, while a read uses it. */
     private @Nullable ByteBuffer lent;
 
-    private int unfinishedCount;
+    /** The reads and the unsent pieces that use the buffers. */
+    private int pinCount;
+
     private boolean isFreed;
 
     FetchMemory(BlockPool pool) {
@@ -42,7 +44,7 @@ public final class FetchMemory implements ResponseMemory {
             capacityBytes += last().capacity();
             freeIndex = 0;
         }
-        unfinishedCount++;
+        pin();
         lent = last().nioBuffer(freeIndex, last().capacity() - freeIndex).slice();
         return lent;
     }
@@ -58,23 +60,31 @@ public final class FetchMemory implements ResponseMemory {
             freeIndex += usedBytes;
             lent = null;
         }
-        unfinishedCount--;
-        releaseIfUnused();
+        unpin();
         return buffer.slice(0, usedBytes);
+    }
+
+    synchronized void pin() {
+        pinCount++;
+    }
+
+    synchronized void unpin() {
+        pinCount--;
+        releaseIfUnused();
     }
 
     public synchronized long capacityBytes() {
         return capacityBytes;
     }
 
-    /** Frees the memory, as soon as no read uses it. May be called again. */
+    /** Frees the memory, as soon as nothing uses it. May be called again. */
     public synchronized void free() {
         isFreed = true;
         releaseIfUnused();
     }
 
     private void releaseIfUnused() {
-        if (isFreed && unfinishedCount == 0) {
+        if (isFreed && pinCount == 0) {
             buffers.forEach(pool::give);
             buffers.clear();
             capacityBytes = 0;

@@ -1,7 +1,8 @@
 package io.ternmq.kafka.connection;
 
-import io.netty.buffer.ByteBuf;
 import io.ternmq.kafka.codec.WireOutput;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,7 @@ public final class KafkaExchange<R> {
     final long heldBytes;
     private Runnable cancellation = () -> {};
     private Runnable afterWrite = () -> {};
-    private @Nullable ByteBuf response;
+    private @Nullable List<ByteBuffer> response;
     private @Nullable FetchMemory memory;
     private boolean isComplete;
 
@@ -103,7 +104,7 @@ public final class KafkaExchange<R> {
     }
 
     @Nullable
-    ByteBuf response() {
+    List<ByteBuffer> response() {
         return response;
     }
 }

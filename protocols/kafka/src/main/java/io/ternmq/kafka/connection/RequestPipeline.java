@@ -2,7 +2,6 @@ package io.ternmq.kafka.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.handler.ssl.SslHandler;
 import io.ternmq.kafka.api.ApiVersionsApi;
 import io.ternmq.kafka.codec.Api;
 import io.ternmq.kafka.codec.KafkaError;
@@ -13,6 +12,7 @@ import io.ternmq.kafka.codec.WireOutput;
 import io.ternmq.protocol.limit.MemoryUse;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.function.BiConsumer;
@@ -36,12 +36,6 @@ final class RequestPipeline {
     private static final int UNCHECKED_ELEMENTS_MAX = 16;
 
     private static final long MEMORY_RETRY_MS = 20;
-
-    /** A client stalls during a larger write, and smaller ones cost more CPU time. */
-    private static final int FLUSH_BYTES = 512 * 1024;
-
-    /** TLS encrypts all of a flush before it sends any. */
-    private static final int TLS_FLUSH_BYTES = 64 * 1024;
 
     private final KafkaConnection connection;
     private final Channel channel;
@@ -267,24 +261,25 @@ final class RequestPipeline {
             KafkaExchange<?> exchange = started.remove();
             startedBytes -= exchange.heldBytes;
             context.memory.release(MemoryUse.REQUESTS, exchange.heldBytes);
-            ByteBuf response = exchange.response();
+            List<ByteBuffer> response = exchange.response();
             if (response == null || connection.isDisconnected()) {
                 exchange.setMemory(null);
             } else {
-                write(response, exchange.memory(), exchange.afterWrite());
+                try (var frame = new ResponseFrame(response, exchange.memory(), channel.alloc())) {
+                    write(frame, exchange.afterWrite());
+                }
             }
         }
     }
 
-    private void write(ByteBuf response, @Nullable FetchMemory records, Runnable afterWrite) {
-        ByteBuf frame = ResponseFrames.of(response, records, channel.alloc());
-        long bytes = ResponseFrames.heldBytes(frame, records);
+    private void write(ResponseFrame frame, Runnable afterWrite) {
+        long bytes = frame.heldBytes();
         connection.memory().hold(bytes);
-        int flushBytes = channel.pipeline().get(SslHandler.class) == null ? FLUSH_BYTES : TLS_FLUSH_BYTES;
-        while (frame.readableBytes() > flushBytes) {
-            channel.writeAndFlush(frame.readRetainedSlice(flushBytes));
+        ByteBuf piece = frame.next();
+        for (; frame.hasNext(); piece = frame.next()) {
+            channel.writeAndFlush(piece);
         }
-        channel.write(frame).addListener(written -> {
+        channel.write(piece).addListener(written -> {
             connection.memory().release(bytes);
             if (written.isSuccess()) {
                 connection.guard(afterWrite);

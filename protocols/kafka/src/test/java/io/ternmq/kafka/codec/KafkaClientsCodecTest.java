@@ -2,7 +2,6 @@ package io.ternmq.kafka.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.buffer.ByteBufUtil;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
@@ -161,7 +160,7 @@ class KafkaClientsCodecTest {
     private static byte[] encode(Record value, Api<?, ?> api, int version) {
         var out = new WireOutput();
         Struct.encode(value, out, version, api.isFlexible(version));
-        return ByteBufUtil.getBytes(out.finish());
+        return new Records(out.finish()).join().array();
     }
 
     private static boolean isIn(RecordComponent component, int version) {

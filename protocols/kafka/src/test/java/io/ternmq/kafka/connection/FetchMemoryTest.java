@@ -2,9 +2,6 @@ package io.ternmq.kafka.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -62,21 +59,5 @@ class FetchMemoryTest {
 
         assertThat(reading.get(0)).isOne();
         memory.finish(reading, 0);
-    }
-
-    @Test
-    void aFrameIsWrittenFromTheMemoryAndFreesItAfterItsLastSlice() {
-        ByteBuffer records = memory.finish(memory.allocate(BLOCK, BLOCK), 1);
-        ByteBuf response = Unpooled.wrappedBuffer(ByteBuffer.wrap(new byte[] {7}), records);
-
-        ByteBuf frame = ResponseFrames.of(response, memory, allocator);
-        records.put(0, (byte) 8);
-        ByteBuf slice = frame.retainedSlice();
-        frame.release();
-
-        assertThat(ByteBufUtil.getBytes(slice)).containsExactly(0, 0, 0, 2, 7, 8);
-        assertThat(ResponseFrames.heldBytes(slice, memory)).isEqualTo(BLOCK);
-        slice.release();
-        assertThat(memory.capacityBytes()).isZero();
     }
 }
