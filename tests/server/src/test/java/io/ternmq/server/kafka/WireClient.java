@@ -1,8 +1,8 @@
 package io.ternmq.server.kafka;
 
-import io.netty.buffer.ByteBufUtil;
 import io.ternmq.kafka.api.ApiVersionsApi;
 import io.ternmq.kafka.codec.Api;
+import io.ternmq.kafka.codec.Records;
 import io.ternmq.kafka.codec.Struct;
 import io.ternmq.kafka.codec.WireInput;
 import io.ternmq.kafka.codec.WireOutput;
@@ -38,7 +38,7 @@ final class WireClient implements AutoCloseable {
             out.noTaggedFields();
         }
         Struct.encode(request, out, version, api.isFlexible(version));
-        byte[] bytes = ByteBufUtil.getBytes(out.finish());
+        byte[] bytes = new Records(out.finish()).join().array();
         var frame = new ByteArrayOutputStream();
         new DataOutputStream(frame).writeInt(bytes.length);
         frame.write(bytes);
