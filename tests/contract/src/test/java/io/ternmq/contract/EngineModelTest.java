@@ -72,7 +72,7 @@ class EngineModelTest {
         LOG(1, 1002),
         DEAD_LETTERS(1, 993_359_994),
         /** Deliveries with crashes, transaction checks and handlers that outlast their leases. */
-        FAULTS(2, 4, 1002);
+        FAULTS(2, 4, 1002, 187_018_757);
 
         /** The seeds of a run that names none. Most have once failed. */
         @SuppressWarnings("ImmutableEnumChecker") // the list is unmodifiable

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   draining    all consumers of the TernMQ instance stop receiving, release what they have prefetched, and finish
  *   receiving   only the owner receives, one message at a time, until it has a suspect again
- *   starting    the engine stores the releases
+ *   starting    the engine stores the releases, also those of the messages that came before the suspect
  *   running     the handler runs
  * </pre>
  * Thread-safe. Consumers are called on the engine's callback executor, where no other's lock is held.
@@ -26,7 +26,10 @@ final class Isolation {
 
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The search for the suspect ends after this time or this many other messages: another member may have it. */
+    /**
+     * The search for the suspect ends after this time or this many other messages: another member may have it. The
+     * others are then handled, so that every turn makes progress.
+     */
     private static final Duration RECEIVE_TIMEOUT = Duration.ofSeconds(5);
 
     private static final int SKIPPED_MAX = 64;
@@ -50,6 +53,11 @@ final class Isolation {
 
         void receiveAgain();
 
+        /** Receives a message beyond the prefetch count. Returns false if there is no memory for it. */
+        boolean receiveOne();
+
+        void handle(List<HeldMessage> messages);
+
         void handleAlone(HeldMessage suspect);
     }
 
@@ -64,10 +72,13 @@ final class Isolation {
 
         final Participant owner;
         final List<Engine.Scheduled> timers = new ArrayList<>();
+
+        /** The receives of the search, which stay leased: an engine may deliver a released message again first. */
+        final List<List<HeldMessage>> skipped = new ArrayList<>();
+
         volatile Phase phase = Phase.DRAINING;
         volatile @Nullable HeldMessage suspect;
         boolean isDrainOver;
-        int skippedCount;
         int pendingReleases;
         boolean needsQuiescing;
         boolean isQuiescing;
@@ -100,32 +111,46 @@ final class Isolation {
     }
 
     /**
-     * Returns whether the suspect will be handled now. The caller must release all other messages of the receive.
+     * Returns the messages that the caller must release.
      *
-     * @param suspect null if the receive has none
+     * @param suspect null if the messages have none
      */
-    boolean onReceived(Participant participant, @Nullable HeldMessage suspect) {
+    List<HeldMessage> onReceived(Participant participant, List<HeldMessage> messages, @Nullable HeldMessage suspect) {
+        List<HeldMessage> released = new ArrayList<>();
         Runnable next;
         synchronized (this) {
             Turn current = turn;
             if (current == null && suspect != null) {
                 begin(new Turn(participant));
+                released.addAll(messages);
                 next = () -> participants.forEach(Participant::releasePrefetched);
             } else if (current == null || !mayReceive(participant)) {
-                return false;
+                return messages;
             } else if (suspect != null) {
                 current.suspect = suspect;
                 current.phase = Phase.STARTING;
                 current.needsQuiescing = true;
-                return true;
-            } else if (++current.skippedCount < SKIPPED_MAX) {
-                return false;
+                current.skipped.forEach(released::addAll);
+                current.skipped.clear();
+                messages.stream().filter(each -> each != suspect).forEach(released::add);
+                return released;
             } else {
-                next = () -> end(current, Phase.RECEIVING);
+                current.skipped.add(messages);
+                next = () -> search(current);
             }
         }
         engine.callbacks().execute(next);
-        return false;
+        return released;
+    }
+
+    private void search(Turn current) {
+        boolean isOver;
+        synchronized (this) {
+            isOver = current.skipped.size() >= SKIPPED_MAX;
+        }
+        if (isOver || !current.owner.receiveOne()) {
+            end(current, Phase.RECEIVING);
+        }
     }
 
     private void begin(Turn begun) {
@@ -232,7 +257,7 @@ final class Isolation {
             }
             turn = null;
             current.timers.forEach(Engine.Scheduled::cancel);
-            waiting = current.phase == Phase.STARTING ? start(current) : () -> {};
+            waiting = current.phase == Phase.STARTING ? start(current) : () -> current.skipped.forEach(current.owner::handle);
         }
         engine.callbacks().execute(() -> {
             waiting.run();

@@ -182,14 +182,17 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
         return mayOverlap ? budget.limit() - (receives.size() + 1) * receiveMax : -1;
     }
 
+    private boolean mayReceive() {
+        return !paused
+                && !stopping
+                && !backingOff
+                && isolation.mayReceive(this)
+                && !workers.isShutdown()
+                && !handlers.areAllOverdue();
+    }
+
     private synchronized void receiveNow() {
-        if (paused
-                || stopping
-                || backingOff
-                || !isolation.mayReceive(this)
-                || workers.isShutdown()
-                || handlers.areAllOverdue()
-                || budget.count() > dueAtCount()) {
+        if (!mayReceive() || budget.count() > dueAtCount()) {
             return;
         }
         int count =
@@ -198,6 +201,19 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
             receiveAtCount = Math.max(0, dueAtCount());
             return;
         }
+        startReceive(count);
+    }
+
+    @Override
+    public synchronized boolean receiveOne() {
+        boolean hasMemory = budget.hasBytesLeft();
+        if (hasMemory && mayReceive() && receives.isEmpty()) {
+            startReceive(1);
+        }
+        return hasMemory;
+    }
+
+    private void startReceive(int count) {
         Duration wait = drainsBacklog ? Duration.ZERO : engine.renewable(WAIT);
         CompletableFuture<List<LeasedMessage>> open = member.receive(new GroupMember.LeaseRequest(
                 topic.topic(), count, leaseTime, wait, plan.retry().attempts(), perKeyMax()));
@@ -240,15 +256,18 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
         HeldMessage suspect = firstToIsolate(messages);
         receivesSingly = suspect != null;
         if (suspect != null || isolation.isActive()) {
-            boolean isKept = !stopping && isolation.onReceived(this, suspect);
-            release(List.of(
-                    messages.stream().filter(each -> !isKept || each != suspect).toList()));
+            release(List.of(stopping ? messages : isolation.onReceived(this, messages, suspect)));
         } else {
-            workers.add(pieces(messages));
-            // these messages arrived while the queued ones were being released
-            if (stopping || isolation.isActive()) {
-                release(workers.drain());
-            }
+            handle(messages);
+        }
+    }
+
+    @Override
+    public void handle(List<HeldMessage> messages) {
+        workers.add(pieces(messages));
+        // these messages arrived while the queued ones were being released
+        if (stopping || isolation.isActive()) {
+            release(workers.drain());
         }
     }
 

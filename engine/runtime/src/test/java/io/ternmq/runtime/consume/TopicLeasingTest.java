@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -36,6 +37,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TopicLeasingTest {
 
@@ -341,6 +343,62 @@ class TopicLeasingTest {
 
         member.give(1);
         assertThat(member.oldest().getValue().countMax()).isGreaterThan(1);
+    }
+
+    /** A database delivers a released message again before any later one. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 31, 63, 64, 200})
+    void messagesBeforeASuspectKeepNeitherItNorThemselvesFromBeingHandled(int suspectOffset) {
+        begin(false, threads::add);
+        member.oldest().getKey().complete(List.of(suspect(suspectOffset)));
+        var free = new TreeSet<>(LongStream.range(0, suspectOffset).boxed().toList());
+        member.beforeAck = lease -> assertThat(lease.message().offset() != suspectOffset
+                        || free.size() + member.putBack.size() + member.acked.size() == suspectOffset)
+                .as("no other message is leased with the suspect")
+                .isTrue();
+
+        for (int receives = 0; receives < 300 && handled.size() <= suspectOffset; receives++) {
+            free.addAll(member.putBack);
+            member.putBack.clear();
+            List<Long> offsets =
+                    free.stream().limit(member.oldest().getValue().countMax()).toList();
+            offsets.forEach(free::remove);
+            member.oldest()
+                    .getKey()
+                    .complete(offsets.stream()
+                            .map(offset -> offset == suspectOffset ? suspect(offset) : lease(offset, member.deadline))
+                            .toList());
+            runAll();
+        }
+
+        assertThat(handled.stream().sorted())
+                .isEqualTo(LongStream.rangeClosed(0, suspectOffset).boxed().toList());
+    }
+
+    @Test
+    void skippedMessagesAreHandledIfTheSuspectDoesNotReturn() {
+        begin(false, threads::add);
+        member.oldest().getKey().complete(List.of(suspect(7)));
+        member.give(1);
+        member.give(1);
+        runAll();
+        assertThat(handled).isEmpty();
+
+        elapse(Duration.ofSeconds(5));
+        runAll();
+
+        assertThat(handled).containsExactly(0L, 1L);
+    }
+
+    @Test
+    void skippedMessagesAreReleasedOnClose() {
+        TopicLeasing leasing = begin(false, threads::add);
+        member.oldest().getKey().complete(List.of(suspect(7)));
+        member.give(1);
+
+        assertThat(leasing.stop()).isDone();
+
+        assertThat(member.putBack).containsExactly(7L, 0L);
     }
 
     @Test
