@@ -36,6 +36,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** One scenario, in a process that {@link Sandbox} starts. It prints a report, and exits with 0 if all rules hold. */
 final class Run {
+    private static final String NEVER_RESUMED = "never resumed: ";
+
     /** Longer than the rule allows, so that the report tells a slow recovery from none. */
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
     /** After a crash, a message can arrive a minute late. Disk space can take two minutes to return. */
@@ -130,12 +132,12 @@ final class Run {
         List<Schedule.Round> rounds = new ArrayList<>(scenario.schedule().rounds());
         List<Schedule.Round> spare = new ArrayList<>(scenario.spareRounds());
         while (!rounds.isEmpty()) {
-            play(rounds.remove(0));
+            boolean isStalled = play(rounds.remove(0));
             Phase.FINALIZING.begin(output);
             target.recordLogSizes();
             History history = reader.read();
             Map<Rule, List<Violation>> violations = Rule.checkSafety(history);
-            if (!violations.isEmpty()) {
+            if (isStalled ? !violations.isEmpty() : !isAtMostLate(violations)) {
                 return violations;
             }
             if (!Phase.UPGRADED.hasBegun(output)) {
@@ -150,6 +152,11 @@ final class Run {
         return drain();
     }
 
+    /** A late recovery fails the run without ending it, because it would otherwise hide a loss. */
+    private static boolean isAtMostLate(Map<Rule, List<Violation>> violations) {
+        return violations.keySet().stream().allMatch(rule -> rule == Rule.RECOVERY);
+    }
+
     private boolean hasReachedGoals() {
         target.recordLogSizes();
         History history = reader.read();
@@ -157,17 +164,20 @@ final class Run {
                 && Goal.missing(history).isEmpty();
     }
 
-    private void play(Schedule.Round round) {
+    /** Returns whether something has not resumed by the timeout. */
+    private boolean play(Schedule.Round round) {
         inject(round);
         Recorder.Call recovery = recorder.invoke(Operation.of("run", Type.RECOVERY));
-        if (round.awaitsRecovery()) {
-            recovery.operation().detail(awaitRecovery());
-            recovery.complete(Outcome.OK);
-            compareReplicasDuring(round.pause());
-        } else {
+        if (!round.awaitsRecovery()) {
             Time.letPass(round.pause());
             recovery.complete(Outcome.UNKNOWN);
+            return false;
         }
+        String last = awaitRecovery();
+        recovery.operation().detail(last);
+        recovery.complete(Outcome.OK);
+        compareReplicasDuring(round.pause());
+        return last.startsWith(NEVER_RESUMED);
     }
 
     private void compareReplicasDuring(Duration pause) {
@@ -193,7 +203,7 @@ final class Run {
             throw new IllegalStateException("the applications did not start; see their logs");
         }
         String last = awaitRecovery();
-        if (last.startsWith("never")) {
+        if (last.startsWith(NEVER_RESUMED)) {
             throw new IllegalStateException("the workloads did not start; " + last);
         }
         Time.letPass(QUIET_START);
@@ -236,7 +246,7 @@ final class Run {
             last = stalled;
             Time.letPass(POLL_INTERVAL);
         }
-        return "never resumed: " + last;
+        return NEVER_RESUMED + last;
     }
 
     /** Stops the senders, and reads all topics until every message has arrived everywhere. */
@@ -257,12 +267,12 @@ final class Run {
             target.recordLogSizes();
             History history = reader.read();
             Map<Rule, List<Violation>> violations = Rule.checkAll(history);
-            if (violations.isEmpty()) {
+            if (isAtMostLate(violations)) {
                 target.compareReplicas();
                 return Rule.checkSafety(reader.read());
             }
             Map<Rule, List<Violation>> safety = Rule.checkSafety(history);
-            if (!safety.isEmpty()) {
+            if (!isAtMostLate(safety)) {
                 return safety; // the other rules may only be waiting for a delivery
             }
             if (Time.nowMicros() > deadlineMicros) {
