@@ -4,11 +4,25 @@ import io.ternmq.kafka.access.AccessApis;
 import io.ternmq.kafka.admin.AdminApis;
 import io.ternmq.kafka.admin.ClusterApis;
 import io.ternmq.kafka.admin.GroupConfigs;
+import io.ternmq.kafka.api.AddOffsetsToTxnApi;
+import io.ternmq.kafka.api.AddPartitionsToTxnApi;
+import io.ternmq.kafka.api.ApiVersionsApi;
+import io.ternmq.kafka.api.ConsumerGroupHeartbeatApi;
+import io.ternmq.kafka.api.EndTxnApi;
 import io.ternmq.kafka.api.FetchApi;
+import io.ternmq.kafka.api.FindCoordinatorApi;
+import io.ternmq.kafka.api.HeartbeatApi;
+import io.ternmq.kafka.api.InitProducerIdApi;
 import io.ternmq.kafka.api.ListOffsetsApi;
 import io.ternmq.kafka.api.MetadataApi;
+import io.ternmq.kafka.api.OffsetCommitApi;
 import io.ternmq.kafka.api.OffsetForLeaderEpochApi;
 import io.ternmq.kafka.api.ProduceApi;
+import io.ternmq.kafka.api.SaslAuthenticateApi;
+import io.ternmq.kafka.api.SaslHandshakeApi;
+import io.ternmq.kafka.api.ShareAcknowledgeApi;
+import io.ternmq.kafka.api.ShareGroupHeartbeatApi;
+import io.ternmq.kafka.api.TxnOffsetCommitApi;
 import io.ternmq.kafka.connection.ApiTable;
 import io.ternmq.kafka.fetch.FetchHandler;
 import io.ternmq.kafka.fetch.ListOffsetsHandler;
@@ -51,6 +65,22 @@ final class KafkaApis {
         SaslHandler.addTo(table, messaging.node().authentication());
         GroupApis.addTo(table, messaging, backend.admin(), brokers, shareMembers::isActive);
         ShareApis.addTo(table, messaging, topics, brokers, shareMembers);
+        table.markBrief(
+                ApiVersionsApi.API,
+                SaslHandshakeApi.API,
+                SaslAuthenticateApi.API,
+                ProduceApi.API,
+                FindCoordinatorApi.API,
+                HeartbeatApi.API,
+                ConsumerGroupHeartbeatApi.API,
+                ShareGroupHeartbeatApi.API,
+                ShareAcknowledgeApi.API,
+                OffsetCommitApi.API,
+                InitProducerIdApi.API,
+                AddPartitionsToTxnApi.API,
+                AddOffsetsToTxnApi.API,
+                TxnOffsetCommitApi.API,
+                EndTxnApi.API);
         table.addFeature("group.version", 1);
         table.addFeature("share.version", 1);
         ClusterApis.addTo(

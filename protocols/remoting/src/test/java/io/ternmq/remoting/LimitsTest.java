@@ -13,11 +13,13 @@ import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.WireLimits;
 import io.ternmq.remoting.connection.RemotingLimits;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -152,6 +154,24 @@ class LimitsTest {
                     .isEqualTo(ResponseCode.SUCCESS);
             assertThat(BrokerFixture.send(good, "orders", 0, "x", Map.of()).code())
                     .isEqualTo(ResponseCode.SUCCESS);
+        }
+    }
+
+    @Test
+    void aStalledClientIsDisconnectedAlthoughItsChannelIsWritable(@TempDir Path folder) {
+        int mib = 1 << 20;
+        var limits = new RemotingLimits(
+                SMALL_FRAMES, 100, 100, 8, mib, mib, mib, 64 * mib, 32 * mib, 1_000, 120_000, Rate.UNLIMITED);
+        try (BrokerFixture broker = new BrokerFixture(folder, settings(limits))) {
+            TestClient stalled = broker.connect();
+            BrokerFixture.send(stalled, "orders", 0, "x".repeat(32 * 1024), Map.of());
+            Map<String, Object> pull = BrokerFixture.pullFields("g", "orders", 0, 0);
+
+            await().atMost(Duration.ofSeconds(30))
+                    .pollInterval(Duration.ofMillis(2))
+                    .untilAsserted(
+                            () -> assertThatThrownBy(() -> stalled.send(RequestCode.PULL_MESSAGE, pull, new byte[0]))
+                                    .isInstanceOf(UncheckedIOException.class));
         }
     }
 

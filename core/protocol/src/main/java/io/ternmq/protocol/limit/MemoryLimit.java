@@ -93,6 +93,14 @@ public final class MemoryLimit {
         return heldBytes.get();
     }
 
+    /** Says which limit made {@link Share#hasStalled} true. */
+    public static String stallReason(long unreadMs, long stalledMs, long timeoutMs) {
+        return "responses unread after " + unreadMs + " ms"
+                + (stalledMs >= timeoutMs
+                        ? " (see connection.stall-timeout)"
+                        : ", while memory for responses is scarce");
+    }
+
     /** The memory held for one client. Thread-safe. */
     public final class Share implements AutoCloseable {
         private long held;

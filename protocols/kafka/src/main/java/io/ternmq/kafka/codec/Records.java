@@ -18,11 +18,7 @@ public final class Records {
     }
 
     public int sizeBytes() {
-        int bytes = 0;
-        for (ByteBuffer part : parts) {
-            bytes += part.remaining();
-        }
-        return bytes;
+        return WireOutput.sizeBytes(parts);
     }
 
     /** Returns the size of the parts that were encoded, and not read into direct memory. */

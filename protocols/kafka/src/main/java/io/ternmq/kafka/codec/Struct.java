@@ -160,7 +160,7 @@ public final class Struct implements FieldType {
             field.type.write(content, get(field, record), version, true);
             List<ByteBuffer> parts = content.finish();
             out.unsignedVarint(field.tag);
-            out.unsignedVarint(parts.stream().mapToInt(ByteBuffer::remaining).sum());
+            out.unsignedVarint(WireOutput.sizeBytes(parts));
             parts.forEach(out::raw);
         }
     }

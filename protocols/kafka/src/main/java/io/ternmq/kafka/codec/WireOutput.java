@@ -82,6 +82,14 @@ public final class WireOutput {
         out.writeByte(0);
     }
 
+    public static int sizeBytes(List<ByteBuffer> parts) {
+        int bytes = 0;
+        for (ByteBuffer part : parts) {
+            bytes += part.remaining();
+        }
+        return bytes;
+    }
+
     /** Returns everything written. Call once. */
     public List<ByteBuffer> finish() {
         parts.add(out.nioBuffer());

@@ -3,7 +3,9 @@ package io.ternmq.kafka.connection;
 import io.ternmq.kafka.api.ApiVersionsApi;
 import io.ternmq.kafka.codec.Api;
 import io.ternmq.kafka.codec.KafkaError;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class ApiTable {
 
     private final Map<Integer, Entry<?, ?>> entries = new TreeMap<>();
+    private final Set<Integer> briefKeys = new HashSet<>();
     private final Map<String, Short> features = new TreeMap<>();
 
     /** When a connection starts a request. */
@@ -40,6 +43,17 @@ public final class ApiTable {
         if (entries.putIfAbsent(api.key(), new Entry<>(api, mode, handler)) != null) {
             throw new IllegalArgumentException("API key: " + api.key() + " (expected: one that has no handler yet)");
         }
+    }
+
+    /** Marks APIs whose responses are small, or grow only with their requests. They run even while memory is scarce. */
+    public void markBrief(Api<?, ?>... apis) {
+        for (Api<?, ?> api : apis) {
+            briefKeys.add(api.key());
+        }
+    }
+
+    boolean isBrief(int key) {
+        return briefKeys.contains(key);
     }
 
     /** Advertises one of Kafka's feature flags, at a level that never changes. */

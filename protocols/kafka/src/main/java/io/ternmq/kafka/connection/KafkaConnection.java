@@ -305,10 +305,14 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (channel.isWritable()) {
-            unreadMs = 0;
-            stalledMs = 0;
             pipeline.advance();
         }
+    }
+
+    /** Called when the socket has taken the whole of a response. */
+    void onWritten() {
+        unreadMs = 0;
+        stalledMs = 0;
     }
 
     @Override
@@ -347,14 +351,14 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     }
 
     private void sweep() {
-        boolean isBlocked = !isDisconnected && !channel.isWritable();
+        boolean isBlocked = !isDisconnected && pipeline.hasUnwrittenResponses();
         idleMs = pipeline.isBusy() ? 0 : idleMs + SWEEP_MS;
         incompleteMs = pipeline.hasIncompleteRequest() ? incompleteMs + SWEEP_MS : 0;
         unreadMs = isBlocked ? unreadMs + SWEEP_MS : 0;
         stalledMs = isBlocked && !progress.hasAdvanced(channel, SWEEP_MS) ? stalledMs + SWEEP_MS : 0;
         long stallMs = context.limits().stallMs();
         if (outbound.hasStalled(unreadMs, stalledMs, stallMs)) {
-            close("responses unread after " + unreadMs + " ms (see connection.stall-timeout)");
+            close(MemoryLimit.stallReason(unreadMs, stalledMs, stallMs));
         } else if (incompleteMs > stallMs) {
             close("request incomplete after " + incompleteMs + " ms (see connection.stall-timeout)");
         } else if (idleMs >= KafkaLimits.IDLE_MS || !context.isAvailable.getAsBoolean()) {

@@ -14,6 +14,10 @@ public final class KafkaExchange<R> {
     private final BiConsumer<R, WireOutput> encoder;
     final ApiTable.Mode mode;
     final long heldBytes;
+
+    /** See {@link ApiTable#markBrief}. */
+    final boolean isBrief;
+
     private Runnable cancellation = () -> {};
     private Runnable afterWrite = () -> {};
     private @Nullable List<ByteBuffer> response;
@@ -25,11 +29,13 @@ public final class KafkaExchange<R> {
             int version,
             ApiTable.Mode mode,
             long heldBytes,
+            boolean isBrief,
             BiConsumer<R, WireOutput> encoder) {
         this.connection = connection;
         this.version = version;
         this.mode = mode;
         this.heldBytes = heldBytes;
+        this.isBrief = isBrief;
         this.encoder = encoder;
     }
 

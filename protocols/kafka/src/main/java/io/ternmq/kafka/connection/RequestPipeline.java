@@ -37,6 +37,9 @@ final class RequestPipeline {
 
     private static final long MEMORY_RETRY_MS = 20;
 
+    /** The unwritten responses that a connection may have, even if stalled clients hold all memory for responses. */
+    private static final int GUARANTEED_BYTES = 4 * 1024;
+
     private final KafkaConnection connection;
     private final Channel channel;
     private final ListenerContext context;
@@ -49,6 +52,7 @@ final class RequestPipeline {
     private @Nullable ApiHandler<byte[], byte[]> tokenHandler;
     private @Nullable String closeReason;
     private long startedBytes;
+    private long unwrittenBytes;
     private int pauses;
     private boolean isAdvancing;
     private boolean isFlushScheduled;
@@ -103,6 +107,11 @@ final class RequestPipeline {
         return !started.isEmpty();
     }
 
+    /** Unlike the channel's writability, this includes a small rest, which keeps the memory of its whole response. */
+    boolean hasUnwrittenResponses() {
+        return unwrittenBytes > 0;
+    }
+
     boolean hasIncompleteRequest() {
         return reader.isIncomplete();
     }
@@ -141,7 +150,7 @@ final class RequestPipeline {
         if (pauses > 0 || !(channel.isWritable() || connection.isDisconnected())) {
             return false;
         }
-        if (request == null ? reader.hasUnreadBytes() : !connection.memory().hasCapacity()) {
+        if (request == null ? reader.hasUnreadBytes() : !hasMemory(isBrief(request), 0)) {
             pause(MEMORY_RETRY_MS);
             return false;
         }
@@ -168,6 +177,16 @@ final class RequestPipeline {
                     start(0, ApiTable.Mode.PUBLIC, request.length, (token, out) -> out.raw(ByteBuffer.wrap(token))));
         }
         return true;
+    }
+
+    private boolean hasMemory(boolean isBrief, long responseBytes) {
+        return (isBrief && unwrittenBytes + responseBytes < GUARANTEED_BYTES)
+                || connection.memory().hasCapacity();
+    }
+
+    private boolean isBrief(byte[] request) {
+        return request.length >= Short.BYTES
+                && context.apis.isBrief(ByteBuffer.wrap(request).getShort());
     }
 
     /** Reading ahead must leave memory for executing the requests, and for other clients. */
@@ -249,7 +268,8 @@ final class RequestPipeline {
 
     private <R> KafkaExchange<R> start(
             int version, ApiTable.Mode mode, long heldBytes, BiConsumer<R, WireOutput> encoder) {
-        var exchange = new KafkaExchange<>(connection, version, mode, heldBytes, encoder);
+        var exchange =
+                new KafkaExchange<>(connection, version, mode, heldBytes, next != null && isBrief(next), encoder);
         next = null;
         started.add(exchange);
         startedBytes += heldBytes;
@@ -258,6 +278,12 @@ final class RequestPipeline {
 
     private void writeResponses() {
         while (!started.isEmpty() && started.element().isComplete()) {
+            if (mustWaitForMemory(started.element())) {
+                if (pauses == 0) {
+                    pause(MEMORY_RETRY_MS);
+                }
+                return;
+            }
             KafkaExchange<?> exchange = started.remove();
             startedBytes -= exchange.heldBytes;
             context.memory.release(MemoryUse.REQUESTS, exchange.heldBytes);
@@ -272,16 +298,28 @@ final class RequestPipeline {
         }
     }
 
+    /** A brief request may have started without memory. Its response counts as part of it until it is written. */
+    private boolean mustWaitForMemory(KafkaExchange<?> exchange) {
+        List<ByteBuffer> response = exchange.response();
+        return exchange.isBrief
+                && response != null
+                && !connection.isDisconnected()
+                && !hasMemory(true, WireOutput.sizeBytes(response));
+    }
+
     private void write(ResponseFrame frame, Runnable afterWrite) {
         long bytes = frame.heldBytes();
         connection.memory().hold(bytes);
+        unwrittenBytes += bytes;
         ByteBuf piece = frame.next();
         for (; frame.hasNext(); piece = frame.next()) {
             channel.writeAndFlush(piece);
         }
         channel.write(piece).addListener(written -> {
             connection.memory().release(bytes);
+            unwrittenBytes -= bytes;
             if (written.isSuccess()) {
+                connection.onWritten();
                 connection.guard(afterWrite);
             }
         });

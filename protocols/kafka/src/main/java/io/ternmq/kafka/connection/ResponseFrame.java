@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
+import io.ternmq.kafka.codec.WireOutput;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
@@ -54,12 +55,8 @@ final class ResponseFrame implements AutoCloseable {
 
     /** @param memory holds the direct parts; is freed with their last piece, or now if there are none */
     ResponseFrame(List<ByteBuffer> response, @Nullable FetchMemory memory, ByteBufAllocator allocator) {
-        int bytes = 0;
-        boolean hasSlices = false;
-        for (ByteBuffer each : response) {
-            bytes += each.remaining();
-            hasSlices |= each.isDirect();
-        }
+        int bytes = WireOutput.sizeBytes(response);
+        boolean hasSlices = response.stream().anyMatch(ByteBuffer::isDirect);
         if (!hasSlices && memory != null) {
             memory.free();
         }

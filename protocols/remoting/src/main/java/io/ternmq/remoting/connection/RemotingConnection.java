@@ -94,6 +94,7 @@ public final class RemotingConnection implements Caller {
     private boolean active;
     private long idleMs;
     private long unreadMs;
+    private int unwrittenBodies;
     private long stalledMs;
     private final WriteProgress progress = new WriteProgress();
 
@@ -488,19 +489,21 @@ public final class RemotingConnection implements Caller {
 
     /** Closes the connection if the client is idle or has stopped reading responses. */
     void sweep(long passedMs) {
+        // Many clients can hold all memory with one body each, while their channels stay writable.
+        boolean isBlocked = !channel.isWritable() || unwrittenBodies > 0;
         // A tunnel waits for its gateway, which watches the client.
-        boolean isReadingSlowly = !channel.isWritable() && (origin != null || progress.hasAdvanced(channel, passedMs));
+        boolean isReadingSlowly = isBlocked && (origin != null || progress.hasAdvanced(channel, passedMs));
         idleMs = active || isReadingSlowly || waitingPulls > 0 ? 0 : idleMs + passedMs;
         active = false;
-        unreadMs = channel.isWritable() ? 0 : unreadMs + passedMs;
-        stalledMs = channel.isWritable() || isReadingSlowly ? 0 : stalledMs + passedMs;
+        unreadMs = isBlocked ? unreadMs + passedMs : 0;
+        stalledMs = isBlocked && !isReadingSlowly ? stalledMs + passedMs : 0;
         RemotingLimits limits = loop.admission().limits();
         if (idleMs >= limits.idleMs() || outbound.hasStalled(unreadMs, stalledMs, limits.stalledMs())) {
             if (unreadMs > 0) {
                 warn(
                         "stalled",
-                        "Closed connection from " + remoteAddress + ": responses unread after " + unreadMs
-                                + " ms (see connection.stall-timeout)");
+                        "Closed connection from " + remoteAddress + ": "
+                                + MemoryLimit.stallReason(unreadMs, stalledMs, limits.stalledMs()));
             }
             channel.close();
         }
@@ -568,7 +571,15 @@ public final class RemotingConnection implements Caller {
     private void writeCounted(ByteBuf body) {
         int bytes = body.readableBytes();
         outbound.hold(bytes);
-        channel.write(body).addListener(written -> outbound.release(bytes));
+        unwrittenBodies++;
+        channel.write(body).addListener(written -> {
+            outbound.release(bytes);
+            unwrittenBodies--;
+            if (channel.isWritable()) {
+                stalledMs = 0;
+                unreadMs = 0;
+            }
+        });
     }
 
     private void writeBuffer() {

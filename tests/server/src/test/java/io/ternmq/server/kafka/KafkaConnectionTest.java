@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.kafka.api.ApiVersionsApi;
 import io.ternmq.kafka.api.FetchApi;
+import io.ternmq.kafka.api.HeartbeatApi;
 import io.ternmq.kafka.api.MetadataApi;
 import io.ternmq.kafka.api.ProduceApi;
 import io.ternmq.kafka.codec.KafkaError;
@@ -16,6 +17,8 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
@@ -144,6 +147,62 @@ class KafkaConnectionTest {
                                     .join())
                             .records())
                     .hasSize(1);
+        }
+    }
+
+    /** Sends fetches whose responses exceed the sockets' buffers, and reads none. */
+    private static WireClient stall(String topic, int fetchCount) throws IOException {
+        var client = new WireClient(server.kafkaPorts().get(0));
+        var requests = new ByteArrayOutputStream();
+        for (int i = 0; i < fetchCount; i++) {
+            requests.write(WireClient.frame(FetchApi.API, FETCH, i, fetch(topic, 0, 60_000)));
+        }
+        client.write(requests.toByteArray());
+        return client;
+    }
+
+    /** The unsent rest of such a response leaves the channel writable, although it holds a whole block. */
+    @Test
+    void aConsumerThatStallsOnASmallResponseIsDisconnected() throws IOException {
+        try (WireClient producer = connect("stalled")) {
+            producer.call(ProduceApi.API, PRODUCE, produce("stalled", 0, 1, 200_000));
+        }
+
+        try (WireClient consumer = stall("stalled", 200)) {
+            await().atMost(Duration.ofMinutes(1)).until(consumer::isReset);
+        }
+    }
+
+    @Test
+    void sendsAndHeartbeatsAreServedWhileStalledConsumersHoldAllMemory() throws IOException {
+        List<WireClient> consumers = new ArrayList<>();
+        try (WireClient producer = connect("crowded")) {
+            producer.call(ProduceApi.API, PRODUCE, produce("crowded", 0, 1, 4_000_000));
+            while (consumers.size() < 40) {
+                consumers.add(stall("crowded", 10));
+            }
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> overtakesMetadata(producer));
+        } finally {
+            for (WireClient consumer : consumers) {
+                consumer.close();
+            }
+        }
+    }
+
+    /** Metadata can be large, and so waits for memory. */
+    private static boolean overtakesMetadata(WireClient client) throws IOException {
+        try (var waiting = new WireClient(server.kafkaPorts().get(0))) {
+            waiting.write(WireClient.frame(MetadataApi.API, METADATA, 0, metadata("crowded")));
+            for (int i = 0; i < 20; i++) {
+                assertThat(only(client.call(ProduceApi.API, PRODUCE, produce("crowded", 0, 1, 10)))
+                                .errorCode())
+                        .isEqualTo(KafkaError.NONE);
+                assertThat(client.call(HeartbeatApi.API, 0, new HeartbeatApi.Request("absent", 1, "member", null))
+                                .errorCode())
+                        .isEqualTo(KafkaError.UNKNOWN_MEMBER_ID);
+            }
+            return !waiting.hasResponse();
         }
     }
 

@@ -66,6 +66,20 @@ final class WireClient implements AutoCloseable {
         return Struct.decode(api.response(), response, version, api.isFlexible(version));
     }
 
+    boolean hasResponse() throws IOException {
+        return in.available() > 0;
+    }
+
+    /** Returns whether the server has closed the connection, without reading from it. Writes a byte. */
+    boolean isReset() {
+        try {
+            write(new byte[1]);
+            return false;
+        } catch (IOException reset) {
+            return true;
+        }
+    }
+
     /** Reads until the server closes the connection, and returns the number of bytes. */
     int awaitClose() throws IOException {
         try {
