@@ -257,7 +257,9 @@ final class Isolation {
             }
             turn = null;
             current.timers.forEach(Engine.Scheduled::cancel);
-            waiting = current.phase == Phase.STARTING ? start(current) : () -> current.skipped.forEach(current.owner::handle);
+            waiting = current.phase == Phase.STARTING
+                    ? start(current)
+                    : () -> current.skipped.forEach(current.owner::handle);
         }
         engine.callbacks().execute(() -> {
             waiting.run();
