@@ -629,7 +629,7 @@ public final class ServerSetting {
             "15s",
             "A group consumes a queue either by offset (pull) or by lease (POP, gRPC), never both at "
                     + "once. The queue switches to the other mode after its consumers have been idle for this "
-                    + "long, or immediately when they leave.");
+                    + "long, or immediately when they leave. Kafka's consumers are not kept apart.");
 
     public static final Setting<Integer> OPEN_MESSAGES_MAX = define(
             "group.open-messages-max",

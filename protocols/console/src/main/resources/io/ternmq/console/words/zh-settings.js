@@ -95,7 +95,7 @@ export default {
   'flush.interval': 'flush.mode=async 时，从追加消息到 fsync 的最长时间。',
   'topic.auto-create': '是否在收到第一条消息时自动创建主题。',
   'group.auto-create': '是否在第一个消费者连接时自动创建消费组。',
-  'group.queue-lock-time': '消费组对一个队列只能按位点（Pull）或按租约（POP、gRPC）消费，不能同时使用两种方式。消费者空闲达到该时长后，或消费者退出后立即，队列可切换到另一种方式。',
+  'group.queue-lock-time': '消费组对一个队列只能按位点（Pull）或按租约（POP、gRPC）消费，不能同时使用两种方式。消费者空闲达到该时长后，或消费者退出后立即，队列可切换到另一种方式。Kafka 的消费者不受此限制。',
   'group.open-messages-max': '所有消费组中，按租约消费（POP、gRPC）的未确认消息数上限。消费组的未确认消息数达到剩余容量时，暂停向其投递。每条约占 250 字节堆内存。',
   'group.order-lock-time': '顺序消费者的队列锁在不续期时的有效时长，服务器重启后仍然有效。RocketMQ 消费者每 20 秒续期一次，并认为锁在 30 秒内有效。',
   'backup.destination': '服务器写入备份的位置：本机上的目录，或 s3+https://HOST/BUCKET/PREFIX。',
