@@ -49,6 +49,10 @@
       <version>${spring.version}</version>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-test-fixtures</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -22,10 +22,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -34,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class ReleasedDataTest {
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String OLDEST = "83decbb4";
 
     /** Fields whose value depends on when the test runs. They only have to be present. */
     private static final Set<String> TIME_DEPENDENT =
@@ -44,13 +48,34 @@ class ReleasedDataTest {
     private final SoftAssertions softly = new SoftAssertions();
 
     @ParameterizedTest
-    @ValueSource(strings = {"83decbb4-server", "83decbb4-cluster"})
-    void opensWhole(String fixture, @TempDir Path directory) throws Exception {
+    @ValueSource(strings = {OLDEST + "-server", OLDEST + "-cluster"})
+    void theOldestDataOpensWhole(String fixture, @TempDir Path directory) throws Exception {
+        assertOpensWhole(fixture, directory);
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("laterFixtures")
+    void laterDataOpensWhole(String fixture, @TempDir Path directory) throws Exception {
+        assertOpensWhole(fixture, directory);
+    }
+
+    static List<String> laterFixtures() throws IOException {
+        try (Stream<Path> files = Files.list(ReleasedServer.FIXTURES)) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.endsWith(".txt") && !name.startsWith(OLDEST))
+                    .map(name -> name.replace(".txt", ""))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private void assertOpensWhole(String fixture, Path directory) throws Exception {
         List<String> recorded = Files.readAllLines(ReleasedServer.FIXTURES.resolve(fixture + ".txt"));
         boolean hasMosquitto = ReleasedServer.isMosquittoInstalled();
         try (ReleasedServer server = new ReleasedServer(fixture, directory)) {
             server.logIn();
-            responsesAreAsRecorded(server, recorded);
+            responsesAreAsRecorded(server, fixture, recorded);
             groupsResumeAtTheirOffsets(server);
             orderingKeysKeepTheirPartition(server);
             secretsAndGrantsApply();
@@ -66,7 +91,7 @@ class ReleasedDataTest {
         assumeTrue(hasMosquitto, "mosquitto_sub is not installed");
     }
 
-    private void responsesAreAsRecorded(ReleasedServer server, List<String> recorded) throws Exception {
+    private void responsesAreAsRecorded(ReleasedServer server, String fixture, List<String> recorded) throws Exception {
         for (String line : recorded) {
             String[] parts = line.split("\t", 2);
             String[] request = parts[0].split(" ", 2);
@@ -74,8 +99,10 @@ class ReleasedDataTest {
                 String response = request[0].equals("tern")
                         ? server.runTern(request[1] + " --json")
                         : server.request(request[0], request[1], "");
-                softly.assertThat(differences("", corrected(parts[0], values(parts[1])), values(response)))
-                        .as(parts[0])
+                JsonNode expected =
+                        fixture.startsWith(OLDEST) ? corrected(parts[0], values(parts[1])) : values(parts[1]);
+                softly.assertThat(differences("", expected, values(response)))
+                        .as("%s: %s", fixture, parts[0])
                         .isEmpty();
             }
         }

@@ -1,20 +1,25 @@
 package io.ternmq.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Test;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Programs written against the REST API of a release keep working. The fixture is the release's OpenAPI document without
+ * Programs written against the REST API of a release keep working. Each fixture is a release's OpenAPI document without
  * its descriptions. Schema names are not compared, because they never appear in a request or response.
  */
 class ReleasedRoutesTest {
@@ -34,22 +39,27 @@ class ReleasedRoutesTest {
             "GET /messages: query topic is required",
             "POST /api/v1/groups/{group}/take: query topic is required");
 
-    @Test
-    void everyRouteParameterAndFieldIsStillThere(@TempDir Path data) throws Exception {
-        Surface released =
-                new Surface(new ObjectMapper().readTree(new File("src/test/resources/released/openapi.json")));
-        Surface current;
-        try (ServerFixture fixture = ServerFixture.start(data)) {
-            current = new Surface(new HttpApi(fixture.server().httpPorts().get(0), "").get("openapi.json"));
+    @TestFactory
+    List<DynamicTest> everyRouteParameterAndFieldIsStillThere(@TempDir Path data) throws Exception {
+        try (ServerFixture fixture = ServerFixture.start(data);
+                Stream<Path> documents = Files.list(Path.of("src/test/resources/released/openapi"))) {
+            var current = new Surface(new HttpApi(fixture.server().httpPorts().get(0), "").get("openapi.json"));
+            return documents
+                    .map(file -> dynamicTest(file.getFileName().toString(), () -> assertCompatible(file, current)))
+                    .toList();
         }
+    }
+
+    private static void assertCompatible(Path document, Surface current) throws IOException {
+        var released = new Surface(new ObjectMapper().readTree(document.toFile()));
         assertThat(released.offers).hasSizeGreaterThan(1_000);
         assertThat(released.offers.stream().filter(offer -> !current.offers.contains(offer)))
-                .as("gone or changed since the release")
+                .as("gone or changed since %s", document)
                 .isSubsetOf(CORRECTED);
         assertThat(current.demands.stream()
                         .filter(demand -> released.offers.contains(demand.substring(0, demand.indexOf(':'))))
                         .filter(demand -> !released.demands.contains(demand)))
-                .as("newly required of a caller")
+                .as("required of a caller since %s", document)
                 .isSubsetOf(CORRECTED);
     }
 

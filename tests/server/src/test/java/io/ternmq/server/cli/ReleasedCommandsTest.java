@@ -2,6 +2,7 @@ package io.ternmq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.server.settings.ServerSetting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,10 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Scripts and settings that were written for a release go on to work. Adding is free. A release adds what is new to the two files, in the form that the methods
- * below give it.
- */
+/** Scripts and settings that were written for a release keep working. {@code tests/pin-release} extends the lists. */
 class ReleasedCommandsTest {
 
     private static final Path RELEASED = Path.of("src", "test", "resources", "released");
@@ -55,6 +53,10 @@ class ReleasedCommandsTest {
         List<String> current = ServerSetting.all().stream()
                 .map(setting -> setting.key() + "=" + setting.defaultText())
                 .toList();
-        assertThat(current).containsAll(Files.readAllLines(RELEASED.resolve("settings.txt")));
+        // In every release, new data starts at that release's newest level.
+        List<String> released = Files.readAllLines(RELEASED.resolve("settings.txt")).stream()
+                .map(line -> line.startsWith("feature.level=") ? "feature.level=" + FeatureLevel.NEWEST.number() : line)
+                .toList();
+        assertThat(current).containsAll(released);
     }
 }
