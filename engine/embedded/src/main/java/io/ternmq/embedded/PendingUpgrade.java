@@ -25,19 +25,23 @@ final class PendingUpgrade {
     private static final String FILE = "upgrade-pending";
     private static final String PREFIX = FeatureLevel.NEWEST.number() + " ";
     private static final Duration WAIT = Duration.ofDays(7);
+    private static final long NOT_STARTED = -1;
+
+    /** A clock that is further behind the log is wrong, and its correction would end the week early. */
+    private static final Duration CLOCK_LAG_MAX = Duration.ofHours(1);
 
     /** Version 0.2 took this level at once, and programs rely on its features. */
     private static final FeatureLevel IMMEDIATE = Feature.STORED_LEVEL.firstLevel();
 
     private final Path file;
     private final EmbeddedTime time;
-    private final long sinceMs;
+    private final long storedSinceMs;
 
     /** Reads the start of the week. Call before the shard is opened, which rewrites its lock file. */
     PendingUpgrade(Path directory, Path shardDirectory, EmbeddedTime time) {
         this.file = directory.resolve(FILE);
         this.time = time;
-        this.sinceMs = Math.min(time.clock().time(), storedSinceMs(file, shardDirectory.resolve("lock")));
+        this.storedSinceMs = storedSinceMs(file, shardDirectory.resolve("lock"));
     }
 
     private static long storedSinceMs(Path file, Path lock) {
@@ -47,24 +51,27 @@ final class PendingUpgrade {
             String text = isCurrent ? Files.readString(file, StandardCharsets.US_ASCII) : "";
             return text.matches(PREFIX + "[0-9]{1,18}\n")
                     ? Long.parseLong(text.substring(PREFIX.length()).strip())
-                    : Long.MAX_VALUE;
+                    : NOT_STARTED;
         } catch (IOException e) {
-            return Long.MAX_VALUE;
+            return NOT_STARTED;
         }
     }
 
     /** Raises the level as far as it is due, and schedules the rest. Call before the shard starts. */
     void begin(EmbeddedShardAccess access) {
         Shard shard = access.shard();
-        long dueMs = sinceMs + WAIT.toMillis();
-        long leftMs = dueMs - time.clock().time();
+        long nowMs = time.clock().time();
+        long sinceMs = storedSinceMs == NOT_STARTED ? nowMs : storedSinceMs;
+        long leftMs = WAIT.toMillis() - Math.max(0, nowMs - sinceMs);
         shard.raiseFeatureLevel(leftMs > 0 ? IMMEDIATE : FeatureLevel.NEWEST);
         try {
             if (shard.catalog().featureLevel() == FeatureLevel.NEWEST) {
                 Files.deleteIfExists(file);
                 return;
             }
-            Files.writeString(file, PREFIX + sinceMs + "\n", StandardCharsets.US_ASCII);
+            if (storedSinceMs != NOT_STARTED || shard.timeMs() - nowMs <= CLOCK_LAG_MAX.toMillis()) {
+                Files.writeString(file, PREFIX + sinceMs + "\n", StandardCharsets.US_ASCII);
+            }
         } catch (IOException e) {
             LOG.warn("Failed to update {}, so the upgrade may be finalized later: {}", file, e.toString());
         }
@@ -72,7 +79,7 @@ final class PendingUpgrade {
             LOG.info(
                     "The previous version of TernMQ can open {} until {}; see the setting upgrade.finalize",
                     file.getParent(),
-                    Instant.ofEpochMilli(dueMs));
+                    Instant.ofEpochMilli(nowMs + leftMs));
             var unused = time.schedule(Duration.ofMillis(leftMs), () -> finalizeUpgrade(access));
         }
     }

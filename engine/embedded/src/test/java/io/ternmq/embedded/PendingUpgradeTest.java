@@ -3,6 +3,7 @@ package io.ternmq.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.Message;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
 import io.ternmq.log.storage.DiskDirectory;
@@ -62,6 +63,25 @@ class PendingUpgradeTest {
 
         assertThat(levelAfterDays(30)).isEqualTo(PREVIOUS);
         assertThat(levelAfterDays(7)).isEqualTo(NEWEST);
+    }
+
+    @Test
+    void theWeekDoesNotStartWhileTheClockIsBehindTheLog() {
+        elapsed = Duration.ofDays(1_000);
+        try (TernMQ mq = queue().set("upgrade.finalize", "false").open()) {
+            mq.send(Message.to("orders").body("old"));
+        }
+        assertThat(levelAfterDays(-900)).isEqualTo(PREVIOUS);
+        assertThat(levelAfterDays(930)).isEqualTo(PREVIOUS);
+        assertThat(levelAfterDays(7)).isEqualTo(NEWEST);
+    }
+
+    @Test
+    void aClockThatIsSetBackDoesNotShortenTheWeek() {
+        assertThat(levelAfterDays(30)).isEqualTo(PREVIOUS);
+        assertThat(levelAfterDays(-20)).isEqualTo(PREVIOUS);
+        assertThat(levelAfterDays(26)).isEqualTo(PREVIOUS);
+        assertThat(levelAfterDays(1)).isEqualTo(NEWEST);
     }
 
     @Test
