@@ -230,18 +230,6 @@ public interface OffsetAdmin {
             @Nullable String failure)
             implements InPartition {
 
-        /** For a queue with one shard. */
-        public BlockedKeyView(
-                String orderingKey,
-                String topic,
-                int partition,
-                long offset,
-                int attempts,
-                long waiting,
-                @Nullable String broker) {
-            this(orderingKey, topic, partition, offset, attempts, waiting, broker, partition, null);
-        }
-
         public static final Comparator<BlockedKeyView> LONGEST_FIRST =
                 Comparator.comparingLong(BlockedKeyView::waiting).reversed();
     }

@@ -9,6 +9,7 @@ import io.ternmq.admin.common.ResetPlan;
 import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
 import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
 import io.ternmq.jdbc.consume.StoredProgress;
+import io.ternmq.jdbc.topic.FailureRows;
 import io.ternmq.protocol.partition.ParkedKey;
 import io.ternmq.runtime.message.EpochMillis;
 import java.time.Instant;
@@ -132,13 +133,14 @@ record DatabaseOffsetAdmin(AdminContext context) implements OffsetAdmin {
                 .sorted(Comparator.comparingLong(PartitionLag::waitingMs).reversed())
                 .toList();
         List<BlockedKeyView> blocked = new ArrayList<>();
+        int groupId = context.catalog().group(group).id();
         int readCount = 0;
         for (PartitionLag lag : oldestFirst) {
             if (readCount < KEY_READS_MAX
                     && lag.claim() != null
                     && lag.claim().progress().isOrdered()) {
                 readCount += lag.pending().size();
-                blocked.addAll(blockedKeys(lag));
+                blocked.addAll(blockedKeys(groupId, lag));
             }
         }
         return blocked.stream()
@@ -147,8 +149,13 @@ record DatabaseOffsetAdmin(AdminContext context) implements OffsetAdmin {
                 .toList();
     }
 
-    private List<BlockedKeyView> blockedKeys(PartitionLag lag) {
+    private List<BlockedKeyView> blockedKeys(int groupId, PartitionLag lag) {
+        if (lag.pending().isEmpty()) {
+            return List.of();
+        }
         LogRange range = lag.range();
+        Map<Long, String> errors = context.sql()
+                .call(connection -> new FailureRows(context.parts().dialect()).read(connection, groupId, range.id()));
         Function<StoredProgress.Pending, LogRows.Location> location = one -> new LogRows.Location(range, one.offset());
         Map<LogRows.Location, LogRows.HashedKey> keys = context.rows()
                 .orderingKeys(lag.pending().stream()
@@ -172,7 +179,9 @@ record DatabaseOffsetAdmin(AdminContext context) implements OffsetAdmin {
                                 first.offset(),
                                 first.attempts(),
                                 waiting,
-                                null));
+                                null,
+                                range.number(),
+                                errors.get(first.offset())));
                     }
                 });
         return blocked;

@@ -30,6 +30,7 @@ record FailureRouter(
         Appender appender,
         WaitingMessages waiting,
         DatabaseClock clock,
+        FailureRecorder recorder,
         Consumer<StoredMessage> observer) {
 
     /** The same limit as on a server. */
@@ -72,14 +73,25 @@ record FailureRouter(
             return MessageRows.copyOf(message, own);
         }
         Map<String, String> explained = new HashMap<>(own);
-        int length = Math.min(REASON_CHARS_MAX, reason.codePointCount(0, reason.length()));
-        explained.put(PropertyNames.FAILURE, reason.substring(0, reason.offsetByCodePoints(0, length)));
+        explained.put(PropertyNames.FAILURE, truncated(reason));
         explained.put(PropertyNames.FAILURE_MS, Long.toString(clock.nowMs()));
         try {
             return MessageRows.copyOf(message, explained);
         } catch (InvalidRequestException tooLong) {
             return MessageRows.copyOf(message, own);
         }
+    }
+
+    /** Keeps the reason for the list of blocked keys, because an ordered message is retried without a copy. */
+    void recordOrderedFailure(Group group, int part, long offset, String reason) {
+        if (!reason.isBlank()) {
+            recorder.record(group.id(), part, offset, truncated(reason));
+        }
+    }
+
+    private static String truncated(String reason) {
+        int length = Math.min(REASON_CHARS_MAX, reason.codePointCount(0, reason.length()));
+        return reason.substring(0, reason.offsetByCodePoints(0, length));
     }
 
     /** Schedules redelivery through the group's retry topic. */

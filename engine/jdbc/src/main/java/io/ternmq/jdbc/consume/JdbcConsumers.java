@@ -17,6 +17,7 @@ import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.Statements;
+import io.ternmq.jdbc.topic.FailureRows;
 import io.ternmq.jdbc.topic.Group;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopics;
@@ -87,14 +88,15 @@ public final class JdbcConsumers implements AutoCloseable {
         this.offers = new OfferRows(dialect);
         this.process = process;
         this.clock = dependencies.clock();
+        ConsumeTime time =
+                new ConsumeTime(dependencies.clock(), dependencies.localClock(), dependencies.scheduler(), heartbeat);
         this.failed = new FailureRouter(
                 jdbcTopics,
                 dependencies.appender(),
                 dependencies.waiting(),
                 dependencies.clock(),
+                new FailureRecorder(dependencies.reading(), new FailureRows(dialect), time),
                 dependencies.failures());
-        ConsumeTime time =
-                new ConsumeTime(dependencies.clock(), dependencies.localClock(), dependencies.scheduler(), heartbeat);
         this.processes = new Processes(dialect, dependencies.clock(), process, time.lease());
         this.assignor = new PartitionAssignor(
                 dialect,

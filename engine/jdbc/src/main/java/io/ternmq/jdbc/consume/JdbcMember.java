@@ -95,8 +95,7 @@ final class JdbcMember implements GroupMember {
             return CompletableFuture.failedFuture(new InvalidRequestException(
                     "topic: '" + request.topic() + "' (expected: one of " + topics.keySet() + ")"));
         }
-        CompletableFuture<List<LeasedMessage>> received = topic.receive(
-                request, filter, options.ordered() || failed.current(group).isOrdered());
+        CompletableFuture<List<LeasedMessage>> received = topic.receive(request, filter, isOrdered());
         CompletableFuture<List<LeasedMessage>> result = new CompletableFuture<>();
         var unused = received.thenCompose(all -> afterExpiries(all, request.attemptsMax()))
                 .whenComplete((messages, failure) -> {
@@ -143,6 +142,16 @@ final class JdbcMember implements GroupMember {
         return assignor.checkpointAll().thenAccept(stored -> {});
     }
 
+    private boolean isOrdered() {
+        return options.ordered() || failed.current(group).isOrdered();
+    }
+
+    private static int partitionIdOf(LeasedMessage lease) {
+        return lease.handle() instanceof LaneLeases.LaneLease ofLane
+                ? ofLane.offer().part()
+                : ((JdbcLeaseHandle) lease.handle()).cursor().part();
+    }
+
     private MemberLeases leasesOf(LeasedMessage lease) {
         return lease.handle() instanceof LaneLeases.LaneLease ofLane
                 ? ofLane.from()
@@ -172,9 +181,14 @@ final class JdbcMember implements GroupMember {
     @Override
     public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax, String reason) {
         failed.observer().accept(lease.message());
-        return failed.isExhausted(lease.message(), group, attemptsMax)
-                ? deadLetter(lease, reason)
-                : leasesOf(lease).retry(lease, delay);
+        if (failed.isExhausted(lease.message(), group, attemptsMax)) {
+            return deadLetter(lease, reason);
+        }
+        if (isOrdered()) {
+            failed.recordOrderedFailure(
+                    group, partitionIdOf(lease), lease.message().offset(), reason);
+        }
+        return leasesOf(lease).retry(lease, delay);
     }
 
     @Override

@@ -293,6 +293,7 @@ public final class JdbcTopics {
                 dialect.update(connection, "DELETE FROM tern_part WHERE id = ?", part.id());
                 dialect.deleteUnlocked(connection, "tern_waiting", List.of("seq"), "part = " + part.id());
                 deleteProgress(connection, "part", part.id());
+                new FailureRows(dialect).deletePartition(connection, part.id());
             }
             topicAttributes.delete(connection, topic.id());
             fences.delete(connection, topic.id());
@@ -502,6 +503,7 @@ public final class JdbcTopics {
             groups.remove(name);
             boolean deleted = dialect.update(connection, "DELETE FROM tern_grp WHERE id = ?", group.id()) == 1;
             deleteProgress(connection, "grp", group.id());
+            new FailureRows(dialect).deleteGroup(connection, group.id());
             groupAttributes.delete(connection, group.id());
             return deleted;
         });

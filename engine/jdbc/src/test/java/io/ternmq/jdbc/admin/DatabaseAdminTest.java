@@ -134,6 +134,43 @@ class DatabaseAdminTest {
                 .containsExactly(3, 3);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB", "MYSQL"})
+    void aBlockedKeysErrorReachesOtherProcessesAndIsDeletedWithItsGroupOrTopic(DatabaseKind kind) throws SQLException {
+        open(kind, "blocked_", 1);
+        Stream.of("a", "b", "a", "b")
+                .forEach(key -> mq.send(Message.to("orders").orderingGroup(key).body(key)));
+        try (TernMQ other = TernMQ.at(server.url()).set("prefix", "blocked_").open()) {
+            for (String group : List.of("billing", "shipping")) {
+                other.consumer(group)
+                        .ordered()
+                        .retry(Retry.every(Duration.ofHours(1)))
+                        .on("orders", order -> {
+                            throw new IllegalStateException("账户\n" + order.text());
+                        })
+                        .start();
+                await().atMost(PATIENCE)
+                        .untilAsserted(() -> assertThat(admin.offsets().blockedKeys(group, 9))
+                                .hasSize(2)
+                                .allSatisfy(key -> assertThat(key.failure()).endsWith("账户 " + key.orderingKey())));
+            }
+        }
+
+        mq.admin().deleteGroup("billing");
+        assertThat(failureRowCount()).isOne();
+        mq.admin().deleteTopic("orders");
+        assertThat(failureRowCount()).isZero();
+    }
+
+    private int failureRowCount() throws SQLException {
+        try (Connection connection = DriverManager.getConnection(server.url());
+                Statement statement = connection.createStatement();
+                var rows = statement.executeQuery("SELECT count(*) FROM blocked_entry WHERE space = 'failure'")) {
+            rows.next();
+            return rows.getInt(1);
+        }
+    }
+
     private record Row(int partition, long offset, long storedMs, String id, String tag) {}
 
     @ParameterizedTest
