@@ -3,6 +3,7 @@ package io.ternmq.admin.common;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -25,6 +26,13 @@ public final class PageSize {
         if (countMax < 1 || countMax > Page.LIMIT_MAX) {
             throw AdminException.invalid("count: " + countMax + " (expected: 1.." + Page.LIMIT_MAX + ")");
         }
+    }
+
+    /** Returns whether a list that is not paged has the greatest length, or over half of the greatest size. */
+    public static boolean mayBeFull(List<MessageView> messages) {
+        var size = new PageSize();
+        messages.forEach(message -> size.add(message, message.body().length));
+        return size.count >= Page.LIMIT_MAX || Math.max(size.bodyBytes, size.propertyBytes) > BYTES_MAX / 2;
     }
 
     /** Adds a message's size to the page's total, and returns whether the message fits into the page. */

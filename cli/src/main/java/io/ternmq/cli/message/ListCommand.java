@@ -8,6 +8,7 @@ import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.admin.common.NumberedPartition;
+import io.ternmq.admin.common.PageSize;
 import io.ternmq.cli.argument.MessageTexts;
 import io.ternmq.cli.argument.NameArguments;
 import io.ternmq.cli.argument.TimeArgument;
@@ -109,10 +110,11 @@ final class ListCommand extends QueueCommand {
                 show(byId(admin, id)
                         .orElseThrow(() ->
                                 new InvalidRequestException("no message with id '" + id + "' in topic " + topic)));
-            } else if (wanted != null) {
-                byKey(admin, wanted).limit(countMax).forEach(this::show);
             } else {
-                browse(browser, chosen(all));
+                Optional.ofNullable(wanted)
+                        .flatMap(text -> fromIndex(admin, text))
+                        .orElseGet(() -> browse(browser, chosen(all), wanted))
+                        .forEach(this::show);
             }
             return ExitStatus.OK;
         });
@@ -127,21 +129,29 @@ final class ListCommand extends QueueCommand {
                 : AdminException.ifFound(() -> admin.messages().get(topic, wanted));
     }
 
-    /** The result of a search is limited in size, so large bodies are fetched one by one. */
-    private Stream<MessageView> byKey(ServerAdmin admin, String wanted) {
-        if (server.isDatabase()) {
-            return scan(admin).filter(message -> KeyLookup.matches(message.properties(), wanted));
+    /**
+     * Returns empty if the topic must be scanned instead: the key index knows no positions, and returns only one page.
+     * That page is limited in size, so large bodies are fetched one by one.
+     */
+    private Optional<Stream<MessageView>> fromIndex(ServerAdmin admin, String wanted) {
+        if (server.isDatabase() || partition != null || queueId != null || fromOffset != null || fromTime != null) {
+            return Optional.empty();
         }
-        return admin.messages().byKey(topic, wanted, Math.min(countMax, Page.LIMIT_MAX), SEARCH_BODY_BYTES_MAX).stream()
+        List<MessageView> page =
+                admin.messages().byKey(topic, wanted, Math.min(countMax, Page.LIMIT_MAX), SEARCH_BODY_BYTES_MAX);
+        if (page.size() < countMax && PageSize.mayBeFull(page)) {
+            return Optional.empty();
+        }
+        return Optional.of(page.stream()
                 .map(found -> found.body().length < found.bodyBytes()
                         ? admin.messages().get(topic, found.offsetId())
-                        : found);
+                        : found));
     }
 
     /** A database has no key index, and its searches examine only the newest messages. */
     private Stream<MessageView> scan(ServerAdmin admin) {
         var browser = new TopicBrowser(admin, topic);
-        return browser.partitions().stream().flatMap(each -> browser.read(each, 0, null, Page.LIMIT_MAX));
+        return browser.partitions().stream().flatMap(each -> browser.read(each, 0, null, null, Page.LIMIT_MAX));
     }
 
     private List<PartitionView> chosen(List<PartitionView> all) {
@@ -160,17 +170,16 @@ final class ListCommand extends QueueCommand {
         return chosen;
     }
 
-    private void browse(TopicBrowser browser, List<PartitionView> partitions) {
+    private Stream<MessageView> browse(TopicBrowser browser, List<PartitionView> partitions, @Nullable String wanted) {
         Instant from = fromTime == null
                 ? null
                 : Instant.ofEpochMilli(TimeArgument.any(
                         "--from-time", fromTime, context.clock().time()));
         long offset = fromOffset == null ? 0 : Ranges.check("--from-offset", fromOffset, 0, Long.MAX_VALUE);
-        partitions.stream()
+        return partitions.stream()
                 .filter(each -> offset < each.endOffset())
-                .flatMap(each -> browser.read(each, offset, from, countMax))
-                .limit(countMax)
-                .forEach(this::show);
+                .flatMap(each -> browser.read(each, offset, from, wanted, countMax))
+                .limit(countMax);
     }
 
     private void show(MessageView message) {

@@ -53,8 +53,10 @@ final class TopicBrowser {
      * Returns the messages up to the end that the partition had when it was listed. Pages are read on demand.
      *
      * @param from null for no limit
+     * @param key null for any
      */
-    Stream<MessageView> read(PartitionView partition, long offset, @Nullable Instant from, int pageCount) {
+    Stream<MessageView> read(
+            PartitionView partition, long offset, @Nullable Instant from, @Nullable String key, int pageCount) {
         MessageAdmin messages =
                 admin.shard(Lookups.broker(admin, partition.broker())).messages();
         var query = new MessageQuery(
@@ -64,7 +66,7 @@ final class TopicBrowser {
                 from,
                 null,
                 from == null ? Long.valueOf(offset) : null,
-                MessageQuery.Filter.ALL,
+                new MessageQuery.Filter(null, null, null, key),
                 Integer.MAX_VALUE);
         Function<String, Page<MessageView>> browse =
                 cursor -> messages.browse(query, new Page.Request(cursor, Math.min(pageCount, PAGE_COUNT_MAX)));
@@ -104,7 +106,7 @@ final class TopicBrowser {
         for (PartitionView partition : partitions()) {
             long offset = offsets.getOrDefault(key(partition), 0L);
             if (offset != partition.endOffset()) {
-                List<MessageView> found = read(partition, offset, null, FOLLOW_COUNT)
+                List<MessageView> found = read(partition, offset, null, null, FOLLOW_COUNT)
                         .limit(FOLLOW_COUNT)
                         .toList();
                 found.stream().filter(isWanted).forEach(unread::add);

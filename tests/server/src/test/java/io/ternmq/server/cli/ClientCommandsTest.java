@@ -267,6 +267,30 @@ class ClientCommandsTest {
     }
 
     @Test
+    void listsMoreMessagesOfAKeyThanOneSearchReturns() {
+        tern.succeed("pub frequent --key other --body m");
+        tern.succeed("pub frequent --key k --body m --count 1010");
+        tern.succeed("list frequent --key k --max 2000 --json");
+        assertThat(tern.bodies()).hasSize(1_010);
+
+        tern.succeed("pub frequent --key wide --body m --count 150 --property note=" + "n".repeat(30_000));
+        tern.succeed("list frequent --key wide --max 200 --json");
+        assertThat(tern.bodies()).hasSize(150);
+    }
+
+    @Test
+    void aKeyCombinesWithAPosition() {
+        tern.succeed("pub placed --key k --body first --json");
+        long queue = tern.json().number("queue", -1);
+        tern.succeed("pub placed --key k --body second");
+
+        tern.succeed("list placed --key k --json --from-offset 1 --partition " + queue);
+        assertThat(tern.bodies()).containsExactly("second");
+        tern.succeed("list placed --key k --partition " + (queue ^ 1));
+        assertThat(tern.out()).isEmpty();
+    }
+
+    @Test
     void benchMeasuresSendsAndReceipts() {
         tern.succeed("bench --threads 2 --in-flight 10 --size 100 --warm-up 1 --seconds 2 --consume --json");
         JsonObject result = tern.json();
