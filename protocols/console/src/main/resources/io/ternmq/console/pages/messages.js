@@ -18,17 +18,24 @@ const PREVIEW_BYTES = 400;
 const SEARCH_MS = 3000;
 const PARTITIONS_LISTED_MAX = 256;
 const LIVE_MAX = 200;
-const FOLLOWED = { text: 1, key: 1, tag: 1, sql: 1 };
+const FOLLOWED = { text: 1, key: 1, 'ordering-key': 1, tag: 1, sql: 1 };
 
 /** The label of each search mode. */
-const BY = { text: phrase('Body contains'), field: phrase('JSON field'), key: phrase('Key'), 'binary-key': phrase('Binary key'), tag: phrase('Tag'), id: phrase('Message ID'), sql: phrase('SQL filter') };
-const HINTS = { text: 'paid', field: 'customer.id=42', key: '42', 'binary-key': '0x00ff', tag: 'paid', id: 'AC11…', sql: "region = 'north' AND amount > 100" };
+const BY = { text: phrase('Body contains'), field: phrase('JSON field'), key: phrase('Key'), 'ordering-key': phrase('Ordering key'), 'binary-key': phrase('Binary key'), tag: phrase('Tag'), id: phrase('Message ID'), sql: phrase('SQL filter') };
+const HINTS = { text: 'paid', field: 'customer.id=42', key: '42', 'ordering-key': 'customer-7', 'binary-key': '0x00ff', tag: 'paid', id: 'AC11…', sql: "region = 'north' AND amount > 100" };
+
+/** The search as a parameter of the REST API. */
+function filterOf(by, q) {
+  if (!q) return {};
+  if (by === 'ordering-key') return { sql: `__SHARDINGKEY = '${q.replaceAll("'", "''")}'` };
+  return { [by && by !== 'id' ? by : 'text']: by === 'binary-key' ? base64Of(q) : q };
+}
 
 function queryOf({ order, number: partitionNumber, partition, broker, from, to: until, offset, by, q, cursor }) {
   return {
     order: offset ? undefined : order, offset, ...(partitionNumber ? { 'partition-number': partitionNumber } : { partition, broker }),
     from: from && new Date(from).toISOString(), to: until && new Date(until).toISOString(),
-    [by && by !== 'id' ? by : 'text']: by === 'binary-key' && q ? base64Of(q) : q, cursor,
+    ...filterOf(by, q), cursor,
   };
 }
 
@@ -73,7 +80,7 @@ export const Messages = defineComponent({
     /** Prepends new messages as they arrive, up to a limit. */
     function follow() {
       const { by = 'text', q } = route.query;
-      const source = new EventSource('api/v1/events?' + new URLSearchParams({ tail: props.topic, ...(q && by in FOLLOWED ? { [by]: q } : {}) }));
+      const source = new EventSource('api/v1/events?' + new URLSearchParams({ tail: props.topic, ...(by in FOLLOWED ? filterOf(by, q) : {}) }));
       source.addEventListener('messages', (event) => {
         const news = JSON.parse(event.data).reverse()
           .filter((message) => by !== 'binary-key' || !q || keyOf(message) === '0x' + q.trim().toLowerCase().replace(/^0x/, ''));
@@ -116,7 +123,10 @@ export const Messages = defineComponent({
           h('div', { class: 'list' }, card(t('Messages'), tools(), ...table(t('Messages'), columns(props.topic), list, {
             key: place, chosen: (message) => place(message) === at, foot: pager(list),
             none: isFiltered
-              ? empty(t('No matching messages'), null, button(t('Show all'), () => change({ q: '', from: '', to: '', number: '', partition: '', broker: '', offset: '', cursor: '' })))
+              ? empty(t('No matching messages'), null, [
+                q && by === 'key' && button(t('Search by ordering key'), () => change({ by: 'ordering-key', cursor: '' })), ' ',
+                button(t('Show all'), () => change({ q: '', from: '', to: '', number: '', partition: '', broker: '', offset: '', cursor: '' })),
+              ])
               : empty(t('The topic is empty'), t('Messages stay here until the retention period ends, even after they are consumed.'), may('send', 'topic', props.topic) && button(t('Send message'), () => sendTo(props.topic))),
           }))),
           at && h(Chosen, { key: at, topic: props.topic, at, class: 'side' }),

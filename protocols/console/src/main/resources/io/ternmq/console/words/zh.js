@@ -373,6 +373,7 @@ export default {
   'Skip one': '跳过一条',
   'Skip the next message, for example one that keeps failing': '跳过下一条消息，例如消费者总是在它上面失败',
   'Maximum retries': '最大重试次数',
+  '{n}, unless the consumer sets its own': '{n}（消费者可自行设置）',
   'Retry delays': '重试间隔',
   'Ordered consumption': '顺序消费',
   'if the consumer asks for it': '由消费者决定',
@@ -453,6 +454,8 @@ export default {
   'View dead letters': '查看死信',
 
   // pages/messages.js
+  'Ordering key': '顺序键',
+  'Search by ordering key': '按顺序键搜索',
   'Binary key': '二进制 Key',
   'Searching…': '正在查找…',
   'Show new messages as they arrive': '实时显示新消息',

@@ -6,19 +6,26 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.ternmq.admin.AdminException;
 import java.io.IOException;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A condition on a JSON body, such as {@code customer.id=42}. The path passes through arrays, so that any element can
- * match. A number is compared as it is written, and equals the same text in quotes.
+ * match. A number is compared as it is written, apart from trailing zeros in its fraction.
  */
 record JsonField(List<String> path, String value) {
     private static final JsonFactory JSON = new JsonFactory();
+    private static final Pattern ARRAY_INDEX = Pattern.compile("\\[[0-9*]*+]");
+    private static final Pattern DECIMAL = Pattern.compile("-?[0-9]++\\.[0-9]++");
 
     static JsonField parse(String condition) {
         int equals = condition.indexOf('=');
-        List<String> path =
-                List.of(condition.substring(0, Math.max(0, equals)).strip().split("\\.", -1));
+        String names = condition.substring(0, Math.max(0, equals)).strip();
+        if (ARRAY_INDEX.matcher(names).find()) {
+            throw AdminException.invalid(
+                    "field: " + condition + " (expected: a path without brackets; any element of an array can match)");
+        }
+        List<String> path = List.of(names.replaceFirst("^\\$\\.", "").split("\\.", -1));
         if (path.contains("")) {
             throw AdminException.invalid("field: " + condition + " (expected: PATH=VALUE, such as customer.id=42)");
         }
@@ -30,7 +37,7 @@ record JsonField(List<String> path, String value) {
     /** Returns a text that the engine can search for first, or null. JSON writers escape none of its characters. */
     @Nullable
     String plainText() {
-        return value.matches("[A-Za-z0-9_.@-]+") ? value : null;
+        return value.matches("[A-Za-z0-9_.@-]+") ? withoutTrailingZeros(value) : null;
     }
 
     /** A body that is not JSON does not match. */
@@ -59,9 +66,22 @@ record JsonField(List<String> path, String value) {
                     return true;
                 }
             }
-        } else {
-            return depth == path.size() && value.equals(parser.getText());
+        } else if (depth == path.size()) {
+            return parser.currentToken().isNumeric()
+                    ? withoutTrailingZeros(value).equals(withoutTrailingZeros(parser.getText()))
+                    : value.equals(parser.getText());
         }
         return false;
+    }
+
+    private static String withoutTrailingZeros(String text) {
+        if (!DECIMAL.matcher(text).matches()) {
+            return text;
+        }
+        int end = text.length();
+        while (text.charAt(end - 1) == '0') {
+            end--;
+        }
+        return text.substring(0, text.charAt(end - 1) == '.' ? end - 1 : end);
     }
 }

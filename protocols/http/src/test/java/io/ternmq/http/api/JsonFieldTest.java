@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JsonFieldTest {
     private static final byte[] ORDER = """
             {"note": {"id": 7}, "id": 42, "paid": true, "gift": null, "customer": {"name": "Zo\\u00eb = 1", "id": "c1"},
-             "items": [{"sku": "a"}, {"sku": "b", "tags": ["new", "red"]}]}""".getBytes(UTF_8);
+             "items": [{"sku": "a"}, {"sku": "b", "tags": ["new", "red"]}], "price": 10.50, "total": 100.0, "code": "1.0"}""".getBytes(UTF_8);
 
     @ParameterizedTest
     @CsvSource({
@@ -31,10 +31,29 @@ class JsonFieldTest {
         "items.sku=b, true",
         "items.tags=red, true",
         "sku=a, false",
+        "$.customer.id=c1, true",
+        "price=10.5, true",
+        "price=10.500, true",
+        "price=10, false",
+        "total=100, true",
+        "total=1, false",
+        "id=42.0, true",
+        "code=1.0, true",
+        "code=1, false",
         "id.x=42, false"
     })
     void matchesOnlyTheValueAtItsPath(String condition, boolean isMatch) {
-        assertThat(JsonField.parse(condition).matches(ORDER)).isEqualTo(isMatch);
+        JsonField field = JsonField.parse(condition);
+        assertThat(field.matches(ORDER)).isEqualTo(isMatch);
+        if (isMatch && field.plainText() != null) {
+            assertThat(new String(ORDER, UTF_8)).contains(field.plainText());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"items[1].sku=b", "items[*].sku=b", "items.tags[]=red"})
+    void rejectsAnArrayIndex(String condition) {
+        assertThatThrownBy(() -> JsonField.parse(condition)).hasMessageContainingAll(condition, "without brackets");
     }
 
     @ParameterizedTest

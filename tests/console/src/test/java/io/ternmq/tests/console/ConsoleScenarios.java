@@ -225,12 +225,11 @@ abstract class ConsoleScenarios {
         try (consumer) {
             page.go(console.page(""));
             page.sees("bookkeeper is blocked at the key account-9 of ledger.");
-            if (!setup().isDatabase()) {
-                page.sees("Last error: the ledger is closed");
-            }
+            page.sees("Last error: the ledger is closed");
             page.go(console.page("groups/bookkeeper"));
             page.sees("Blocked keys");
             page.sees("if the consumer asks for it");
+            page.sees("16, unless the consumer sets its own");
 
             isHopeless.set(true);
             page.go(console.page("dead-letters?group=bookkeeper"));
@@ -242,6 +241,18 @@ abstract class ConsoleScenarios {
         shop.mq().admin().deadLetters("bookkeeper").purge();
         shop.mq().admin().deleteGroup("bookkeeper");
         shop.mq().admin().deleteTopic("ledger");
+    }
+
+    @Test
+    void aMessageIsFoundByTheOrderingKeyThatItsRowShows() {
+        shop.mq().send(Message.to("tabs").orderingGroup("O'Neill").body("two teas"));
+        shop.mq().send(Message.to("tabs").orderingGroup("O").body("one coffee"));
+        page.go(console.page("topics/tabs?by=key&q=O%27Neill"));
+        page.click("Search by ordering key");
+        page.sees("two teas");
+        page.seesNoMore("one coffee");
+        page.leave();
+        shop.mq().admin().deleteTopic("tabs");
     }
 
     @Test
