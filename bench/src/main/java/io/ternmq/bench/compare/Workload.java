@@ -23,6 +23,8 @@ enum Workload {
     TIMERS(Flush.ASYNC, Kind.LOAD, "--mode async --inflight 1000 --size 1024 --delay-ms 3600000"),
     SYNC_64_FORCED(Flush.SYNC, Kind.LOAD, "--mode sync --threads 64 --size 1024"),
     SYNC_1_FORCED(Flush.SYNC, Kind.LOAD, "--mode sync --threads 1 --size 1024"),
+    BATCH_32_FORCED(Flush.SYNC, Kind.LOAD, BATCH_32.arguments),
+    END_TO_END_FORCED(Flush.SYNC, Kind.LOAD, END_TO_END.arguments),
     GRPC_SYNC_64(Flush.ASYNC, Kind.LOAD, "--client grpc --mode sync --threads 64 --size 1024"),
     GRPC_END_TO_END(Flush.ASYNC, Kind.LOAD, "--client grpc --mode async --rate 1000 --size 1024 --consume true"),
     START(Flush.ASYNC, Kind.START, ""),
@@ -89,7 +91,7 @@ enum Workload {
      * per second, each compilation delays enough messages to show in the 99th percentile.
      */
     boolean needsWarmClient() {
-        return isOverGrpc() || this == END_TO_END;
+        return isOverGrpc() || this == END_TO_END || this == END_TO_END_FORCED;
     }
 
     /** Returns whether this workload runs on a server that is warmed up once and then shared with other workloads. */
@@ -112,6 +114,7 @@ enum Workload {
         return switch (this) {
             case SYNC_64_FORCED -> SYNC_64;
             case SYNC_1_FORCED -> SYNC_1;
+            case BATCH_32_FORCED -> BATCH_32;
             case TIMERS -> ASYNC_1000;
             default -> this;
         };
