@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 /** Reads a topic through the admin interface. It joins no consumer group, so it gets every message. */
 final class TopicBrowser {
     private static final int PAGE_COUNT_MAX = 256;
-    private static final int FOLLOW_COUNT = 32;
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final ServerAdmin admin;
@@ -57,6 +56,13 @@ final class TopicBrowser {
      */
     Stream<MessageView> read(
             PartitionView partition, long offset, @Nullable Instant from, @Nullable String key, int pageCount) {
+        return pages(partition, offset, from, key, pageCount)
+                .flatMap(page -> page.items().stream())
+                .takeWhile(message -> message.offset() < partition.endOffset());
+    }
+
+    private Stream<Page<MessageView>> pages(
+            PartitionView partition, long offset, @Nullable Instant from, @Nullable String key, int pageCount) {
         MessageAdmin messages =
                 admin.shard(Lookups.broker(admin, partition.broker())).messages();
         var query = new MessageQuery(
@@ -71,11 +77,7 @@ final class TopicBrowser {
         Function<String, Page<MessageView>> browse =
                 cursor -> messages.browse(query, new Page.Request(cursor, Math.min(pageCount, PAGE_COUNT_MAX)));
         return Stream.iterate(
-                        browse.apply(""),
-                        Objects::nonNull,
-                        page -> page.next() == null ? null : browse.apply(page.next()))
-                .flatMap(page -> page.items().stream())
-                .takeWhile(message -> message.offset() < partition.endOffset());
+                browse.apply(""), Objects::nonNull, page -> page.next() == null ? null : browse.apply(page.next()));
     }
 
     /** @throws UnavailableException if a shard does not respond, because its old messages would be taken for new ones */
@@ -100,19 +102,24 @@ final class TopicBrowser {
         return unread.poll();
     }
 
-    /** Returns whether any partition has advanced. */
+    /** Reads one page of each partition, and returns whether any has advanced. */
     private boolean poll(Predicate<MessageView> isWanted) {
         boolean hasAdvanced = false;
         for (PartitionView partition : partitions()) {
             long offset = offsets.getOrDefault(key(partition), 0L);
             if (offset != partition.endOffset()) {
-                List<MessageView> found = read(partition, offset, null, null, FOLLOW_COUNT)
-                        .limit(FOLLOW_COUNT)
+                List<MessageView> found = pages(partition, offset, null, null, PAGE_COUNT_MAX)
+                        .map(Page::items)
+                        .filter(items -> !items.isEmpty())
+                        .findFirst()
+                        .orElse(List.of())
+                        .stream()
+                        .takeWhile(message -> message.offset() < partition.endOffset())
                         .toList();
                 found.stream().filter(isWanted).forEach(unread::add);
                 offsets.put(
                         key(partition),
-                        found.size() < FOLLOW_COUNT
+                        found.isEmpty()
                                 ? partition.endOffset()
                                 : found.get(found.size() - 1).offset() + 1);
                 hasAdvanced = true;
