@@ -15,6 +15,7 @@ import { sendTo } from '../parts/send.js';
 import { pager, table } from '../parts/table.js';
 
 const PREVIEW_BYTES = 400;
+const PAGE_COUNT = 50;
 const SEARCH_MS = 3000;
 const PARTITIONS_LISTED_MAX = 256;
 const LIVE_MAX = 200;
@@ -49,7 +50,7 @@ async function find(topic, query, signal) {
     const found = await get(where + '/' + encodeURIComponent(query.q.trim()), {}, signal);
     return { items: [found] };
   }
-  const wanted = { ...queryOf(query), 'body-max': PREVIEW_BYTES };
+  const wanted = { ...queryOf(query), limit: PAGE_COUNT, 'body-max': PREVIEW_BYTES };
   const until = Date.now() + SEARCH_MS;
   let page = await get(where, wanted, signal);
   const items = [...page.items];
@@ -102,6 +103,13 @@ export const Messages = defineComponent({
       ]);
     }
 
+    /** A key alone is looked up in the index, which returns only one page. With an order, the topic is scanned. */
+    function keyLimitNotice() {
+      const { by, q, order, cursor } = route.query;
+      const mayHaveMore = q && (by === 'key' || by === 'binary-key') && !order && !cursor && list.data?.items.length >= PAGE_COUNT && !list.data.next;
+      return mayHaveMore && [t('Older messages may have this key too.'), ' ', button(t('List all, oldest first'), () => change({ order: 'oldest', live: '' }), { isSmall: true })];
+    }
+
     return () => {
       const { by = 'text', q, at } = route.query;
       const isFiltered = q || route.query.from || route.query.to || route.query.number || route.query.partition || route.query.broker;
@@ -121,7 +129,7 @@ export const Messages = defineComponent({
         ]),
         h('div', { class: ['split wide-list', { choosing: at }] }, [
           h('div', { class: 'list' }, card(t('Messages'), tools(), ...table(t('Messages'), columns(props.topic), list, {
-            key: place, chosen: (message) => place(message) === at, foot: pager(list),
+            key: place, chosen: (message) => place(message) === at, foot: pager(list, keyLimitNotice()),
             none: isFiltered
               ? empty(t('No matching messages'), null, [
                 q && by === 'key' && button(t('Search by ordering key'), () => change({ by: 'ordering-key', cursor: '' })), ' ',

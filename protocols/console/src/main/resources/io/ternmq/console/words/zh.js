@@ -456,6 +456,8 @@ export default {
   // pages/messages.js
   'Ordering key': '顺序键',
   'Search by ordering key': '按顺序键搜索',
+  'Older messages may have this key too.': '更早的消息可能也有这个 Key。',
+  'List all, oldest first': '从最早的开始全部列出',
   'Binary key': '二进制 Key',
   'Searching…': '正在查找…',
   'Show new messages as they arrive': '实时显示新消息',

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
@@ -253,6 +254,19 @@ abstract class ConsoleScenarios {
         page.seesNoMore("one coffee");
         page.leave();
         shop.mq().admin().deleteTopic("tabs");
+    }
+
+    @Test
+    void aSearchByKeyLeadsToTheMatchesBeyondItsPage() {
+        shop.mq().send(Message.to("visits").key("regular").body("first visit"));
+        shop.mq()
+                .send(Collections.nCopies(
+                        60, Message.to("visits").key("regular").body("later visit")));
+        page.go(console.page("topics/visits?by=key&q=regular"));
+        page.click("List all, oldest first");
+        page.sees("first visit");
+        page.leave();
+        shop.mq().admin().deleteTopic("visits");
     }
 
     @Test
