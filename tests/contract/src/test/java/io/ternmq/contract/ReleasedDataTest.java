@@ -11,6 +11,7 @@ import io.ternmq.Credentials;
 import io.ternmq.Message;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQException;
+import io.ternmq.fixtures.SearchPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,14 +51,15 @@ class ReleasedDataTest {
     @ParameterizedTest
     @ValueSource(strings = {OLDEST + "-server", OLDEST + "-cluster"})
     void theOldestDataOpensWhole(String fixture, @TempDir Path directory) throws Exception {
-        assertOpensWhole(fixture, directory);
+        assertOpensWhole(fixture, directory, List.of());
     }
 
     @Tag("slow")
     @ParameterizedTest
     @MethodSource("laterFixtures")
     void laterDataOpensWhole(String fixture, @TempDir Path directory) throws Exception {
-        assertOpensWhole(fixture, directory);
+        assumeTrue(SearchPath.find("faketime").isPresent(), "faketime is not installed");
+        assertOpensWhole(fixture, directory, ReleasedServer.onTheDayAfter(fixture));
     }
 
     static List<String> laterFixtures() throws IOException {
@@ -70,10 +72,10 @@ class ReleasedDataTest {
         }
     }
 
-    private void assertOpensWhole(String fixture, Path directory) throws Exception {
+    private void assertOpensWhole(String fixture, Path directory, List<String> launcher) throws Exception {
         List<String> recorded = Files.readAllLines(ReleasedServer.FIXTURES.resolve(fixture + ".txt"));
         boolean hasMosquitto = ReleasedServer.isMosquittoInstalled();
-        try (ReleasedServer server = new ReleasedServer(fixture, directory)) {
+        try (ReleasedServer server = new ReleasedServer(fixture, directory, launcher)) {
             server.logIn();
             responsesAreAsRecorded(server, fixture, recorded);
             groupsResumeAtTheirOffsets(server);

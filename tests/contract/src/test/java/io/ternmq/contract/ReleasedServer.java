@@ -16,10 +16,13 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import java.util.zip.ZipInputStream;
 import org.awaitility.Awaitility;
 
@@ -40,7 +43,8 @@ final class ReleasedServer implements AutoCloseable {
     private final Path directory;
     private final Process process;
 
-    ReleasedServer(String fixture, Path directory) throws IOException {
+    /** @param launcher the words before the server's command, such as those of {@link #onTheDayAfter} */
+    ReleasedServer(String fixture, Path directory, List<String> launcher) throws IOException {
         this.directory = directory;
         Path data = directory.resolve("data");
         unzip(FIXTURES.resolve(fixture + ".zip"), data);
@@ -48,9 +52,25 @@ final class ReleasedServer implements AutoCloseable {
                 + " --set log.segment-size=1MiB --set log.retention-time=3650d --set transaction.check-interval=1d"
                 + (fixture.endsWith("cluster") ? " --set cluster.shards=3 --cluster " + ADDRESS : ""));
         server.command().addAll(List.of("--data", data.toString()));
+        server.command().addAll(0, launcher);
         process = server.redirectErrorStream(true)
                 .redirectOutput(directory.resolve("log").toFile())
                 .start();
+    }
+
+    /** Returns a launcher that sets the server's clock, because a fixture's MQTT session expires after a week. */
+    static List<String> onTheDayAfter(String fixture) throws IOException {
+        try (ZipFile zip = new ZipFile(FIXTURES.resolve(fixture + ".zip").toFile())) {
+            LocalDateTime start = zip.entries().nextElement().getTimeLocal().plusDays(1);
+            return List.of(
+                    "env",
+                    "FAKETIME_DONT_FAKE_MONOTONIC=1",
+                    "FAKETIME_FORCE_MONOTONIC_FIX=0",
+                    "faketime",
+                    "-m",
+                    "-f",
+                    "@" + DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(start).replace('T', ' '));
+        }
     }
 
     /** Waits until every shard is up, and logs in with the password that the release has stored. */
@@ -150,6 +170,7 @@ final class ReleasedServer implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        process.children().findFirst().orElse(process.toHandle()).destroyForcibly(); // a launcher ends with its child
+        process.onExit().join();
     }
 }
