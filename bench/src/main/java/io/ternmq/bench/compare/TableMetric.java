@@ -19,7 +19,12 @@ enum TableMetric {
     ASYNC_1000_RATE(
             "async, 1,000 in flight, 1 KB: sends/s", Workload.ASYNC_1000, "msg_s", Target.Kind.RATIO_AT_LEAST, 2),
     BATCH_32_RATE("batches of 32 × 100 B: messages/s", Workload.BATCH_32, "msg_s", Target.Kind.RATIO_AT_LEAST, 2),
-    BATCH_32_FORCED_RATE("… with sync flush", Workload.BATCH_32_FORCED, "msg_s", Target.Kind.RATIO_AT_LEAST, 2),
+    BATCH_32_FORCED_RATE(
+            "batches of 32 × 100 B, sync flush: messages/s",
+            Workload.BATCH_32_FORCED,
+            "msg_s",
+            Target.Kind.RATIO_AT_LEAST,
+            2),
     END_TO_END_EARLY_P99(
             "end to end at 1,000 msg/s, first minutes: p99 latency, µs",
             Workload.END_TO_END_EARLY,
@@ -28,7 +33,11 @@ enum TableMetric {
             0.25),
     END_TO_END_P99("… later: p99 latency, µs", Workload.END_TO_END, "e2e_p99_us", Target.Kind.RATIO_AT_MOST, 0.25),
     END_TO_END_FORCED_P99(
-            "… later, with sync flush", Workload.END_TO_END_FORCED, "e2e_p99_us", Target.Kind.RATIO_AT_MOST, 0.25),
+            "end to end at 1,000 msg/s, sync flush: p99 latency, µs",
+            Workload.END_TO_END_FORCED,
+            "e2e_p99_us",
+            Target.Kind.RATIO_AT_MOST,
+            0.25),
     BACKLOG_RATE(
             "fresh group reads 300,000 × 1 KB: messages/s", Workload.BACKLOG, "msg_s", Target.Kind.RATIO_AT_LEAST, 2),
     ORDERLY_RATE(
