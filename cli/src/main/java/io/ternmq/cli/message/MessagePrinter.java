@@ -47,14 +47,15 @@ final class MessagePrinter {
         if (isEnded || signal.isStopped()) {
             return false;
         }
-        if (!reader.isGone()) {
+        boolean hadReader = !reader.isGone();
+        if (hadReader) {
             context.out().println(line);
         }
         if (context.out().checkError() && !reader.isGone()) {
             notice("cannot write to standard output");
             status = ExitStatus.FAILED;
         }
-        boolean isRead = !context.out().checkError() && !reader.isGone() && reader.hasRead(signal::isStopped);
+        boolean isRead = hadReader && !context.out().checkError() && reader.hasRead(signal::isStopped);
         deadlineMs = context.clock().time() + wait.toMillis();
         if (!isRead || ++count == countMax) {
             isEnded = true;
