@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -79,7 +80,9 @@ public final class MetadataReplicator {
             return false;
         }
         int number = shard.broker().shardNumber();
-        boolean isComplete = true;
+        // Settings come before topics, so that no group consumes a new topic with the defaults, such as unordered.
+        boolean isComplete =
+                putGroups(shard, snapshot, group -> MetadataSnapshot.lacksSettings(target, group), attempt);
         for (TopicConfig topic : snapshot.topics()) {
             Topic known = target.topic(topic.name());
             Integer epoch = snapshot.epoch(topic);
@@ -96,8 +99,17 @@ public final class MetadataReplicator {
                                 decision -> TopicChanges.copy(decision, topic, shared, number, epoch)));
             }
         }
+        return putGroups(shard, snapshot, group -> !group.equals(target.group(group.name())), attempt) && isComplete;
+    }
+
+    private static boolean putGroups(
+            ShardAccess shard,
+            MetadataSnapshot snapshot,
+            Predicate<GroupConfig> isNeeded,
+            BiPredicate<String, BooleanSupplier> attempt) {
+        boolean isComplete = true;
         for (GroupConfig group : snapshot.groups()) {
-            if (!group.equals(target.group(group.name()))) {
+            if (isNeeded.test(group)) {
                 isComplete &= attempt.test(
                         "group " + group.name(), () -> change(shard, snapshot, decision -> put(decision, group)));
             }

@@ -59,7 +59,10 @@ public record MetadataSnapshot(
                 partitionings(source, source.topics().stream())));
     }
 
-    /** Like {@link #of}, for several target shards, and only with the topics and groups of these names. */
+    /**
+     * Like {@link #of}, for several target shards, and only with the topics and groups of these names. A topic also
+     * brings the groups whose settings a target lacks, because any of them may consume it.
+     */
     public static MetadataSnapshot ofNames(Catalog source, List<Catalog> targets, List<String> names) {
         return source.read(() -> new MetadataSnapshot(
                 version(source),
@@ -71,9 +74,25 @@ public record MetadataSnapshot(
                         .filter(Objects::nonNull)
                         .map(Topic::config)
                         .toList(),
-                names.stream().map(source::group).filter(Objects::nonNull).toList(),
+                groups(source, targets, names),
                 epochs(names.stream().map(source::topic).filter(Objects::nonNull)),
                 partitionings(source, names.stream().map(source::topic).filter(Objects::nonNull))));
+    }
+
+    private static List<GroupConfig> groups(Catalog source, List<Catalog> targets, List<String> names) {
+        Stream<GroupConfig> lacking = names.stream().anyMatch(name -> source.topic(name) != null)
+                ? source.groups().stream()
+                        .filter(group -> targets.stream().anyMatch(target -> lacksSettings(target, group)))
+                : Stream.empty();
+        return Stream.concat(names.stream().map(source::group).filter(Objects::nonNull), lacking)
+                .distinct()
+                .toList();
+    }
+
+    /** A shard that does not know a group creates it with the default settings. */
+    static boolean lacksSettings(Catalog target, GroupConfig group) {
+        GroupConfig known = target.group(group.name());
+        return !group.equals(known == null ? GroupConfig.of(group.name()) : known);
     }
 
     private static Map<String, Integer> epochs(Stream<Topic> topics) {

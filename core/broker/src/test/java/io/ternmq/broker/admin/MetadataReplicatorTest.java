@@ -7,6 +7,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.catalog.TopicTemplate;
@@ -66,6 +67,22 @@ class MetadataReplicatorTest {
         put(first, "orders", 6);
         replicate();
         assertThat(queues("orders")).isEqualTo(6);
+    }
+
+    /** Without them, the shard would create the group with the defaults, and deliver out of order. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNewShardGetsTheSettingsOfGroupsBeforeATopic(boolean isPushed) {
+        var ordered = new GroupConfig("billing", true, true, true, 1, 3, true, Map.of(), RetryPolicy.CLASSIC);
+        put(first, "orders", 2);
+        first.run(admin -> admin.groups().put(ordered));
+        first.run(admin -> admin.groups().put(GroupConfig.of("plain")));
+
+        apply(isPushed ? pushed("orders") : snapshot());
+
+        assertThat(second.catalog().group("billing")).isEqualTo(ordered);
+        assertThat(queueNo("%RETRY%billing")).as("the order of creation").isLessThan(queueNo("orders"));
+        assertThat(pushed("orders").groups()).as("a later push").isEmpty();
     }
 
     @Test
