@@ -460,7 +460,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
             return new TestResult(false, keyProblem);
         }
         Channel channel = notifier(name).channel();
-        var notification = new AlertNotification(server, List.of(), List.of());
+        var notification = AlertNotification.test(server);
         try {
             String problem = CompletableFuture.supplyAsync(() -> attempt(channel, notification), threads)
                     .join()

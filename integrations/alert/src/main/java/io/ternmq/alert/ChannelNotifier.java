@@ -76,6 +76,7 @@ final class ChannelNotifier {
         }
         Map<Alert.Key, NotifiedAlerts.Entry> remaining = notified.byKey();
         List<Alert> firing = new ArrayList<>();
+        List<Alert> unchanged = new ArrayList<>();
         for (Alert alert : active) {
             AlertRule rule = rules.get(alert.rule());
             if (rule == null || !(rule.channels().isEmpty() || rule.channels().contains(channel.name()))) {
@@ -85,6 +86,8 @@ final class ChannelNotifier {
             if (!isSilenced(alert, silences, nowMs)
                     && (previous == null || nowMs - previous.toldMs() >= rule.repeatMs())) {
                 firing.add(alert);
+            } else if (previous != null) {
+                unchanged.add(alert);
             }
         }
         List<Alert> resolved = remaining.values().stream()
@@ -93,8 +96,9 @@ final class ChannelNotifier {
                 .sorted(Comparator.comparing(Alert::since))
                 .toList();
         firing.sort(Comparator.comparing(Alert::since));
+        unchanged.sort(Comparator.comparing(Alert::since));
         busy = !firing.isEmpty() || !resolved.isEmpty();
-        return busy ? new AlertNotification(server, firing, resolved) : null;
+        return busy ? new AlertNotification(server, firing, resolved, unchanged) : null;
     }
 
     static boolean isSilenced(Alert alert, List<AlertSilence> silences, long nowMs) {

@@ -29,11 +29,24 @@ class ChannelNotifierTest {
 
     @Test
     void notifiesOnceRepeatsAfterTheIntervalAndReportsResolution() {
-        assertThat(told(0, ONE, TWO)).isEqualTo(new AlertNotification("s", List.of(ONE, TWO), List.of()));
+        assertThat(told(0, ONE, TWO)).isEqualTo(new AlertNotification("s", List.of(ONE, TWO), List.of(), List.of()));
         assertThat(told(HOUR_MS - 1, ONE, TWO)).isNull();
-        assertThat(told(HOUR_MS, ONE)).isEqualTo(new AlertNotification("s", List.of(ONE), List.of(TWO)));
-        assertThat(told(HOUR_MS + 1)).isEqualTo(new AlertNotification("s", List.of(), List.of(ONE)));
+        assertThat(told(HOUR_MS, ONE)).isEqualTo(new AlertNotification("s", List.of(ONE), List.of(TWO), List.of()));
+        assertThat(told(HOUR_MS + 1)).isEqualTo(new AlertNotification("s", List.of(), List.of(ONE), List.of()));
         assertThat(told(HOUR_MS + 2)).isNull();
+    }
+
+    @Test
+    void listsTheAlertsThatStillFireWhenAnotherResolves() {
+        assertThat(told(0, ONE, TWO)).isNotNull();
+        assertThat(told(1, TWO)).isEqualTo(new AlertNotification("s", List.of(), List.of(ONE), List.of(TWO)));
+    }
+
+    @Test
+    void anAlertThatIsSilencedAfterItsNotificationStillFires() {
+        assertThat(told(0, ONE, TWO)).isNotNull();
+        silences = List.of(new AlertSilence("1", "*", "two", 1_000, ""));
+        assertThat(told(1, TWO)).isEqualTo(new AlertNotification("s", List.of(), List.of(ONE), List.of(TWO)));
     }
 
     @Test
@@ -44,7 +57,7 @@ class ChannelNotifierTest {
         channelNotifier.failed("no answer", 10);
         assertThat(channelNotifier.status().problem()).isEqualTo("no answer");
         assertThat(told(30_009, ONE)).isNull();
-        assertThat(told(30_010, TWO)).isEqualTo(new AlertNotification("s", List.of(TWO), List.of()));
+        assertThat(told(30_010, TWO)).isEqualTo(new AlertNotification("s", List.of(TWO), List.of(), List.of()));
         assertThat(channelNotifier.status().problem()).isNull();
     }
 
@@ -53,7 +66,7 @@ class ChannelNotifierTest {
         assertThat(told(0, ONE)).isNotNull();
         silences = List.of(new AlertSilence("1", "*", "*", 1_000, ""));
         assertThat(told(1, TWO)).isNull();
-        assertThat(told(1_000, TWO)).isEqualTo(new AlertNotification("s", List.of(TWO), List.of(ONE)));
+        assertThat(told(1_000, TWO)).isEqualTo(new AlertNotification("s", List.of(TWO), List.of(ONE), List.of()));
     }
 
     @Test
@@ -62,7 +75,7 @@ class ChannelNotifierTest {
         ChannelNotifier next = new ChannelNotifier(CHANNEL, channelNotifier.notified());
         assertThat(next.next("s", List.of(ONE), Map.of("r", RULE), silences, 1)).isNull();
         assertThat(next.next("s", List.of(), Map.of("r", RULE), silences, 1))
-                .isEqualTo(new AlertNotification("s", List.of(), List.of(ONE)));
+                .isEqualTo(new AlertNotification("s", List.of(), List.of(ONE), List.of()));
     }
 
     /** @return what was delivered, if anything */

@@ -11,14 +11,26 @@ import java.util.List;
  * One notification to a channel.
  *
  * @param server the name of the server that raised the alerts
+ * @param firing the alerts that have begun to fire, or whose notification is repeated
+ * @param unchanged the other alerts that the channel was notified of, and that still fire
  */
-public record AlertNotification(String server, List<Alert> firing, List<Alert> resolved) {
+public record AlertNotification(String server, List<Alert> firing, List<Alert> resolved, List<Alert> unchanged) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("MM-dd HH:mm 'UTC'").withZone(ZoneOffset.UTC);
 
     public AlertNotification {
         firing = List.copyOf(firing);
         resolved = List.copyOf(resolved);
+        unchanged = List.copyOf(unchanged);
+    }
+
+    /** Returns a notification without alerts, which tests a channel. */
+    public static AlertNotification test(String server) {
+        return new AlertNotification(server, List.of(), List.of(), List.of());
+    }
+
+    boolean isTest() {
+        return firing.isEmpty() && resolved.isEmpty();
     }
 
     public String title() {
@@ -29,7 +41,7 @@ public record AlertNotification(String server, List<Alert> firing, List<Alert> r
         if (!resolved.isEmpty()) {
             parts.add(resolved.size() + " all clear");
         }
-        return "TernMQ " + server + ": " + (parts.isEmpty() ? "this is a test" : String.join(", ", parts));
+        return "TernMQ " + server + ": " + (isTest() ? "this is a test" : String.join(", ", parts));
     }
 
     /** Returns the title and one line per alert, truncated to {@code bytesMax} bytes of UTF-8. */

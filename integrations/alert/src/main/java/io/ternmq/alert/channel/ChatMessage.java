@@ -11,6 +11,8 @@ import io.ternmq.alert.rule.Alert;
 import io.ternmq.alert.rule.RuleViolation;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -71,27 +73,30 @@ final class ChatMessage {
         return keyword + notification.text(bytesMax - keyword.length() * 3);
     }
 
-    /** Uses version 4 of the Alertmanager webhook payload, so that any Alertmanager receiver works. */
+    /**
+     * Uses version 4 of the Alertmanager webhook payload, so that any Alertmanager receiver works. Receivers keep one
+     * incident for each group key, and close it at the status "resolved". The payload therefore lists every firing
+     * alert of the group, and a test has a key of its own.
+     */
     private static void alertmanager(ObjectNode body, Channel channel, AlertNotification notification, long nowMs) {
-        boolean isResolved =
-                notification.firing().isEmpty() && !notification.resolved().isEmpty();
+        List<Alert> firing = new ArrayList<>(notification.firing());
+        firing.addAll(notification.unchanged());
+        if (notification.isTest()) {
+            firing.add(new Alert("test", RuleViolation.SERVER, Instant.ofEpochMilli(nowMs), notification.title()));
+        }
         body.put("version", "4")
-                .put("groupKey", "ternmq/" + notification.server())
+                .put("groupKey", "ternmq/" + notification.server() + (notification.isTest() ? "/test" : ""))
                 .put("truncatedAlerts", 0)
-                .put("status", isResolved ? "resolved" : "firing")
+                .put("status", firing.isEmpty() ? "resolved" : "firing")
                 .put("receiver", channel.name())
                 .put("externalURL", "");
         body.putObject("groupLabels");
         body.putObject("commonLabels").put("server", notification.server());
         body.putObject("commonAnnotations").put("title", notification.title());
         ArrayNode alerts = body.putArray("alerts");
-        notification.firing().forEach(alert -> add(alerts, notification, alert, "firing", "0001-01-01T00:00:00Z"));
+        firing.forEach(alert -> add(alerts, notification, alert, "firing", "0001-01-01T00:00:00Z"));
         String now = Instant.ofEpochMilli(nowMs).toString();
         notification.resolved().forEach(alert -> add(alerts, notification, alert, "resolved", now));
-        if (alerts.isEmpty()) { // a test notification has no alerts, so add one for receivers to show
-            Alert test = new Alert("test", RuleViolation.SERVER, Instant.ofEpochMilli(nowMs), notification.title());
-            add(alerts, notification, test, "firing", "0001-01-01T00:00:00Z");
-        }
     }
 
     private static void add(ArrayNode alerts, AlertNotification notification, Alert alert, String status, String end) {

@@ -43,8 +43,7 @@ class MailRecipientsTest {
 
             DeliveryException problem = catchThrowableOfType(
                     DeliveryException.class,
-                    () -> new NotificationSender(() -> 0)
-                            .send(channel, new AlertNotification("broker-a", List.of(), List.of())));
+                    () -> new NotificationSender(() -> 0).send(channel, AlertNotification.test("broker-a")));
 
             assertThat(String.join(" ", recipients.get(1, TimeUnit.MINUTES))).isEqualTo(reached);
             assertThat(problem).hasMessageStartingWith("rejected recipients: " + report);

@@ -34,6 +34,7 @@ class NotificationSenderTest {
     private static final AlertNotification NOTICE = new AlertNotification(
             "broker-a",
             List.of(new Alert("no-consumer", "billing", Instant.EPOCH, "nobody consumes <at user_id=\"all\"> & co")),
+            List.of(),
             List.of());
 
     private final NotificationSender notificationSender = new NotificationSender(() -> NOW_MS);
@@ -99,7 +100,7 @@ class NotificationSenderTest {
         answer = "{\"errcode\":0}";
         List<Alert> many = Collections.nCopies(100, new Alert("disk", "server", Instant.EPOCH, "磁盘满了".repeat(10)));
         notificationSender.send(
-                channel(ChannelKind.WECOM, null, "告警"), new AlertNotification("broker-a", many, List.of()));
+                channel(ChannelKind.WECOM, null, "告警"), new AlertNotification("broker-a", many, List.of(), List.of()));
         String text = bodies.get(0).at("/text/content").textValue();
         assertThat(text.getBytes(StandardCharsets.UTF_8).length).isBetween(1_500, 2_048);
         assertThat(text).containsPattern("… and \\d+ more$");
@@ -120,6 +121,26 @@ class NotificationSenderTest {
         assertThat(bodies.get(0).at("/version").textValue()).isEqualTo("4");
         assertThat(bodies.get(0).at("/alerts/0/labels/alertname").textValue()).isEqualTo("no-consumer");
         assertThat(bodies.get(0).at("/alerts/0/status").textValue()).isEqualTo("firing");
+    }
+
+    @Test
+    void aWebhooksGroupIsResolvedOnlyWithItsLastAlert() throws DeliveryException {
+        Channel channel = channel(ChannelKind.WEBHOOK, null, null);
+        List<Alert> billing = List.of(new Alert("behind", "billing", Instant.EPOCH, "text"));
+        List<Alert> shipping = List.of(new Alert("behind", "shipping", Instant.EPOCH, "text"));
+
+        notificationSender.send(channel, new AlertNotification("broker-a", List.of(), billing, shipping));
+        notificationSender.send(channel, new AlertNotification("broker-a", List.of(), shipping, List.of()));
+        notificationSender.send(channel, AlertNotification.test("broker-a"));
+
+        assertThat(bodies)
+                .extracting(body -> body.get("groupKey").textValue() + " "
+                        + body.get("status").textValue())
+                .containsExactly("ternmq/broker-a firing", "ternmq/broker-a resolved", "ternmq/broker-a/test firing");
+        assertThat(bodies.get(0).get("alerts"))
+                .extracting(alert -> alert.at("/labels/subject").textValue() + " "
+                        + alert.get("status").textValue())
+                .containsExactly("shipping firing", "billing resolved");
     }
 
     @Test
