@@ -61,6 +61,7 @@ class ClusterSoakTest {
                                 Fault.POWER_LOSS,
                                 LOG_CORRUPTION,
                                 Fault.RESTORE)
+                        .from(Release.V0_2)
                         .reaching(Goal.FREED_MIDDLE_SEGMENT, Goal.SEND_DURING_UPGRADE),
                 new Scenario(Deployment.GROWTH, Long.getLong("ternmq.seed", 1), 1, List.of(), List.of())
                         .reaching(Goal.PARTITION_CHANGE, Goal.FAILOVER));

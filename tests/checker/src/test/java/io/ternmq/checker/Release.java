@@ -12,9 +12,10 @@ import java.util.stream.Stream;
 /** The releases from which an upgrade can start. */
 enum Release {
     V0_1("0.1"),
-    V0_2("0.2");
+    V0_2("0.2"),
+    V0_3("0.3");
 
-    static final Release LAST = V0_2;
+    static final Release LAST = V0_3;
     private static final Path SCRIPT = Path.of("tests", "checker", "build-released");
 
     private final String number;
