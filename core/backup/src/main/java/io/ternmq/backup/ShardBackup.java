@@ -174,8 +174,9 @@ final class ShardBackup {
 
     private ShardImage copy(PinnedLog log, ClockHistory clock, Listener listener) throws IOException {
         if (log.dataFormat() > DataFormat.CURRENT) {
-            throw new IOException("the server's data has format " + log.dataFormat() + " (expected: at most "
-                    + DataFormat.CURRENT + "; use a tern as new as the server)");
+            throw new IOException("the server's data has feature level " + DataFormat.levelOf(log.dataFormat())
+                    + " (expected: at most " + DataFormat.levelOf(DataFormat.CURRENT)
+                    + "; use a tern as new as the server)");
         }
         keyFingerprint = log.keyFingerprint();
         isSourceOutdated = log.clock() == null;

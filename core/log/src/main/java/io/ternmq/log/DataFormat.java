@@ -5,7 +5,6 @@ import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;
 import io.ternmq.log.storage.StorageFile;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,8 +13,7 @@ import java.nio.file.Path;
 
 /**
  * The file {@code format} of a data directory, which keeps an older version from changing a newer version's data. The
- * file holds a format number. A newer version must raise that number before writing data that older versions would
- * misread.
+ * file holds a format number, which is the data's feature level minus one. Operators are told only the level.
  */
 public final class DataFormat {
     public static final String FILE = "format";
@@ -27,7 +25,7 @@ public final class DataFormat {
     public static final String RESCUING = "rescue.incomplete";
 
     /** The highest format that this version opens. A directory without the file has format 1. */
-    public static final int CURRENT = 3;
+    public static final int CURRENT = of(FeatureLevel.NEWEST);
 
     private static final int BYTES_MAX = 16;
 
@@ -35,7 +33,12 @@ public final class DataFormat {
 
     /** Returns the format of data at this level. */
     public static int of(FeatureLevel level) {
-        return level.has(Feature.FREED_RANGES) ? CURRENT : level.has(Feature.STORED_LEVEL) ? 2 : 1;
+        return Math.max(1, level.number() - 1);
+    }
+
+    /** Returns the number of the feature level that has this format, which may be of a newer version. */
+    public static int levelOf(int format) {
+        return format + 1;
     }
 
     /** Stores the level's format in a directory that has passed {@link #check}, atomically. Thread-safe. */
@@ -73,9 +76,10 @@ public final class DataFormat {
         }
         int format = read(directory);
         if (format > CURRENT) {
-            throw new LogOpenException(directory + " has format " + format + " (expected: at most " + CURRENT
-                    + "; it was written by a newer TernMQ). Nothing was changed; start the newer version, or restore a"
-                    + " backup that this version took");
+            throw new LogOpenException(
+                    directory + " has feature level " + levelOf(format) + " (expected: at most " + levelOf(CURRENT)
+                            + "; it was written by a newer TernMQ). Nothing was changed; start the newer version, or restore a"
+                            + " backup that this version took");
         }
     }
 

@@ -6,6 +6,8 @@ import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.shard.state.ErasureState;
 import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 import java.io.IOException;
 import java.util.Map;
@@ -50,6 +52,21 @@ class ErasureTest {
         assertThat(shard.purge("erased").result).isOne();
 
         assertErasedWithin(ERASURE_MS);
+    }
+
+    @Test
+    void finalizingFromALevelWithErasureDoesNotPostponeIt() {
+        var older = new ShardFixture(new FaultyDisk(2)::root, RetentionSimulation.SETTINGS, FeatureLevel.V0_3);
+        older.ask(ShardFixture.put("erased", 1, Map.of("retention.time", "1h")));
+        older.send("erased", SECRET);
+        older.purge("erased");
+        older.run(1_000);
+        ErasureState pending = older.erasure();
+
+        older.finalizeUpgrade();
+
+        assertThat(older.erasure()).isEqualTo(pending).isNotEqualTo(ErasureState.IDLE);
+        older.stopQuietly();
     }
 
     @Test

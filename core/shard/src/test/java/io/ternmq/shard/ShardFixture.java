@@ -138,8 +138,12 @@ final class ShardFixture implements AutoCloseable {
 
     /** Returns whether a pass of the erasure is running. */
     boolean isErasing() {
-        return this.<Boolean>ask(outcome -> StateCommand.read(
-                outcome, decision -> ErasureState.of(decision.state()).end() > 0));
+        return erasure().end() > 0;
+    }
+
+    ErasureState erasure() {
+        return this.<ErasureState>ask(
+                outcome -> StateCommand.read(outcome, decision -> ErasureState.of(decision.state())));
     }
 
     void finalizeUpgrade() {

@@ -108,8 +108,9 @@ final class StorageSimulation implements AutoCloseable {
         extraTopicsStep = seed % 4 == 0 ? new SplittableRandom(-seed).nextInt(1, 60) : -1;
         segmentBytes = 16_384 << random.nextInt(3);
         keyCount = 50 << (2 * random.nextInt(4));
-        level = List.of(FeatureLevel.V0_1, FeatureLevel.V0_2, FeatureLevel.V0_3).get(Math.min(2, random.nextInt(6)));
-        hadOlderLevel = level != FeatureLevel.V0_3;
+        level = List.of(FeatureLevel.V0_1, FeatureLevel.V0_2, FeatureLevel.NEWEST)
+                .get(Math.min(2, random.nextInt(6)));
+        hadOlderLevel = level != FeatureLevel.NEWEST;
         hasCompactionLag = random.nextInt(3) == 0;
         serverLimitBytes = random.nextBoolean() ? NEVER : 2 * LIMIT_BYTES;
         LogSettings settings = RetentionSimulation.SETTINGS
@@ -124,7 +125,7 @@ final class StorageSimulation implements AutoCloseable {
                                 (random.nextBoolean() ? 10 : 180) * MINUTE_MS),
                         32 << 20);
         shard = new ShardFixture(disk::root, settings, level);
-        int followerSegmentBytes = level == FeatureLevel.V0_3 ? 16_384 << random.nextInt(3) : segmentBytes;
+        int followerSegmentBytes = level == FeatureLevel.NEWEST ? 16_384 << random.nextInt(3) : segmentBytes;
         follower = new SimulatedFollower(seed, settings.withSizes(followerSegmentBytes, 4_096, 4_096), shard, disk);
     }
 
@@ -167,7 +168,7 @@ final class StorageSimulation implements AutoCloseable {
         assertThat(shard.read("prepared")).containsExactlyElementsOf(committed);
         shard.run(200 * MINUTE_MS);
         settle();
-        if (level == FeatureLevel.V0_3) {
+        if (level == FeatureLevel.NEWEST) {
             checkErasure();
         }
         restart();
@@ -175,7 +176,7 @@ final class StorageSimulation implements AutoCloseable {
         long end = shard.log().endPosition();
         shard.run(60 * MINUTE_MS);
         assertThat(shard.log().endPosition() - end).as("bytes written at rest").isZero();
-        if (level == FeatureLevel.V0_3) {
+        if (level == FeatureLevel.NEWEST) {
             assertThat(WideTopic.indexFileCount(disk))
                     .as("index files at rest")
                     .isLessThanOrEqualTo(WideTopic.INDEX_FILES_AT_REST_MAX);
@@ -274,7 +275,7 @@ final class StorageSimulation implements AutoCloseable {
         } else {
             assertThat(shard.purge("copied").result).isEqualTo(2);
         }
-        if (level == FeatureLevel.V0_3) {
+        if (level == FeatureLevel.NEWEST) {
             erased.add(body);
         }
     }
@@ -363,9 +364,9 @@ final class StorageSimulation implements AutoCloseable {
     }
 
     private void finalizeUpgrade() {
-        if (level != FeatureLevel.V0_3) {
+        if (level != FeatureLevel.NEWEST) {
             boolean hadCleaner = level == FeatureLevel.V0_2;
-            level = hadCleaner || random.nextBoolean() ? FeatureLevel.V0_3 : FeatureLevel.V0_2;
+            level = hadCleaner || random.nextBoolean() ? FeatureLevel.NEWEST : FeatureLevel.V0_2;
             program.add("finalize " + level);
             shard.finalizeUpgrade(level);
             if (!hadCleaner) {
@@ -403,7 +404,7 @@ final class StorageSimulation implements AutoCloseable {
         program.add("delay");
         String body = "delayed" + serial++;
         delayed.add(body);
-        shard.sendDelayed("delayed", body, level == FeatureLevel.V0_3 && !hadOlderLevel ? 17 : 5);
+        shard.sendDelayed("delayed", body, level == FeatureLevel.NEWEST && !hadOlderLevel ? 17 : 5);
     }
 
     private void prepareHalfMessage() {

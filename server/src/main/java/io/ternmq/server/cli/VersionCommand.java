@@ -3,11 +3,14 @@ package io.ternmq.server.cli;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.LeafCommand;
 import io.ternmq.log.DataFormat;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.server.settings.Version;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
-@Command(name = "version", description = "Prints the versions of this program, its Java and its data format.")
+@Command(
+        name = "version",
+        description = "Prints the versions of this program, its Java, and the newest feature level that it supports.")
 final class VersionCommand extends LeafCommand {
 
     VersionCommand(CommandContext context) {
@@ -18,7 +21,10 @@ final class VersionCommand extends LeafCommand {
     public Integer call() {
         String version = Version.current();
         String java = Runtime.version().toString();
-        String text = "TernMQ " + version + " (Java " + java + "), data format " + DataFormat.CURRENT;
-        return printResult(Map.of("version", version, "java", java, "dataFormat", DataFormat.CURRENT), text);
+        int level = FeatureLevel.NEWEST.number();
+        String text = "TernMQ " + version + " (Java " + java + "), feature levels up to " + level;
+        return printResult(
+                Map.of("version", version, "java", java, "dataFormat", DataFormat.CURRENT, "featureLevel", level),
+                text);
     }
 }

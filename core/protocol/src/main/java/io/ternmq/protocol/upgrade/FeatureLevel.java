@@ -15,12 +15,14 @@ public enum FeatureLevel {
     /** The formats of version 0.2. */
     V0_2(3),
     /** The formats of version 0.3. */
-    V0_3(4);
+    V0_3(4),
+    /** The formats of version 0.4. */
+    V0_4(5);
 
     /** The level of data that stores none. */
     public static final FeatureLevel OLDEST = V0_1;
 
-    public static final FeatureLevel NEWEST = V0_3;
+    public static final FeatureLevel NEWEST = V0_4;
 
     private final int number;
 

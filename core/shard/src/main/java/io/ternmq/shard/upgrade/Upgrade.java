@@ -29,14 +29,17 @@ public final class Upgrade {
 
     /** Raises the level for later commands, and returns whether it was lower. Every replica must support the level. */
     public static boolean raise(Decision decision, FeatureLevel level) {
-        if (decision.state().featureLevel().isAtLeast(level)) {
+        FeatureLevel before = decision.state().featureLevel();
+        if (before.isAtLeast(level)) {
             return false;
         }
-        if (level.has(Feature.LOG_CLEANER) && !decision.state().featureLevel().has(Feature.LOG_CLEANER)) {
+        if (level.has(Feature.LOG_CLEANER) && !before.has(Feature.LOG_CLEANER)) {
             CompactionLags.preserve(decision);
         }
         decision.append(new FeatureLevelRaised(level));
-        if (level.has(Feature.FREED_RANGES) && decision.state().table().contains(TopicDeletion.RETENTION_UNTIL)) {
+        if (level.has(Feature.FREED_RANGES)
+                && !before.has(Feature.FREED_RANGES)
+                && decision.state().table().contains(TopicDeletion.RETENTION_UNTIL)) {
             inheritErasure(decision, level);
         }
         return true;
