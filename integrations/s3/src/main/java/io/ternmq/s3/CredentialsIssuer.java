@@ -18,15 +18,24 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
-/** Gets temporary credentials from EC2's instance metadata service (IMDSv2) or from AWS STS. */
+/**
+ * Gets temporary credentials from EC2's instance metadata service (IMDSv2), from the agent of ECS or of EKS Pod Identity,
+ * or from AWS STS.
+ */
 final class CredentialsIssuer {
     private static final String ROLES = "/latest/meta-data/iam/security-credentials/";
     private static final String ROLE = "AWS_ROLE_ARN";
     private static final String TOKEN_FILE = "AWS_WEB_IDENTITY_TOKEN_FILE";
+    private static final String RELATIVE_URI = "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI";
+    private static final String FULL_URI = "AWS_CONTAINER_CREDENTIALS_FULL_URI";
+    private static final String AUTHORIZATION = "AWS_CONTAINER_AUTHORIZATION_TOKEN";
+    private static final String AUTHORIZATION_FILE = AUTHORIZATION + "_FILE";
+    private static final Pattern PATH = Pattern.compile("/[\\w./~?&=:+-]*");
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int RESPONSE_BYTES_MAX = 64 * 1024;
 
@@ -53,6 +62,48 @@ final class CredentialsIssuer {
         return send(request(path).header("X-aws-ec2-metadata-token", session));
     }
 
+    /** ECS names only a path. EKS names a URL, whose token is sent to no other host. */
+    Issued ofContainer(Map<String, String> environment) throws IOException {
+        String relative = environment.getOrDefault(RELATIVE_URI, "");
+        String full = environment.getOrDefault(FULL_URI, "");
+        HttpRequest.Builder request;
+        if (full.equals(origin) || full.startsWith(origin + "/")) {
+            request = containerRequest(FULL_URI, full.equals(origin) ? "/" : full.substring(origin.length()));
+            String token = authorization(environment);
+            if (!token.isEmpty()) {
+                request.header("Authorization", token);
+            }
+        } else if (!relative.isEmpty()) {
+            request = containerRequest(RELATIVE_URI, relative);
+        } else if (full.isEmpty()) {
+            throw new IOException("credentials: missing (expected: " + RELATIVE_URI + " or " + FULL_URI
+                    + " in the environment; give the ECS task a role, or the pod's service account a Pod Identity)");
+        } else {
+            throw new IOException("credentials: auth-endpoint is " + origin
+                    + " (expected: the scheme, host and port of " + FULL_URI + ")");
+        }
+        // Errors omit the path, because on ECS it is all that protects the credentials.
+        return issued(jsonFields(send(request.build(), origin)), "Token");
+    }
+
+    private HttpRequest.Builder containerRequest(String variable, String path) throws IOException {
+        if (!PATH.matcher(path).matches()) {
+            throw new IOException(
+                    "credentials: " + variable + " has an invalid path (expected: such as /v1/credentials)");
+        }
+        return request(path);
+    }
+
+    /** Reads the file each time, because Kubernetes rotates the token. */
+    private static String authorization(Map<String, String> environment) throws IOException {
+        String file = environment.getOrDefault(AUTHORIZATION_FILE, "");
+        String token = file.isEmpty()
+                ? environment.getOrDefault(AUTHORIZATION, "")
+                : SecretText.read(AUTHORIZATION_FILE, Path.of(file)).strip();
+        S3Credentials.requirePrintable(file.isEmpty() ? AUTHORIZATION : AUTHORIZATION_FILE, token);
+        return token;
+    }
+
     /** Reads the token each time, because Kubernetes rotates it. */
     Issued ofWebIdentity(Map<String, String> environment) throws IOException {
         String role = environment.getOrDefault(ROLE, "");
@@ -77,7 +128,12 @@ final class CredentialsIssuer {
 
     private String send(HttpRequest.Builder builder) throws IOException {
         HttpRequest request = builder.build();
-        String what = "credentials: " + request.method() + " " + request.uri();
+        return send(request, request.uri().toString());
+    }
+
+    /** @param shownUri names the request in errors */
+    private static String send(HttpRequest request, String shownUri) throws IOException {
+        String what = "credentials: " + request.method() + " " + shownUri;
         S3Http.Response response = S3Http.send(what, () -> request, RESPONSE_BYTES_MAX, TIMEOUT);
         if (!response.isSuccess()) {
             throw new IOException(what + " failed: " + response.describe());

@@ -25,6 +25,8 @@ record S3Address(URI origin, String bucketPath, String prefix, String region, Ma
     static final String PROFILE = "profile";
     static final String AUTH = "auth";
     static final String AUTH_ENDPOINT = "auth-endpoint";
+    static final String SSE = "sse";
+    static final String SSE_KEY = "sse-key";
 
     /** The region that S3-compatible servers without regions expect. It is used only in signatures. */
     private static final String REGION = "us-east-1";
@@ -38,7 +40,9 @@ record S3Address(URI origin, String bucketPath, String prefix, String region, Ma
             Map.entry("addressing", "path|virtual"),
             Map.entry(CREDENTIALS, ".+"),
             Map.entry(PROFILE, ".+"),
-            Map.entry(AUTH, "instance|web-identity"),
+            Map.entry(SSE, "AES256|aws:kms|aws:kms:dsse"),
+            Map.entry(SSE_KEY, "[\\w:/-]{1,2048}"),
+            Map.entry(AUTH, "instance|container|web-identity"),
             Map.entry(AUTH_ENDPOINT, ORIGIN + "/?"));
 
     /** The hosts of Amazon S3, Aliyun OSS and Tencent COS that begin with a bucket's name. Group 1 is the region. */
@@ -95,7 +99,8 @@ record S3Address(URI origin, String bucketPath, String prefix, String region, Ma
                 throw new IllegalArgumentException("destination: "
                         + (valid == null ? "an unknown parameter" : "an invalid " + pair[0])
                         + " (expected: region=NAME, addressing=path|virtual, credentials=FILE, profile=NAME,"
-                        + " auth=instance|web-identity, auth-endpoint=URL or encryption-key=FILE)");
+                        + " auth=instance|container|web-identity, auth-endpoint=URL, sse=AES256|aws:kms|aws:kms:dsse,"
+                        + " sse-key=KMS_KEY or encryption-key=FILE)");
             }
             if (found.put(pair[0], pair[1]) != null) {
                 throw new IllegalArgumentException("destination: " + pair[0] + " twice (expected: once)");
@@ -108,6 +113,10 @@ record S3Address(URI origin, String bucketPath, String prefix, String region, Ma
         if (found.containsKey(AUTH) && (found.containsKey(CREDENTIALS) || found.containsKey(PROFILE))) {
             throw new IllegalArgumentException(
                     "destination: auth with credentials or profile (expected: one source of credentials)");
+        }
+        if (found.containsKey(SSE_KEY) && !found.getOrDefault(SSE, "").startsWith("aws:kms")) {
+            throw new IllegalArgumentException(
+                    "destination: sse-key without KMS (expected: with sse=aws:kms or sse=aws:kms:dsse)");
         }
         return Map.copyOf(found);
     }

@@ -30,6 +30,8 @@ final class S3Client {
     /** The classes that cannot be read without a restore, at Amazon S3, Aliyun OSS and Tencent COS. */
     private static final Pattern ARCHIVE_CLASS = Pattern.compile("(?i)GLACIER|.*ARCHIVE");
 
+    private static final Pattern ENCRYPTED = Pattern.compile("(?i)x-\\w+-server-side-encryption");
+
     private final S3Address address;
     private final S3Signature signature;
     private final EpochClock clock;
@@ -67,7 +69,13 @@ final class S3Client {
 
     /** Uploads an object. The server verifies the bytes against the hash in the request's signature. */
     void put(String name, byte[] bytes, int length) throws IOException {
-        Response unused = request("PUT", path(name), bytes, length, TEXT_BYTES_MAX);
+        Response response = request("PUT", path(name), bytes, length, TEXT_BYTES_MAX);
+        // Some providers confirm the encryption under a prefix of their own, such as x-oss-.
+        if (address.parameters().containsKey(S3Address.SSE)
+                && response.headers().map().keySet().stream().noneMatch(ENCRYPTED.asMatchPredicate())) {
+            throw new IOException(location() + ": the server ignores the request to encrypt objects; remove the"
+                    + " parameter sse, and use encryption-key=FILE instead");
+        }
     }
 
     void delete(String name) throws IOException {
@@ -140,17 +148,29 @@ final class S3Client {
         return "/" + S3Signature.encode(address.prefix() + name).replace("%2F", "/");
     }
 
+    private Map<String, String> uploadHeaders(byte[] body, int length) {
+        Map<String, String> headers = new HashMap<>();
+        // A bucket with Object Lock rejects an upload without this header.
+        headers.put("content-md5", Base64.getEncoder().encodeToString(S3Signature.digest("MD5", body, length)));
+        String encryption = address.parameters().get(S3Address.SSE);
+        if (encryption != null) {
+            headers.put("x-amz-server-side-encryption", encryption);
+        }
+        String key = address.parameters().get(S3Address.SSE_KEY);
+        if (key != null) {
+            headers.put("x-amz-server-side-encryption-aws-kms-key-id", key);
+        }
+        return headers;
+    }
+
     private Response request(String method, String rest, byte[] body, int length, int bytesMax) throws IOException {
         URI uri = address.uri(rest);
         String bodyHash = S3Signature.hash(body, length);
-        // A bucket with Object Lock rejects an upload without this header.
-        Map<String, String> checksum = method.equals("PUT")
-                ? Map.of("content-md5", Base64.getEncoder().encodeToString(S3Signature.digest("MD5", body, length)))
-                : Map.of();
+        Map<String, String> headers = method.equals("PUT") ? uploadHeaders(body, length) : Map.of();
         S3Http.Attempt signed = () -> {
             HttpRequest.Builder request =
                     HttpRequest.newBuilder(uri).method(method, HttpRequest.BodyPublishers.ofByteArray(body, 0, length));
-            signature.headers(method, uri, bodyHash, checksum, clock.time()).forEach(request::header);
+            signature.headers(method, uri, bodyHash, headers, clock.time()).forEach(request::header);
             return request.build();
         };
         Response response = S3Http.send(location() + ": " + method, signed, bytesMax, REQUEST_TIMEOUT);

@@ -23,11 +23,12 @@ record S3Credentials(String accessKey, String secretKey, String token) {
         String endpoint = parameters.get(S3Address.AUTH_ENDPOINT);
         if (endpoint != null) {
             var issuer = new CredentialsIssuer(endpoint);
-            return new TemporaryCredentials(
-                    "instance".equals(parameters.get(S3Address.AUTH))
-                            ? issuer::ofInstance
-                            : () -> issuer.ofWebIdentity(environment),
-                    clock);
+            TemporaryCredentials.Request request = switch (parameters.getOrDefault(S3Address.AUTH, "")) {
+                case "instance" -> issuer::ofInstance;
+                case "container" -> () -> issuer.ofContainer(environment);
+                default -> () -> issuer.ofWebIdentity(environment);
+            };
+            return new TemporaryCredentials(request, clock);
         }
         String file = parameters.get(S3Address.CREDENTIALS);
         String profile = parameters.get(S3Address.PROFILE);

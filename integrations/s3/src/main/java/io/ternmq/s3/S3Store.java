@@ -56,8 +56,8 @@ final class S3Store implements BackupStore {
         String own = LOCK + Long.toHexString(ThreadLocalRandom.current().nextLong());
         client.list(LOCK); // checks that the bucket exists; on some servers a write would create it
         renewedMs = clock.time();
-        client.put(own, new byte[0], 0);
         try {
+            client.put(own, new byte[0], 0);
             requireOnlyWriter(own);
         } catch (IOException e) {
             unlock(own);

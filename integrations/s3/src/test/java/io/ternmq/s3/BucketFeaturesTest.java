@@ -60,6 +60,41 @@ class BucketFeaturesTest {
     }
 
     @Test
+    void uploadsAskForServerSideEncryptionInSignedHeaders() throws IOException {
+        String key = "arn:aws:kms:eu-west-1:111122223333:key/1234abcd-12ab";
+        BackupStore store = BackupStore.of(destination + "&sse=aws:kms&sse-key=" + key, System::currentTimeMillis);
+
+        store.put("piece", new byte[] {7}, 1);
+
+        assertThat(store.get("piece", 1)).containsExactly(7);
+        assertThat(bucket.requests)
+                .filteredOn(headers -> headers.containsKey("Content-MD5"))
+                .singleElement()
+                .satisfies(headers -> {
+                    assertThat(headers.getFirst(MockBucket.SSE)).isEqualTo("aws:kms");
+                    assertThat(headers.getFirst(MockBucket.SSE + "-aws-kms-key-id"))
+                            .isEqualTo(key);
+                    assertThat(headers.getFirst("Authorization"))
+                            .contains(MockBucket.SSE + ";" + MockBucket.SSE + "-aws-kms-key-id");
+                });
+    }
+
+    @Test
+    void aServerThatIgnoresTheEncryptionHeaderGetsNoBackup() throws IOException {
+        bucket.encrypts = false;
+        BackupStore store = BackupStore.of(destination + "&sse=AES256", System::currentTimeMillis);
+
+        assertThatThrownBy(store::lock).hasMessageContaining("ignores the request to encrypt");
+        assertThat(store.list("")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sse=aes, an invalid sse", "sse-key=k, without KMS", "sse=AES256&sse-key=k, without KMS"})
+    void anEncryptionThatCannotWorkIsRejected(String query, String message) {
+        assertThatThrownBy(() -> S3Address.parse(destination + "&" + query)).hasMessageContaining(message);
+    }
+
+    @Test
     void aBucketThatArchivesNewObjectsIsRejected() {
         bucket.defaultClass = "Archive";
 

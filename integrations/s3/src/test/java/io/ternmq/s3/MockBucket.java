@@ -20,10 +20,12 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * A virtual-hosted bucket on the loopback address, with what SeaweedFS lacks: Object Lock's demand for a checksum, and
- * archived objects. It checks no signatures.
+ * A virtual-hosted bucket on the loopback address, with what SeaweedFS lacks: Object Lock's demand for a checksum, KMS,
+ * and archived objects. It checks no signatures.
  */
 final class MockBucket implements AutoCloseable {
+    static final String SSE = "x-amz-server-side-encryption";
+
     private static final String TIERED = "INTELLIGENT_TIERING";
 
     /** An object that is not in the class STANDARD is archived. */
@@ -32,6 +34,7 @@ final class MockBucket implements AutoCloseable {
 
     final List<Headers> requests = new CopyOnWriteArrayList<>();
     volatile String defaultClass = "STANDARD";
+    volatile boolean encrypts = true;
 
     private final Map<String, Stored> objects = new ConcurrentSkipListMap<>();
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -55,6 +58,14 @@ final class MockBucket implements AutoCloseable {
         String key = call.getRequestURI().getPath().substring(1);
         byte[] body = call.getRequestBody().readAllBytes();
         Stored stored = objects.get(key);
+        String encryption = call.getRequestHeaders().getFirst(SSE);
+        if (encryption != null && !call.getRequestMethod().equals("PUT")) {
+            respond(call, 400, "<Code>InvalidArgument</Code>");
+            return;
+        }
+        if (encryption != null && encrypts) {
+            call.getResponseHeaders().add(SSE, encryption);
+        }
         switch (call.getRequestMethod()) {
             case "PUT" -> {
                 boolean hasChecksum = md5(body).equals(call.getRequestHeaders().getFirst("Content-MD5"));

@@ -27,6 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Every issuer here is a mock on the loopback address. */
 class S3CredentialsTest {
     private static final String ROLES = "/latest/meta-data/iam/security-credentials/";
+    private static final String RELATIVE_URI = "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI";
+    private static final String FULL_URI = "AWS_CONTAINER_CREDENTIALS_FULL_URI";
+    private static final String TOKEN = "AWS_CONTAINER_AUTHORIZATION_TOKEN";
     private static final String PROFILES = """
             [default]
             aws_access_key_id = first
@@ -49,6 +52,8 @@ class S3CredentialsTest {
     void start() throws IOException {
         issuer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         issuer.createContext("/latest", this::serveMetadata);
+        issuer.createContext("/v2/credentials/task-1", call -> issue(call, "task"));
+        issuer.createContext("/v1/credentials", this::servePodIdentity);
         issuer.createContext("/", this::serveSts);
         issuer.start();
     }
@@ -79,6 +84,21 @@ class S3CredentialsTest {
         }
     }
 
+    private void servePodIdentity(HttpExchange call) throws IOException {
+        String token = String.valueOf(call.getRequestHeaders().getFirst("Authorization"));
+        if (token.startsWith("valid-")) {
+            issue(call, token);
+        } else {
+            MockBucket.respond(call, 400, "Service account token cannot be empty");
+        }
+    }
+
+    private void issue(HttpExchange call, String key) throws IOException {
+        issued.incrementAndGet();
+        MockBucket.respond(call, 200, """
+                {"AccessKeyId": "%s", "SecretAccessKey": "s", "Token": "t", "Expiration": "%s"}""".formatted(key, expiration()));
+    }
+
     private void serveSts(HttpExchange call) throws IOException {
         String form = new String(call.getRequestBody().readAllBytes(), UTF_8);
         String start = "Action=AssumeRoleWithWebIdentity&Version=2011-06-15&RoleArn=arn%3Arole%2Fbackup"
@@ -95,8 +115,11 @@ class S3CredentialsTest {
     }
 
     private String auth(String kind) {
-        return "auth=" + kind + "&auth-endpoint=http://127.0.0.1:"
-                + issuer.getAddress().getPort();
+        return "auth=" + kind + "&auth-endpoint=" + origin();
+    }
+
+    private String origin() {
+        return "http://127.0.0.1:" + issuer.getAddress().getPort();
     }
 
     private S3Credentials.Source source(String query, Map<String, String> environment) {
@@ -137,15 +160,57 @@ class S3CredentialsTest {
     }
 
     @Test
+    void anEcsTaskGetsItsRoleFromThePathInItsEnvironment() throws IOException {
+        assertThat(source(auth("container"), Map.of(RELATIVE_URI, "/v2/credentials/task-1"))
+                        .get())
+                .isEqualTo(new S3Credentials("task", "s", "t"));
+        assertThatThrownBy(source(auth("container"), Map.of(RELATIVE_URI, "/v2/credentials/hunter2"))::get)
+                .hasMessageContaining("HTTP 400")
+                .hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void aPodIdentityIsRenewedWithTheRotatedToken() throws IOException {
+        Path token = Files.writeString(folder.resolve("token"), "valid-1\n");
+        S3Credentials.Source source = source(
+                auth("container"),
+                Map.of(FULL_URI, origin() + "/v1/credentials", TOKEN + "_FILE", token.toString(), TOKEN, "unused"));
+        assertThat(source.get()).isEqualTo(new S3Credentials("valid-1", "s", "t"));
+
+        Files.writeString(token, "valid-2");
+        assertThat(source.get().accessKey()).isEqualTo("valid-1");
+        nowMs.set(Duration.ofMinutes(57).toMillis());
+        assertThat(source.get().accessKey()).isEqualTo("valid-2");
+    }
+
+    @Test
+    void aContainersTokenGoesOnlyToTheHostThatBothItsEnvironmentAndTheUrlName() throws IOException {
+        try (var other = new MockBucket()) {
+            String elsewhere = other.destination("").replaceAll("s3\\+|/tern.*", "");
+
+            assertThatThrownBy(source(auth("container"), Map.of(FULL_URI, elsewhere + "/v1", TOKEN, "valid-1"))::get)
+                    .hasMessageContaining("the scheme, host and port of " + FULL_URI);
+            assertThatThrownBy(source(auth("container"), Map.of(RELATIVE_URI, elsewhere.replace("http://", "@")))::get)
+                    .hasMessageContaining("invalid path");
+            assertThatThrownBy(
+                            source(auth("container"), Map.of(RELATIVE_URI, "/v1/credentials", TOKEN, "valid-1"))::get)
+                    .hasMessageContaining("HTTP 400");
+            assertThat(other.requests).isEmpty();
+            assertThat(issued).hasValue(0);
+        }
+    }
+
+    @Test
     void noSourceFallsBackToAnother() {
         Map<String, String> keys = Map.of("AWS_ACCESS_KEY_ID", "a", "AWS_SECRET_ACCESS_KEY", "b");
 
         assertThatThrownBy(source(auth("web-identity"), keys)::get).hasMessageContaining("AWS_ROLE_ARN");
+        assertThatThrownBy(source(auth("container"), keys)::get).hasMessageContaining(RELATIVE_URI);
         assertThatThrownBy(source("region=eu-1", Map.of())::get).hasMessageContaining("AWS_ACCESS_KEY_ID");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"auth=instance", "auth=web-identity"})
+    @ValueSource(strings = {"auth=instance", "auth=container", "auth=web-identity"})
     void anIssuerHasNoDefaultAddress(String query) {
         assertThatThrownBy(() -> S3Address.parse("s3+http://127.0.0.1:1/bucket?" + query))
                 .hasMessageContaining("no default address");

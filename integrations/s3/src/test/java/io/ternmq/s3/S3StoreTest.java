@@ -73,6 +73,13 @@ class S3StoreTest {
         }
     }
 
+    @Test
+    void theServerConfirmsItsEncryptionAndDecryptsForAnyReader() throws IOException {
+        BackupStore.of(destination("sse", "keys") + "&sse=AES256", CLOCK).put("piece", new byte[] {7}, 1);
+
+        assertThat(store("sse").get("piece", 1)).containsExactly(7);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"plain", "encrypted"})
     void aQueueIsBackedUpIncrementallyPrunedVerifiedAndRestored(String kind) throws IOException {
