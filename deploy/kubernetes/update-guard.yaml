@@ -1,6 +1,8 @@
 # With the policy Parallel, Kubernetes replaces a pod even while another is down, and ignores the disruption budget.
 # This policy makes it wait. People can still delete any pod.
 # It needs Kubernetes 1.30.
+# Keep it when you uninstall TernMQ. Once the last binding for StatefulSets is gone, the API server stops watching them
+# until it restarts (kubernetes#130887), and the guard of a later installation would allow everything.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

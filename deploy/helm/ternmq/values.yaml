@@ -19,6 +19,12 @@ clusterSecret: ""
 # Any of 'tern server --help' but addresses and ports, such as {log.retention-time: 7d}.
 settings: {}
 
+# The servers' service account, such as for a cloud role with which they reach the bucket in backup.destination.
+serviceAccount:
+  create: false
+  name: "" # if empty: the StatefulSet's name with create, otherwise the namespace's default account
+  annotations: {} # with create, such as {eks.amazonaws.com/role-arn: ARN}
+
 # The container's memory is the heap plus 384 MiB, unless resources says otherwise.
 # For four cores or more, set for example 2048 here and 4Gi in resources: see "Large machines" in
 # docs/operate/memory.md.
@@ -52,6 +58,7 @@ podDisruptionBudget:
 
 # For a cluster: an admission policy makes an update wait while another node is not ready. It needs Kubernetes 1.30 and
 # the right to create policies. Without it, an upgrade replaces no pod, and you delete them one at a time.
+# The policy stays after 'helm uninstall'; docs/operate/deploy.md says why.
 updateGuard:
   enabled: true
 
@@ -76,7 +83,7 @@ backup:
   bucket: ""
   claim: ""
   bucketSecret: "" # a secret with the entries AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
-  serviceAccount: "" # for a bucket with auth=web-identity
+  serviceAccount: "" # for a bucket with auth=container or auth=web-identity; if empty, the servers'
   encryptionSecret: "" # a secret whose entry backup.key encrypts the backups
   credentialsSecret: "" # once there are users: a secret whose entry credentials is an administrator's credentials file
   extraArgs: [] # such as --rate=64MiB or --trust=FILE

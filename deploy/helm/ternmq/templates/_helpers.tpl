@@ -15,6 +15,12 @@
 {{- if and (include "ternmq.isCluster" .) (dig "updateGuard" "enabled" true .Values.AsMap) (semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version) -}}true{{- end -}}
 {{- end -}}
 
+{{/* The servers' service account; empty for the namespace's default. */}}
+{{- define "ternmq.serviceAccount" -}}
+{{- $created := dig "serviceAccount" "create" false .Values.AsMap | ternary (include "ternmq.name" .) "" -}}
+{{- dig "serviceAccount" "name" "" .Values.AsMap | default $created -}}
+{{- end -}}
+
 {{/* Policies have no namespace. */}}
 {{- define "ternmq.updateGuardName" -}}
 {{- printf "%s-update-guard.%s" (include "ternmq.name" .) .Release.Namespace -}}

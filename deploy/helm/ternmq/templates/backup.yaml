@@ -25,7 +25,7 @@ spec:
             app.kubernetes.io/component: backup
         spec:
           {{- include "ternmq.pod" $ | nindent 10 }}
-          {{- with .serviceAccount }}
+          {{- with .serviceAccount | default (include "ternmq.serviceAccount" $) }}
           serviceAccountName: {{ quote . }}
           {{- end }}
           restartPolicy: Never

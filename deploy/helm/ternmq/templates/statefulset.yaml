@@ -33,6 +33,9 @@ spec:
       annotations: {{ toJson .Values.podAnnotations }}
     spec:
       {{- include "ternmq.pod" . | nindent 6 }}
+      {{- with include "ternmq.serviceAccount" . }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       terminationGracePeriodSeconds: 90 # a leader transfers its leadership first
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}

@@ -1,11 +1,14 @@
 {{- if include "ternmq.hasUpdateGuard" . }}
 # With the policy Parallel, Kubernetes replaces a pod even while another is down, and ignores the disruption budget.
 # This policy makes it wait. People can still delete any pod.
+# Helm never deletes the policy and its binding. Once the last binding for StatefulSets is gone, the API server stops
+# watching them until it restarts (kubernetes#130887), and the guard of a later installation would allow everything.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
   name: {{ include "ternmq.updateGuardName" . }}
   labels: {{- include "ternmq.labels" . | nindent 4 }}
+  annotations: {helm.sh/resource-policy: keep}
 spec:
   paramKind: {apiVersion: apps/v1, kind: StatefulSet}
   matchConstraints:
@@ -43,6 +46,7 @@ kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: {{ include "ternmq.updateGuardName" . }}
   labels: {{- include "ternmq.labels" . | nindent 4 }}
+  annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: {{ include "ternmq.updateGuardName" . }}
   validationActions: [Deny]

@@ -14,12 +14,16 @@ import java.util.List;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Updates the deployments under Kubernetes' own controller. The test plays the kubelet: it sets the pods' status. */
 @Tag("soak")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RolloutTest {
     private static final Path DEPLOY = Path.of("..", "deploy").toAbsolutePath();
     private static final String CLUSTER = "replicas=3,keySecret=key";
@@ -62,6 +66,30 @@ class RolloutTest {
             assertThat(images(space).subList(0, number)).allMatch("ternmq:old"::equals);
             setReady(space, number, true);
         }
+    }
+
+    /** Runs first, because another test's guard would keep the API server watching StatefulSets. */
+    @Test
+    @Order(1)
+    void theGuardWorksAfterAReinstall() throws Exception {
+        String space = "reinstall";
+        helm(space, CLUSTER + ",image.tag=old").succeeds();
+        startPods(space, "ternmq:old", 0, 1);
+        setReady(space, 0, false);
+        patiently().until(() -> !kubernetes.mayControllerDelete(pod(space, 1)));
+        kubernetes.run("helm uninstall -n " + space + " ternmq").succeeds();
+        // The API server reloads its policies once a second.
+        patiently().during(Duration.ofSeconds(3)).until(() -> kubernetes.mayControllerDelete(pod(space, 1)));
+        for (int number = 0; number < 3; number++) {
+            kubernetes.send("DELETE", pod(space, number), ""); // as the garbage collector would
+        }
+
+        helm(space, CLUSTER + ",image.tag=new").succeeds();
+        startPods(space, "ternmq:new", 0, 1, 2);
+        patiently().until(() -> kubernetes.mayControllerDelete(pod(space, 2)));
+        setReady(space, 0, false);
+
+        patiently().until(() -> !kubernetes.mayControllerDelete(pod(space, 2)));
     }
 
     @Test

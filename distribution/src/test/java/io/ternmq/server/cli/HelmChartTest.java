@@ -207,6 +207,41 @@ class HelmChartTest {
         assertThat(servers.at("/spec/updateStrategy/type").asText()).isEqualTo(strategy);
     }
 
+    @Test
+    void helmKeepsTheUpdateGuardAtAnUninstall() throws IOException {
+        Map<String, JsonNode> objects = render(CLUSTER);
+
+        for (String kind : List.of("ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding")) {
+            assertThat(objects.get(kind + "/mq-ternmq-update-guard.shop").findValuesAsText("helm.sh/resource-policy"))
+                    .containsExactly("keep");
+        }
+    }
+
+    @Test
+    void theServersAndTheBackupJobRunAsTheServiceAccount() throws IOException {
+        String backup = "--set=backup.enabled=true,backup.claim=backups";
+        Map<String, JsonNode> created =
+                render(backup, "--set=serviceAccount.create=true,serviceAccount.annotations.role=backup");
+        Map<String, JsonNode> named = render(backup, "--set=serviceAccount.name=own,backup.serviceAccount=job");
+
+        assertThat(created.get("ServiceAccount/mq-ternmq")
+                        .at("/metadata/annotations/role")
+                        .asText())
+                .isEqualTo("backup");
+        assertThat(accounts(created)).containsExactly("mq-ternmq", "mq-ternmq");
+        assertThat(named.keySet()).noneMatch(key -> key.startsWith("ServiceAccount/"));
+        assertThat(accounts(named)).containsExactly("own", "job");
+        // 'helm upgrade --reuse-values' from an older chart has no such value.
+        assertThat(accounts(render(backup, "--set=serviceAccount=null"))).isEmpty();
+    }
+
+    private static List<String> accounts(Map<String, JsonNode> objects) {
+        List<String> names =
+                new ArrayList<>(objects.get("StatefulSet/mq-ternmq").findValuesAsText("serviceAccountName"));
+        names.addAll(objects.get("CronJob/mq-ternmq-backup").findValuesAsText("serviceAccountName"));
+        return names;
+    }
+
     private static boolean selects(JsonNode selector, JsonNode labels) {
         return selector.isObject() && labels.properties().containsAll(selector.properties());
     }
