@@ -1,6 +1,10 @@
 package io.ternmq.coordinator;
 
 import io.ternmq.protocol.member.OffsetMetadata;
+import io.ternmq.protocol.upgrade.Feature;
+import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.shard.record.CommittedOffset;
+import io.ternmq.shard.state.ShardState;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link GroupOffset} as the partition's shard knows it. */
@@ -18,17 +22,32 @@ public record QueueOffset(String topic, int queueId, long offset, int leaderEpoc
         return new GroupOffset(topic, partition, offset, leaderEpoch, metadata);
     }
 
-    /** Returns the row that stores the metadata; null if there is none. */
-    @Nullable
-    OffsetMetadata toRow() {
-        return leaderEpoch < 0 && metadata.isEmpty() ? null : new OffsetMetadata(offset, leaderEpoch, metadata);
+    /** Returns the offset as the level stores it. Below level 5, only {@link #toRow} can hold the leader epoch. */
+    CommittedOffset toCommitted(String group, FeatureLevel level) {
+        boolean hasEpoch = leaderEpoch >= 0 && level.has(Feature.OFFSET_EPOCHS);
+        return new CommittedOffset(group, topic, queueId, offset, hasEpoch ? leaderEpoch : CommittedOffset.NO_EPOCH);
     }
 
-    /** The row is ignored if it describes another offset, because a commit of another protocol is still buffered. */
-    static QueueOffset ofRow(String topic, int queueId, long offset, @Nullable OffsetMetadata row) {
-        if (row == null || row.offset() != offset) {
-            return new QueueOffset(topic, queueId, offset, -1, "");
+    /** Returns the row for what {@link #toCommitted} cannot hold; null if there is nothing. */
+    @Nullable
+    OffsetMetadata toRow(FeatureLevel level) {
+        return metadata.isEmpty() && (leaderEpoch < 0 || level.has(Feature.OFFSET_EPOCHS))
+                ? null
+                : new OffsetMetadata(offset, leaderEpoch, metadata);
+    }
+
+    /**
+     * Returns the group's offset with what was committed with it. That is ignored if it belongs to another offset,
+     * because a commit of another protocol is still buffered.
+     */
+    static QueueOffset stored(ShardState state, String group, String topic, int queueId, long offset) {
+        OffsetMetadata row = state.table().get(OffsetMetadata.key(group, topic, queueId));
+        if (row != null && row.offset() == offset) {
+            return new QueueOffset(topic, queueId, offset, row.leaderEpoch(), row.metadata());
         }
-        return new QueueOffset(topic, queueId, offset, row.leaderEpoch(), row.metadata());
+        int epoch = state.progress().get(group, topic, queueId) == offset
+                ? state.progress().leaderEpoch(group, topic, queueId)
+                : CommittedOffset.NO_EPOCH;
+        return new QueueOffset(topic, queueId, offset, epoch, "");
     }
 }

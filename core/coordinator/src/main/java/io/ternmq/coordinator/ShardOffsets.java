@@ -78,12 +78,12 @@ sealed interface ShardOffsets {
                     continue;
                 }
                 rows.reserve(2 * (group.length() + offset.topic().length())); // the offset, and the end of its leases
-                OffsetMetadata row = offset.toRow();
+                OffsetMetadata row = offset.toRow(decision.featureLevel());
                 if (offset.offset() < 0) {
                     deleted.computeIfAbsent(offset.topic(), topic -> new HashSet<>())
                             .add(offset.queueId());
                 } else {
-                    committed.add(committed(offset));
+                    committed.add(offset.toCommitted(group, decision.featureLevel()));
                     if (row != null) {
                         rows.rewrite(key(offset), row);
                     }
@@ -139,7 +139,10 @@ sealed interface ShardOffsets {
             return !decision.progress().hasLeases(committed(offset))
                     && decision.state().progress().get(group, offset.topic(), offset.queueId()) == offset.offset()
                     && decision.progress().get(group, offset.topic(), offset.queueId()) == offset.offset()
-                    && Objects.equals(decision.state().table().get(key(offset)), offset.toRow());
+                    && decision.state().progress().leaderEpoch(group, offset.topic(), offset.queueId())
+                            == offset.toCommitted(group, decision.featureLevel())
+                                    .leaderEpoch()
+                    && Objects.equals(decision.state().table().get(key(offset)), offset.toRow(decision.featureLevel()));
         }
 
         private CommittedOffset committed(QueueOffset offset) {
@@ -192,10 +195,10 @@ sealed interface ShardOffsets {
                     if (pending.getOrDefault(name, Set.of()).contains(queue)) {
                         found.add(new QueueOffset(name, queue, GroupOffset.UNSTABLE, -1, ""));
                     } else if (offset != Progress.NONE) {
-                        OffsetMetadata row = decision.state().table().get(OffsetMetadata.key(group, name, queue));
                         int epoch = EpochPage.history(decision.state().table(), name, queue)
                                 .current();
-                        found.add(QueueOffset.ofRow(name, queue, offset, row).withEpochUpTo(epoch));
+                        found.add(QueueOffset.stored(decision.state(), group, name, queue, offset)
+                                .withEpochUpTo(epoch));
                     }
                 }
             }

@@ -28,6 +28,9 @@ final class ReplayedState implements LogState, StateEffects {
     private final ShardListener listener;
     private @Nullable CommitLog log;
 
+    /** The number of slices in the checkpoint that is being written. */
+    private int sliceCount;
+
     /** @param recentSends receives the replayed messages; null if they are not needed */
     ReplayedState(@Nullable RecentSends recentSends, ShardListener listener) {
         this.listener = listener;
@@ -63,13 +66,14 @@ final class ReplayedState implements LogState, StateEffects {
 
     @Override
     public int sliceCount() {
-        return ShardState.SLICE_COUNT;
+        sliceCount = state.sliceCount();
+        return sliceCount;
     }
 
     @Override
     public void writeSlice(int slice, SliceOutput out) {
         RecordOutput sliceOutput = new RecordOutput((bytes, length) -> out.writeBytes(bytes, 0, length));
-        state.writeSlice(slice, sliceOutput);
+        state.writeSlice(slice, sliceCount, sliceOutput);
         out.writeBytes(sliceOutput.buffer(), 0, sliceOutput.length());
     }
 

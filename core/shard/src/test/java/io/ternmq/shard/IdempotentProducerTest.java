@@ -177,7 +177,7 @@ class IdempotentProducerTest {
         MemoryAccount memory = shard.shard().memory();
         memory.charge(MemoryUse.TRANSACTIONS, memory.availableBytes(MemoryUse.TRANSACTIONS) - 50_000);
 
-        List<Object> results = LongStream.range(0, 100)
+        List<Object> results = LongStream.range(0, 400)
                 .mapToObj(producer -> send(producer, 0, 0, "a"))
                 .toList();
 

@@ -8,7 +8,6 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendCommand;
 import io.ternmq.shard.record.RecordOutput;
-import io.ternmq.shard.state.ShardState;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,8 +103,9 @@ public final class SteppedShard {
     public static int digest(ShardLog log) {
         var crc = new CRC32C();
         var out = new RecordOutput();
-        for (int slice = 0; slice < ShardState.SLICE_COUNT; slice++) {
-            log.state().writeSlice(slice, out.clear());
+        int sliceCount = log.state().sliceCount();
+        for (int slice = 0; slice < sliceCount; slice++) {
+            log.state().writeSlice(slice, sliceCount, out.clear());
             byte[] bytes = new byte[out.length()];
             out.buffer().getBytes(0, bytes);
             crc.update(bytes);

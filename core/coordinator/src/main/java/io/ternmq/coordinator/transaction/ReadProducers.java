@@ -14,7 +14,7 @@ import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.record.ProducerBatchStored;
-import io.ternmq.shard.state.ProducerTable;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,6 +33,8 @@ public record ReadProducers(String topic, Set<Integer> queueIds)
      */
     public record ActiveProducer(
             int queueId, ProducerEpoch producer, int lastSequence, long lastWriteMs, long transactionOffset) {}
+
+    private record Key(int queueNo, long producerId) {}
 
     public static boolean isPermitted(Principal principal, String topic) {
         return principal.mayRead() || principal.mayReceiveWithoutGroup(topic);
@@ -53,33 +55,35 @@ public record ReadProducers(String topic, Set<Integer> queueIds)
         }
         Map<Integer, Integer> idByQueueNo =
                 queueIds.stream().filter(stored::hasQueue).collect(Collectors.toMap(stored::queueNo, id -> id));
-        Map<ProducerTable.Key, ActiveProducer> found = new TreeMap<>();
+        Map<Key, ActiveProducer> found =
+                new TreeMap<>(Comparator.comparingInt(Key::queueNo).thenComparingLong(Key::producerId));
         for (var open : decision.state().producerTransactions().all()) {
             ProducerTransaction transaction = open.transaction();
             var producer = new ProducerEpoch(transaction.producerId(), transaction.epoch());
             for (var partition : open.partitions()) {
                 if (idByQueueNo.containsKey(partition.queueNo())) {
                     found.put(
-                            new ProducerTable.Key(partition.queueNo(), producer.id()),
+                            new Key(partition.queueNo(), producer.id()),
                             new ActiveProducer(
                                     partition.queueId(), producer, -1, transaction.startMs(), partition.firstOffset()));
                 }
             }
         }
-        for (ProducerBatchStored batch : decision.state().producers().lastBatches(topic)) {
+        decision.state().producers().ofTopic(topic).forEach(state -> {
+            ProducerBatchStored batch = state.last();
             Integer queueId = idByQueueNo.get(batch.queueNo());
             ProducerSequence sequence = batch.sequence();
             if (queueId != null) {
                 found.compute(
-                        new ProducerTable.Key(batch.queueNo(), sequence.producerId()),
+                        new Key(batch.queueNo(), sequence.producerId()),
                         (key, open) -> new ActiveProducer(
                                 queueId,
                                 new ProducerEpoch(sequence.producerId(), sequence.epoch()),
                                 (sequence.first() + batch.count() - 1) & Integer.MAX_VALUE,
-                                batch.timeMs(),
+                                state.writtenMs(),
                                 open == null ? -1 : open.transactionOffset));
             }
-        }
+        });
         return List.copyOf(found.values());
     }
 

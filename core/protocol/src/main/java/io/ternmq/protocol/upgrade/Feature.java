@@ -43,7 +43,11 @@ public enum Feature {
     /** Checkpoints hold the time index. */
     TIME_INDEX(FeatureLevel.V0_3),
     /** Any full segment can be freed, so the log can have gaps, and the leader decides where segments end. */
-    FREED_RANGES(FeatureLevel.V0_3);
+    FREED_RANGES(FeatureLevel.V0_3),
+    /** A checkpoint has slices for the state of idempotent producers, and every replica keeps that state compactly. */
+    PRODUCER_SLICES(FeatureLevel.V0_4),
+    /** A committed offset includes its leader epoch, which then needs no row of its own. */
+    OFFSET_EPOCHS(FeatureLevel.V0_4);
 
     private final FeatureLevel firstLevel;
 

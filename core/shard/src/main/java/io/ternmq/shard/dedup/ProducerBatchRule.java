@@ -89,7 +89,7 @@ public final class ProducerBatchRule implements AppendRule {
             Participant.requireOpen(decision, sequence, queueNo);
         }
         ProducerBatchStored original =
-                producers.check(decision, topic.name(), queueNo, sequence, count, link != null && link.isRetry());
+                producers.check(decision, queueNo, sequence, count, link != null && link.isRetry());
         if (original != null) {
             isRepeated = true;
             baseOffset = original.baseOffset();

@@ -6,13 +6,12 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.record.ControlRecord;
-import io.ternmq.shard.record.ProducerBatchStored;
 import io.ternmq.shard.record.ProducersExpired;
-import io.ternmq.shard.state.HeapBytes;
 import io.ternmq.shard.state.ProducerState;
 import io.ternmq.shard.state.ShardState;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.agrona.collections.MutableBoolean;
 
 /**
@@ -84,21 +83,21 @@ final class ProducerEviction {
         if (allBytes == checkedBytes || allBytes <= bytesMax(allBytes)) {
             return NONE;
         }
-        List<ProducerBatchStored> finished = state.producers()
-                .idle(nowMs)
-                .filter(producer -> producer.isTransactional() && !isOpen(producer))
-                .map(ProducerState::last)
-                .toList();
-        long bytes = finished.stream()
-                .mapToLong(batch -> HeapBytes.ofProducer(batch.topic()))
+        long bytes = finished(nowMs)
+                .mapToLong(producer -> state.producers().pairBytes(producer.topic()))
                 .sum();
         if (bytes <= bytesMax(bytes)) {
             // Spares the scans of a large table without transactions, for as long as it has no new producer.
-            checkedBytes =
-                    state.producers().idle(Long.MAX_VALUE).anyMatch(ProducerState::isTransactional) ? 0 : allBytes;
+            checkedBytes = state.producers().all().anyMatch(ProducerState::isTransactional) ? 0 : allBytes;
             return NONE;
         }
-        return finished.stream().mapToLong(ProducerBatchStored::timeMs).sorted().toArray()[finished.size() / 2] + 1;
+        long[] timesMs =
+                finished(nowMs).mapToLong(ProducerState::renewedMs).sorted().toArray();
+        return timesMs[timesMs.length / 2] + 1;
+    }
+
+    private Stream<ProducerState> finished(long nowMs) {
+        return state.producers().idle(nowMs).filter(producer -> producer.isTransactional() && !isOpen(producer));
     }
 
     private long bytesMax(long usedBytes) {
@@ -109,7 +108,7 @@ final class ProducerEviction {
     }
 
     private boolean isOpen(ProducerState producer) {
-        return state.producerTransactions().get(producer.last().sequence().producerId()) != null;
+        return state.producerTransactions().get(producer.producerId()) != null;
     }
 
     private static boolean tryAppend(List<? extends ControlRecord> records, Consumer<Command> executor) {

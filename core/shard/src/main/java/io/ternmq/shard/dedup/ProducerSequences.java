@@ -9,7 +9,6 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.record.ProducerBatchStored;
 import io.ternmq.shard.record.ProducersExpired;
-import io.ternmq.shard.state.HeapBytes;
 import io.ternmq.shard.state.ProducerState;
 import io.ternmq.shard.state.ProducerTable;
 import java.util.concurrent.TimeUnit;
@@ -31,10 +30,8 @@ public final class ProducerSequences {
      * @throws RejectedException if it is neither
      */
     @Nullable
-    ProducerBatchStored check(
-            Decision decision, String topic, int queueNo, ProducerSequence sequence, int count, boolean isRetry) {
-        ProducerTable.Key key = new ProducerTable.Key(queueNo, sequence.producerId());
-        ProducerState producer = decision.state().producers().get(topic, key);
+    ProducerBatchStored check(Decision decision, int queueNo, ProducerSequence sequence, int count, boolean isRetry) {
+        ProducerState producer = decision.state().producers().get(queueNo, sequence.producerId());
         if (producer == null) {
             checkUnknown(decision, sequence, isRetry);
             return null;
@@ -77,14 +74,19 @@ public final class ProducerSequences {
     /** Makes room for the state of a new producer. Returns false if the command has been rejected. */
     boolean admits(Command command, Decision decision, String topic, int queueNo, ProducerSequence sequence) {
         ProducerTable producers = decision.state().producers();
-        ProducerTable.Key key = new ProducerTable.Key(queueNo, sequence.producerId());
-        if (producers.get(topic, key) != null) {
+        if (producers.get(queueNo, sequence.producerId()) != null) {
             return true;
         }
         if (!decision.admitsRecords(command, Decision.RECORDS_BYTES)) {
             return false;
         }
-        long bytes = HeapBytes.ofProducer(topic) + spareBytes(producers);
+        if (!producers.hasRoom(queueNo, sequence.producerId()) && !expire(decision, decision.nowMs() - IDLE_MS_MIN)) {
+            throw new RejectedException(
+                    ErrorCode.BUSY,
+                    "pairs of a producer and a partition with the same hash: full (expected: at most "
+                            + ProducerTable.PART_PAIRS_MAX + "); add a shard");
+        }
+        long bytes = producers.pairBytes(topic) + spareBytes(producers);
         if (!decision.memory().hasCapacity(MemoryUse.TRANSACTIONS, bytes)
                 && !expire(decision, decision.nowMs() - IDLE_MS_MIN)) {
             throw RejectedException.overBudget(decision.memory(), MemoryUse.TRANSACTIONS);

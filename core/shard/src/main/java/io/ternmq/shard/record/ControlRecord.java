@@ -46,7 +46,8 @@ public sealed interface ControlRecord
             case TopicDeleted.KIND -> TopicDeleted.decode(in);
             case GroupPut.KIND -> GroupPut.decode(in);
             case GroupDeleted.KIND -> new GroupDeleted(in.string());
-            case OffsetsCommitted.KIND -> OffsetsCommitted.decode(in);
+            case OffsetsCommitted.KIND -> OffsetsCommitted.decode(in, false);
+            case OffsetsCommitted.KIND_WITH_EPOCHS -> OffsetsCommitted.decode(in, true);
             case OffsetsDeleted.KIND -> new OffsetsDeleted(in.string(), in.string());
             case DelayCursorMoved.KIND -> new DelayCursorMoved(in.intValue(), in.longValue());
             case FeatureLevelRaised.KIND -> FeatureLevelRaised.decode(in);

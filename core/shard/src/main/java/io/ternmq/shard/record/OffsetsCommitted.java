@@ -6,6 +6,9 @@ import java.util.List;
 /** A batch of committed consumer offsets. */
 public record OffsetsCommitted(List<CommittedOffset> offsets) implements ControlRecord {
     static final int KIND = 5;
+
+    /** The kind of a record in which any offset has a leader epoch. */
+    static final int KIND_WITH_EPOCHS = 39;
     /**
      * The maximum number of offsets per record. It keeps a record within the log's size limit even with the longest
      * names.
@@ -29,22 +32,45 @@ public record OffsetsCommitted(List<CommittedOffset> offsets) implements Control
 
     @Override
     public int kind() {
-        return KIND;
+        return hasEpochs() ? KIND_WITH_EPOCHS : KIND;
+    }
+
+    public boolean hasEpochs() {
+        return offsets.stream().anyMatch(row -> row.leaderEpoch() != CommittedOffset.NO_EPOCH);
     }
 
     @Override
     public void encode(RecordOutput out) {
+        encode(out, hasEpochs());
+    }
+
+    /** @param omitsRepeatedNames whether a row has empty names if they are those of the row before */
+    public void encode(RecordOutput out, boolean omitsRepeatedNames) {
+        boolean hasEpochs = hasEpochs();
         out.intValue(offsets.size());
-        for (CommittedOffset row : offsets) {
-            out.string(row.group()).string(row.topic()).intValue(row.queueId()).longValue(row.offset());
+        for (int i = 0; i < offsets.size(); i++) {
+            CommittedOffset row = offsets.get(i);
+            boolean isNamed = !omitsRepeatedNames || i == 0 || !row.hasNamesOf(offsets.get(i - 1));
+            out.string(isNamed ? row.group() : "").string(isNamed ? row.topic() : "");
+            out.intValue(row.queueId()).longValue(row.offset());
+            if (hasEpochs) {
+                out.intValue(row.leaderEpoch());
+            }
         }
     }
 
-    public static OffsetsCommitted decode(RecordInput in) {
+    public static OffsetsCommitted decode(RecordInput in, boolean hasEpochs) {
         int count = in.count(ROW_BYTES_MIN);
         List<CommittedOffset> rows = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            rows.add(new CommittedOffset(in.string(), in.string(), in.intValue(), in.longValue()));
+            String group = in.string();
+            String topic = in.string();
+            if (i > 0 && topic.isEmpty()) {
+                group = rows.get(i - 1).group();
+                topic = rows.get(i - 1).topic();
+            }
+            rows.add(new CommittedOffset(
+                    group, topic, in.intValue(), in.longValue(), hasEpochs ? in.intValue() : CommittedOffset.NO_EPOCH));
         }
         return new OffsetsCommitted(rows);
     }

@@ -66,12 +66,17 @@ public final class RecordOutput {
         return this;
     }
 
-    /** Writes a 4-byte length and the UTF-8 bytes. */
-    public RecordOutput string(String value) {
+    /** Passes the bytes so far to the overflow, if there is one and they are many. Writing a string does this too. */
+    public void flushIfLarge() {
         if (overflow != null && length >= OVERFLOW_BYTES) {
             overflow.accept(buffer, length);
             length = 0;
         }
+    }
+
+    /** Writes a 4-byte length and the UTF-8 bytes. */
+    public RecordOutput string(String value) {
+        flushIfLarge();
         byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
         intValue(bytes.length);
         buffer.putBytes(length, bytes);

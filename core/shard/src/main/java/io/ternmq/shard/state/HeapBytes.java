@@ -25,7 +25,14 @@ public final class HeapBytes {
     /** The heap that wildcard subscriptions need per application topic. It is charged when the topic is created. */
     private static final int SUBSCRIBED_TOPIC = 350;
 
-    private static final int PRODUCER = 800;
+    /** A pair of a producer and a partition: its row, its slots in the index, and the room that the arrays keep free. */
+    static final int PRODUCER = 140;
+
+    private static final int LEGACY_PRODUCER = 800;
+
+    /** A group's map of topics in the offset table. */
+    private static final int OFFSETS_OF_GROUP = 224;
+
     private static final int PARTITION = 48;
 
     /**
@@ -79,9 +86,17 @@ public final class HeapBytes {
                 + 4L * Long.BYTES * delays;
     }
 
-    /** Returns the estimate for a producer's state in one partition. Each of its five batches may copy the name. */
-    public static long ofProducer(String topic) {
-        return PRODUCER + 5L * topic.length();
+    /**
+     * Returns the estimate for a pair of a producer and a partition below feature level 5. A replica or a rollback may
+     * then run a version that keeps each batch as objects, and a checkpoint has the topic's name in each batch.
+     */
+    static long ofLegacyProducer(String topic) {
+        return LEGACY_PRODUCER + 5L * topic.length();
+    }
+
+    /** Returns the estimate for a topic's entry in the table of producers. */
+    static long ofProducersTopic(String topic) {
+        return (long) MAP_ENTRY + topic.length();
     }
 
     public static long ofSetting(SettingKey key, @Nullable String value) {
@@ -109,9 +124,14 @@ public final class HeapBytes {
         return bytes;
     }
 
-    /** Returns the estimate for a group's entry in the offset table, or for a topic's entry within a group. */
-    static long ofOffsets(String name, int queueCount) {
-        return MAP_ENTRY + name.length() + 2L * Long.BYTES * queueCount;
+    /** Returns the estimate for a group's entry in the offset table, without its topics. */
+    static long ofGroupOffsets(String group) {
+        return (long) OFFSETS_OF_GROUP + group.length();
+    }
+
+    /** Returns the estimate for a group's offsets in one topic. An offset with its leader epoch takes 12 bytes of 16. */
+    static long ofOffsets(String topic, int queueCount) {
+        return MAP_ENTRY + topic.length() + 2L * Long.BYTES * queueCount;
     }
 
     private static long of(Map<String, String> attributes) {

@@ -1,122 +1,261 @@
 package io.ternmq.shard.state;
 
+import io.ternmq.protocol.upgrade.Feature;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.record.ProducerBatchStored;
 import io.ternmq.shard.record.ProducerChange;
 import io.ternmq.shard.record.ProducersExpired;
+import io.ternmq.shard.record.RecordInput;
 import io.ternmq.shard.record.RecordOutput;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntPredicate;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The state of each idempotent producer in each partition. Shard thread only. */
+/**
+ * The state of each idempotent producer in each partition. The pairs of a producer and a partition are hashed into
+ * parts, and a checkpoint writes each part as a slice of its own, so that a busy topic never makes one slice large.
+ * Shard thread only.
+ */
 public final class ProducerTable {
+    /** Fixed by the checkpoint format. */
+    static final int PARTS = 64;
+
+    /** Keeps a part within the size limit of a checkpoint's slice. */
+    public static final int PART_PAIRS_MAX = 400_000;
+
     /**
-     * Precedes each batch in a checkpoint. It stands where older versions expect the length of a name, so they reject
-     * the checkpoint.
+     * Precedes each batch in a topic's slice. It stands where older versions expect the length of a name, so they
+     * reject the checkpoint.
      */
-    static final int CHECKPOINT_MARKER = -1;
+    private static final int BATCH_MARKER = -1;
 
-    /** In each map, the producer that has been idle the longest comes first. */
-    private final List<Map<Key, ProducerState>> buckets = Stream.<Map<Key, ProducerState>>generate(LinkedHashMap::new)
-            .limit(StateBuckets.COUNT)
-            .toList();
+    /** A slice's buffer grows by half, and the old one is alive while it is copied. */
+    private static final int SLICE_COPIES = 3;
 
-    private long heapBytes;
+    private static final int SLICE_BYTES_PER_PAIR = 2 * Integer.BYTES + Long.BYTES + ProducerState.ENCODED_BYTES_MAX;
 
-    /** Comparable, so that ids chosen to collide cannot slow down a hash table. */
-    public record Key(int queueNo, long producerId) implements Comparable<Key> {
-        @Override
-        public int compareTo(Key other) {
-            return queueNo == other.queueNo
-                    ? Long.compare(producerId, other.producerId)
-                    : Integer.compare(queueNo, other.queueNo);
+    /** Tells whether the restored state of a topic's pairs in one part still lacks a record that is being replayed. */
+    interface Unapplied {
+        boolean test(String topic, int part);
+    }
+
+    /** The rows share this instance of the topic's name. */
+    private static final class TopicPairs {
+        final String name;
+        int count;
+
+        TopicPairs(String name) {
+            this.name = name;
         }
     }
 
-    public @Nullable ProducerState get(String topic, Key key) {
-        return buckets.get(StateBuckets.of(topic)).get(key);
+    private final ProducerRows[] parts =
+            Stream.generate(ProducerRows::new).limit(PARTS).toArray(ProducerRows[]::new);
+
+    /** For each part: no pair was last renewed before this time. */
+    private final long[] oldestMs = new long[PARTS];
+
+    private final Map<String, TopicPairs> topics = new HashMap<>();
+    private final Supplier<FeatureLevel> level;
+    private int count;
+    private int largestPartCount;
+    private long topicBytes;
+    private long legacyBytes;
+
+    ProducerTable(Supplier<FeatureLevel> level) {
+        this.level = level;
+        Arrays.fill(oldestMs, Long.MAX_VALUE);
     }
 
-    /** Returns each producer's latest batch in each of the topic's queues. */
-    public List<ProducerBatchStored> lastBatches(String topic) {
-        return buckets.get(StateBuckets.of(topic)).values().stream()
-                .map(producer -> producer.last().at(producer.writtenMs()))
-                .filter(batch -> batch.topic().equals(topic))
-                .toList();
+    public @Nullable ProducerState get(int queueNo, long producerId) {
+        ProducerRows rows = parts[partOf(queueNo, producerId)];
+        int row = rows.find(queueNo, producerId);
+        return row == ProducerRows.ABSENT ? null : new ProducerState(rows, row);
+    }
+
+    /** Returns whether a new pair stays within {@link #PART_PAIRS_MAX}. */
+    public boolean hasRoom(int queueNo, long producerId) {
+        return parts[partOf(queueNo, producerId)].size() < PART_PAIRS_MAX;
+    }
+
+    public Stream<ProducerState> ofTopic(String topic) {
+        return topics.containsKey(topic) ? all().filter(state -> state.topic().equals(topic)) : Stream.empty();
+    }
+
+    public Stream<ProducerState> all() {
+        return IntStream.range(0, PARTS).boxed().flatMap(this::ofPart);
+    }
+
+    private Stream<ProducerState> ofPart(int part) {
+        return parts[part].rows().mapToObj(row -> new ProducerState(parts[part], row));
     }
 
     public boolean isEmpty() {
-        return heapBytes == 0;
+        return count == 0;
     }
 
-    /** Returns whether any producer last wrote to a partition before this time. */
+    /** Returns whether {@link ProducersExpired} would drop anything with this time. */
     public boolean hasIdle(long beforeMs) {
-        for (Map<Key, ProducerState> producers : buckets) {
-            if (!producers.isEmpty()
-                    && producers.values().iterator().next().last().timeMs() < beforeMs) {
+        for (int part = 0; part < PARTS; part++) {
+            if (oldestMs[part] < beforeMs && findOldest(part) < beforeMs) {
                 return true;
             }
         }
         return false;
     }
 
+    /** Makes the part's bound exact, so that a full table is not scanned again for each batch that it rejects. */
+    private long findOldest(int part) {
+        oldestMs[part] = ofPart(part).mapToLong(ProducerState::renewedMs).min().orElse(Long.MAX_VALUE);
+        return oldestMs[part];
+    }
+
     /** Returns the states that {@link ProducersExpired} would drop with this time. */
     public Stream<ProducerState> idle(long beforeMs) {
-        return buckets.stream()
-                .flatMap(producers -> producers.values().stream()
-                        .takeWhile(producer -> producer.last().timeMs() < beforeMs));
+        return all().filter(state -> state.renewedMs() < beforeMs);
     }
 
+    /** Returns the charge for the table, and for the buffer of its largest slice. */
     public long heapBytes() {
-        return heapBytes;
+        return isCompact()
+                ? (long) HeapBytes.PRODUCER * count
+                        + topicBytes
+                        + (long) SLICE_COPIES * SLICE_BYTES_PER_PAIR * largestPartCount
+                : legacyBytes;
     }
 
-    /** @param isUnapplied tests whether a state bucket lacks this change */
-    void apply(ProducerChange change, ProducerTransactions transactions, IntPredicate isUnapplied) {
-        if (change instanceof ProducerBatchStored batch && isUnapplied.test(StateBuckets.of(batch.topic()))) {
-            add(batch, transactions.get(batch.sequence().producerId()) != null);
-        } else if (change instanceof ProducersExpired expired) {
-            IntStream.range(0, StateBuckets.COUNT).filter(isUnapplied).forEach(i -> expire(i, expired.beforeMs()));
-        }
+    /** Returns the charge for one more pair in the topic. */
+    public long pairBytes(String topic) {
+        return isCompact() ? HeapBytes.PRODUCER : HeapBytes.ofLegacyProducer(topic);
     }
 
-    void add(ProducerBatchStored batch, boolean isInTransaction) {
-        Map<Key, ProducerState> producers = buckets.get(StateBuckets.of(batch.topic()));
-        Key key = new Key(batch.queueNo(), batch.sequence().producerId());
-        ProducerState producer = producers.remove(key);
-        if (producer == null) {
-            producer = new ProducerState();
-            heapBytes += HeapBytes.ofProducer(batch.topic());
-        }
-        producer.add(batch, isInTransaction);
-        producers.put(key, producer);
+    boolean isCompact() {
+        return level.get().has(Feature.PRODUCER_SLICES);
     }
 
-    private void expire(int bucket, long beforeMs) {
-        for (var producers = buckets.get(bucket).values().iterator(); producers.hasNext(); ) {
-            ProducerBatchStored last = producers.next().last();
-            if (last.timeMs() >= beforeMs) {
-                return;
+    void apply(ProducerChange change, ProducerTransactions transactions, Unapplied isUnapplied) {
+        if (change instanceof ProducerBatchStored batch) {
+            long producerId = batch.sequence().producerId();
+            if (isUnapplied.test(batch.topic(), partOf(batch.queueNo(), producerId))) {
+                add(batch, transactions.get(producerId) != null);
             }
-            producers.remove();
-            heapBytes -= HeapBytes.ofProducer(last.topic());
+        } else if (change instanceof ProducersExpired expired) {
+            removeIf(state -> state.renewedMs() < expired.beforeMs(), isUnapplied);
         }
     }
 
-    void remove(String topic) {
-        Map<Key, ProducerState> producers = buckets.get(StateBuckets.of(topic));
-        int before = producers.size();
-        producers.values().removeIf(producer -> producer.last().topic().equals(topic));
-        heapBytes -= (before - producers.size()) * HeapBytes.ofProducer(topic);
+    void removeTopic(String topic, Unapplied isUnapplied) {
+        if (topics.containsKey(topic)) {
+            removeIf(state -> state.topic().equals(topic), isUnapplied);
+        }
     }
 
-    void write(int bucket, RecordOutput out) {
-        for (ProducerState producer : buckets.get(bucket).values()) {
-            producer.forEach(batch -> batch.encode(out.intValue(CHECKPOINT_MARKER)));
+    private void add(ProducerBatchStored batch, boolean isInTransaction) {
+        int part = partOf(batch.queueNo(), batch.sequence().producerId());
+        findOrAdd(part, batch.topic(), batch.queueNo(), batch.sequence().producerId())
+                .add(batch, isInTransaction);
+        oldestMs[part] = Math.min(oldestMs[part], batch.timeMs());
+    }
+
+    private ProducerState findOrAdd(int part, String topic, int queueNo, long producerId) {
+        ProducerRows rows = parts[part];
+        int row = rows.find(queueNo, producerId);
+        if (row == ProducerRows.ABSENT) {
+            TopicPairs pairs = topics.computeIfAbsent(topic, TopicPairs::new);
+            row = rows.add(pairs.name, queueNo, producerId);
+            count(pairs, 1);
+            largestPartCount = Math.max(largestPartCount, rows.size());
+        }
+        return new ProducerState(rows, row);
+    }
+
+    private void removeIf(Predicate<ProducerState> condition, Unapplied isUnapplied) {
+        largestPartCount = 0;
+        for (int i = 0; i < PARTS; i++) {
+            int part = i;
+            ProducerRows rows = parts[part];
+            rows.removeIf(row -> {
+                boolean isRemoved =
+                        condition.test(new ProducerState(rows, row)) && isUnapplied.test(rows.topic(row), part);
+                if (isRemoved) {
+                    count(Objects.requireNonNull(topics.get(rows.topic(row))), -1);
+                }
+                return isRemoved;
+            });
+            largestPartCount = Math.max(largestPartCount, rows.size());
+        }
+    }
+
+    /** @param change 1 or -1 */
+    private void count(TopicPairs pairs, int change) {
+        if (pairs.count == 0 || pairs.count + change == 0) {
+            topicBytes += change * HeapBytes.ofProducersTopic(pairs.name);
+        }
+        pairs.count += change;
+        count += change;
+        legacyBytes += change * HeapBytes.ofLegacyProducer(pairs.name);
+        if (pairs.count == 0) {
+            topics.remove(pairs.name);
+        }
+    }
+
+    private static int partOf(int queueNo, long producerId) {
+        return ProducerRows.hash(0, queueNo, producerId) & (PARTS - 1);
+    }
+
+    /** Writes a part's slice. A pair names its topic by number; the name follows the first use of each number. */
+    void writePart(int part, RecordOutput out) {
+        ProducerRows rows = parts[part];
+        Map<String, Integer> numbers = new HashMap<>();
+        for (int row = 0; row < rows.size(); row++) {
+            var state = new ProducerState(rows, row);
+            Integer known = numbers.putIfAbsent(state.topic(), numbers.size());
+            if (known == null) {
+                out.intValue(numbers.size() - 1).string(state.topic());
+            } else {
+                out.intValue(known);
+            }
+            state.encode(out.intValue(rows.queueNo(row)).longValue(state.producerId()));
+            out.flushIfLarge();
+        }
+    }
+
+    void restorePart(int part, RecordInput in) {
+        List<String> names = new ArrayList<>();
+        while (!in.isAtEnd()) {
+            int number = in.intValue();
+            if (number == names.size()) {
+                names.add(in.string());
+            }
+            findOrAdd(part, names.get(number), in.intValue(), in.longValue()).decode(in);
+        }
+        oldestMs[part] = Long.MIN_VALUE;
+    }
+
+    /**
+     * Writes the batches of a bucket's topics into their slice, for a checkpoint without the slices of this table. The
+     * versions that need this form expect the longest idle pair first.
+     */
+    void writeWithTopics(int bucket, RecordOutput out) {
+        if (topics.keySet().stream().anyMatch(topic -> StateBuckets.of(topic) == bucket)) {
+            all().filter(state -> StateBuckets.of(state.topic()) == bucket)
+                    .sorted(Comparator.comparingLong(ProducerState::renewedMs))
+                    .forEach(state -> state.batches().forEach(batch -> batch.encode(out.intValue(BATCH_MARKER))));
+        }
+    }
+
+    void restoreWithTopics(RecordInput in) {
+        while (in.trySkip(BATCH_MARKER)) {
+            add(ProducerBatchStored.decode(in), false);
         }
     }
 }

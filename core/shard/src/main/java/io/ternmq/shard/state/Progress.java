@@ -1,5 +1,7 @@
 package io.ternmq.shard.state;
 
+import io.ternmq.protocol.upgrade.Feature;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.record.OffsetsCommitted;
 import io.ternmq.shard.record.OffsetsDeleted;
@@ -13,8 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The persisted consumer offsets of all groups. Shard thread only. */
@@ -25,15 +25,60 @@ public final class Progress {
     /** The number of parts for iterating over all groups. */
     public static final int PARTS = StateBuckets.COUNT;
 
-    private static final long[] NO_OFFSETS = new long[0];
+    /** Begins a slice whose offsets have leader epochs. It stands where other slices have their count. */
+    private static final int EPOCHS_MARKER = -1;
 
-    private final List<Map<String, Map<String, long[]>>> buckets = StateBuckets.maps();
+    private final List<Map<String, Map<String, TopicOffsets>>> buckets = StateBuckets.maps();
     private long heapBytes;
+
+    /** A group's offsets in one topic, by queue id. */
+    private static final class TopicOffsets {
+        private static final int[] NO_EPOCHS = {};
+
+        long[] offsets = {};
+
+        /** Empty until an offset has a leader epoch. */
+        int[] epochs = NO_EPOCHS;
+
+        long offset(int queueId) {
+            return queueId < offsets.length ? offsets[queueId] : NONE;
+        }
+
+        int epoch(int queueId) {
+            return queueId < epochs.length ? epochs[queueId] : CommittedOffset.NO_EPOCH;
+        }
+
+        void growTo(int queueCount) {
+            int known = offsets.length;
+            if (queueCount > known) {
+                offsets = Arrays.copyOf(offsets, queueCount);
+                Arrays.fill(offsets, known, queueCount, NONE);
+            }
+        }
+
+        void set(CommittedOffset row) {
+            offsets[row.queueId()] = row.offset();
+            if (epoch(row.queueId()) != row.leaderEpoch()) {
+                int known = epochs.length;
+                if (row.queueId() >= known) {
+                    epochs = Arrays.copyOf(epochs, offsets.length);
+                    Arrays.fill(epochs, known, epochs.length, CommittedOffset.NO_EPOCH);
+                }
+                epochs[row.queueId()] = row.leaderEpoch();
+            }
+        }
+    }
 
     /** Returns the next offset that the group will consume, or {@link #NONE}. */
     public long get(String group, String topic, int queueId) {
-        long[] offsets = ofGroup(group).getOrDefault(topic, NO_OFFSETS);
-        return queueId < offsets.length ? offsets[queueId] : NONE;
+        TopicOffsets known = ofGroup(group).get(topic);
+        return known == null ? NONE : known.offset(queueId);
+    }
+
+    /** Returns the leader epoch that was committed with the offset, or {@link CommittedOffset#NO_EPOCH}. */
+    public int leaderEpoch(String group, String topic, int queueId) {
+        TopicOffsets known = ofGroup(group).get(topic);
+        return known == null ? CommittedOffset.NO_EPOCH : known.epoch(queueId);
     }
 
     boolean contains(String group, String topic) {
@@ -49,7 +94,7 @@ public final class Progress {
         Map<String, Map<String, long[]>> copy = new HashMap<>();
         buckets.get(part).forEach((group, topics) -> {
             Map<String, long[]> offsets = new HashMap<>();
-            topics.forEach((topic, known) -> offsets.put(topic, known.clone()));
+            topics.forEach((topic, known) -> offsets.put(topic, known.offsets.clone()));
             copy.put(group, offsets);
         });
         return copy;
@@ -77,7 +122,7 @@ public final class Progress {
      * @param topic a topic, or empty for all
      */
     public Optional<OffsetsDeleted> decideDelete(String group, String topic) {
-        Map<String, long[]> topics = ofGroup(group);
+        Map<String, TopicOffsets> topics = ofGroup(group);
         boolean known = topic.isEmpty() ? !topics.isEmpty() : topics.containsKey(topic);
         return known ? Optional.of(new OffsetsDeleted(group, topic)) : Optional.empty();
     }
@@ -87,12 +132,12 @@ public final class Progress {
      * that queue.
      */
     public long growthBytes(String group, String topic, int queueId) {
-        Map<String, long[]> topics = ofGroup(group);
-        long[] offsets = topics.get(topic);
-        if (offsets != null && queueId < offsets.length) {
+        Map<String, TopicOffsets> topics = ofGroup(group);
+        TopicOffsets offsets = topics.get(topic);
+        if (offsets != null && queueId < offsets.offsets.length) {
             return 0;
         }
-        return (topics.isEmpty() ? HeapBytes.ofOffsets(group, 0) : 0)
+        return (topics.isEmpty() ? HeapBytes.ofGroupOffsets(group) : 0)
                 + HeapBytes.ofOffsets(topic, queueId + 1)
                 - heapBytes(topic, offsets);
     }
@@ -101,27 +146,32 @@ public final class Progress {
         return heapBytes;
     }
 
-    private static long heapBytes(String topic, long @Nullable [] offsets) {
-        return offsets == null ? 0 : HeapBytes.ofOffsets(topic, offsets.length);
+    private static long heapBytes(String topic, @Nullable TopicOffsets known) {
+        return known == null ? 0 : HeapBytes.ofOffsets(topic, known.offsets.length);
     }
 
-    void apply(CommittedOffset row) {
-        heapBytes += growthBytes(row.group(), row.topic(), row.queueId());
-        Map<String, long[]> topics =
-                buckets.get(StateBuckets.of(row.group())).computeIfAbsent(row.group(), g -> new HashMap<>());
-        long[] offsets = topics.getOrDefault(row.topic(), NO_OFFSETS);
-        if (row.queueId() >= offsets.length) {
-            int known = offsets.length;
-            offsets = Arrays.copyOf(offsets, row.queueId() + 1);
-            Arrays.fill(offsets, known, offsets.length, NONE);
-            topics.put(row.topic(), offsets);
+    /** Grows an array once for each run of rows with the same group and topic, because each growth copies it. */
+    void apply(List<CommittedOffset> rows) {
+        for (int from = 0; from < rows.size(); ) {
+            CommittedOffset first = rows.get(from);
+            int highestId = 0;
+            int to = from;
+            for (; to < rows.size() && rows.get(to).hasNamesOf(first); to++) {
+                highestId = Math.max(highestId, rows.get(to).queueId());
+            }
+            heapBytes += growthBytes(first.group(), first.topic(), highestId);
+            TopicOffsets offsets = buckets.get(StateBuckets.of(first.group()))
+                    .computeIfAbsent(first.group(), group -> new HashMap<>(2))
+                    .computeIfAbsent(first.topic(), topic -> new TopicOffsets());
+            offsets.growTo(highestId + 1);
+            rows.subList(from, to).forEach(offsets::set);
+            from = to;
         }
-        offsets[row.queueId()] = row.offset();
     }
 
     void apply(OffsetsDeleted deleted) {
-        Map<String, Map<String, long[]>> groups = buckets.get(StateBuckets.of(deleted.group()));
-        Map<String, long[]> topics = groups.get(deleted.group());
+        Map<String, Map<String, TopicOffsets>> groups = buckets.get(StateBuckets.of(deleted.group()));
+        Map<String, TopicOffsets> topics = groups.get(deleted.group());
         if (topics != null) {
             for (String topic : deleted.topic().isEmpty() ? List.copyOf(topics.keySet()) : List.of(deleted.topic())) {
                 if (remove(deleted.group(), topics, topic)) {
@@ -135,10 +185,10 @@ public final class Progress {
      * Removes a group's offsets in one topic. Returns true if the group has no topics left; the caller must then remove
      * the group.
      */
-    private boolean remove(String group, Map<String, long[]> topics, String topic) {
+    private boolean remove(String group, Map<String, TopicOffsets> topics, String topic) {
         heapBytes -= heapBytes(topic, topics.remove(topic));
         if (topics.isEmpty()) {
-            heapBytes -= HeapBytes.ofOffsets(group, 0);
+            heapBytes -= HeapBytes.ofGroupOffsets(group);
         }
         return topics.isEmpty();
     }
@@ -148,39 +198,29 @@ public final class Progress {
         buckets.get(bucket).entrySet().removeIf(group -> remove(group.getKey(), group.getValue(), topic));
     }
 
-    /** @param isCompact whether a row has empty names if they are those of the row before; needs feature level 3 */
-    void write(int bucket, RecordOutput out, boolean isCompact) {
-        List<CommittedOffset> rows = buckets.get(bucket).entrySet().stream()
-                .flatMap(group -> rows(group.getKey(), group.getValue()))
-                .toList();
-        List<CommittedOffset> written = new ArrayList<>(rows);
-        for (int i = 1; isCompact && i < rows.size(); i++) {
-            CommittedOffset row = rows.get(i);
-            CommittedOffset before = rows.get(i - 1);
-            if (row.group().equals(before.group()) && row.topic().equals(before.topic())) {
-                written.set(i, new CommittedOffset("", "", row.queueId(), row.offset()));
-            }
+    void write(int bucket, RecordOutput out, FeatureLevel level) {
+        List<CommittedOffset> rows = new ArrayList<>();
+        buckets.get(bucket)
+                .forEach((group, topics) -> topics.forEach((topic, known) -> {
+                    for (int queueId = 0; queueId < known.offsets.length; queueId++) {
+                        if (known.offset(queueId) != NONE) {
+                            rows.add(new CommittedOffset(
+                                    group, topic, queueId, known.offset(queueId), known.epoch(queueId)));
+                        }
+                    }
+                }));
+        var all = new OffsetsCommitted(rows);
+        if (all.hasEpochs()) {
+            out.intValue(EPOCHS_MARKER);
         }
-        new OffsetsCommitted(written).encode(out);
+        all.encode(out, level.has(Feature.COMPACT_OFFSETS));
     }
 
     void restore(RecordInput in) {
-        CommittedOffset named = null;
-        for (CommittedOffset row : OffsetsCommitted.decode(in).offsets()) {
-            named = named == null || !row.topic().isEmpty() ? row : named;
-            apply(new CommittedOffset(named.group(), named.topic(), row.queueId(), row.offset()));
-        }
+        apply(OffsetsCommitted.decode(in, in.trySkip(EPOCHS_MARKER)).offsets());
     }
 
-    private static Stream<CommittedOffset> rows(String group, Map<String, long[]> topics) {
-        return topics.entrySet().stream()
-                .flatMap(topic -> IntStream.range(0, topic.getValue().length)
-                        .filter(queueId -> topic.getValue()[queueId] != NONE)
-                        .mapToObj(queueId ->
-                                new CommittedOffset(group, topic.getKey(), queueId, topic.getValue()[queueId])));
-    }
-
-    private Map<String, long[]> ofGroup(String group) {
+    private Map<String, TopicOffsets> ofGroup(String group) {
         return buckets.get(StateBuckets.of(group)).getOrDefault(group, Map.of());
     }
 }

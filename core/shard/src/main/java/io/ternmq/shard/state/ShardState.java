@@ -25,7 +25,6 @@ import io.ternmq.shard.record.LogFreed;
 import io.ternmq.shard.record.LogTrimmed;
 import io.ternmq.shard.record.OffsetsCommitted;
 import io.ternmq.shard.record.OffsetsDeleted;
-import io.ternmq.shard.record.ProducerBatchStored;
 import io.ternmq.shard.record.ProducerChange;
 import io.ternmq.shard.record.QueuesTrimmed;
 import io.ternmq.shard.record.RecordInput;
@@ -61,8 +60,8 @@ public final class ShardState {
     private static final int LEASE_SLICES = HALF_SLICES + StateBuckets.COUNT;
     private static final int TIMER_SLICES = LEASE_SLICES + StateBuckets.COUNT;
 
-    /** The number of checkpoint slices; fixed by the checkpoint format. */
-    public static final int SLICE_COUNT = TIMER_SLICES + Timers.SLICE_COUNT;
+    private static final int PRODUCER_SLICES = TIMER_SLICES + Timers.SLICE_COUNT;
+    private static final int SLICES_MAX = PRODUCER_SLICES + ProducerTable.PARTS;
 
     private final GroupTable groups = new GroupTable();
     private final Progress progress = new Progress();
@@ -73,10 +72,10 @@ public final class ShardState {
     private final LeaseTable leases = new LeaseTable();
     private final Timers timers = new Timers();
     private final DeduplicationTable deduplication = new DeduplicationTable();
-    private final ProducerTable producers = new ProducerTable();
+    private final ProducerTable producers = new ProducerTable(this::featureLevel);
     private final ProducerTransactions producerTransactions;
     private final FirstOffsets firstOffsets = new FirstOffsets();
-    private final long[] stamps = new long[SLICE_COUNT];
+    private final long[] stamps = new long[SLICES_MAX];
     private final Set<String> changedTopics = new HashSet<>();
     private final Set<String> changedGroups = new HashSet<>();
     private final Set<SettingKey> changedSettings = new HashSet<>();
@@ -225,9 +224,9 @@ public final class ShardState {
                 leases.apply(deleted);
             }
         } else if (record instanceof OffsetsCommitted committed) {
-            committed.offsets().stream()
+            progress.apply(committed.offsets().stream()
                     .filter(row -> isUnapplied(PROGRESS_SLICES, row.group(), position))
-                    .forEach(progress::apply);
+                    .toList());
         } else if (record instanceof OffsetsDeleted deleted) {
             if (isUnapplied(PROGRESS_SLICES, deleted.group(), position)) {
                 progress.apply(deleted);
@@ -248,7 +247,7 @@ public final class ShardState {
                 apply(trimmed);
             }
         } else if (record instanceof ProducerChange change) {
-            producers.apply(change, producerTransactions, bucket -> position >= stamps[TOPIC_SLICES + bucket]);
+            producers.apply(change, producerTransactions, unappliedProducers(position));
         } else if (record instanceof TransactionChange change) {
             if (position >= stamps[CURSOR_SLICE]) {
                 producerTransactions.apply(change, position);
@@ -330,17 +329,28 @@ public final class ShardState {
         }
     }
 
-    /** Writes one slice, 0 to {@link #SLICE_COUNT}-1, of a checkpoint. */
-    public void writeSlice(int slice, RecordOutput out) {
+    /** Returns the number of slices for a checkpoint that begins now. Producers may not need any of their own. */
+    public int sliceCount() {
+        return producers.isCompact() && !producers.isEmpty() ? SLICES_MAX : PRODUCER_SLICES;
+    }
+
+    /**
+     * Writes one slice of a checkpoint.
+     *
+     * @param sliceCount what {@link #sliceCount} returned when the checkpoint began
+     */
+    public void writeSlice(int slice, int sliceCount, RecordOutput out) {
         if (slice < GROUP_SLICES) {
             topics.write(slice - TOPIC_SLICES, out);
             deduplication.write(slice - TOPIC_SLICES, out);
-            producers.write(slice - TOPIC_SLICES, out);
+            if (sliceCount == PRODUCER_SLICES) {
+                producers.writeWithTopics(slice - TOPIC_SLICES, out);
+            }
             firstOffsets.write(slice - TOPIC_SLICES, out);
         } else if (slice < PROGRESS_SLICES) {
             groups.write(slice - GROUP_SLICES, out);
         } else if (slice < CURSOR_SLICE) {
-            progress.write(slice - PROGRESS_SLICES, out, featureLevel.has(Feature.COMPACT_OFFSETS));
+            progress.write(slice - PROGRESS_SLICES, out, featureLevel);
         } else if (slice == CURSOR_SLICE) {
             delayCursors.write(out);
             if (featureLevel.has(Feature.STORED_LEVEL)) {
@@ -353,8 +363,10 @@ public final class ShardState {
             halfMessages.write(slice - HALF_SLICES, out);
         } else if (slice < TIMER_SLICES) {
             leases.write(slice - LEASE_SLICES, out);
-        } else {
+        } else if (slice < PRODUCER_SLICES) {
             timers.write(slice - TIMER_SLICES, out);
+        } else {
+            producers.writePart(slice - PRODUCER_SLICES, out);
         }
     }
 
@@ -366,9 +378,7 @@ public final class ShardState {
             if (!in.isAtEnd()) { // checkpoints of older versions end after the topics
                 deduplication.restore(in, this::deduplicationMs);
             }
-            while (in.trySkip(ProducerTable.CHECKPOINT_MARKER)) {
-                producers.add(ProducerBatchStored.decode(in), false);
-            }
+            producers.restoreWithTopics(in);
             while (!in.isAtEnd()) {
                 apply(QueuesTrimmed.decode(in));
             }
@@ -391,8 +401,10 @@ public final class ShardState {
             halfMessages.restore(slice - HALF_SLICES, in);
         } else if (slice < TIMER_SLICES) {
             leases.restore(in);
-        } else {
+        } else if (slice < PRODUCER_SLICES) {
             timers.restore(slice - TIMER_SLICES, in, stamp);
+        } else {
+            producers.restorePart(slice - PRODUCER_SLICES, in);
         }
     }
 
@@ -419,7 +431,7 @@ public final class ShardState {
         if (isUnapplied(TOPIC_SLICES, deleted.topic(), position)) {
             topics.apply(deleted);
             deduplication.remove(deleted.topic());
-            producers.remove(deleted.topic());
+            producers.removeTopic(deleted.topic(), unappliedProducers(position));
             firstOffsets.remove(deleted.topic());
             changedTopics.add(deleted.topic());
             deletedTopics.put(deleted.topic(), position);
@@ -481,6 +493,12 @@ public final class ShardState {
                 && id.kind() != StateKind.PENDING_OFFSET) {
             changedRows.add(id);
         }
+    }
+
+    /** A pair was restored from its part's slice if the checkpoint has one, and that is later than its topic's slice. */
+    private ProducerTable.Unapplied unappliedProducers(long position) {
+        return (topic, part) ->
+                position >= stamps[PRODUCER_SLICES + part] && isUnapplied(TOPIC_SLICES, topic, position);
     }
 
     private boolean isUnapplied(int firstSlice, String name, long position) {

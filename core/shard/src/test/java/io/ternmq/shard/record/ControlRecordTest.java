@@ -9,6 +9,7 @@ import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.catalog.TopicConfig;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -35,6 +36,10 @@ class ControlRecordTest {
                 new OffsetsCommitted(List.of(
                         new CommittedOffset("billing", "orders", 3, 1L << 40),
                         new CommittedOffset("groupé", "orders", 0, 0))),
+                new OffsetsCommitted(List.of(
+                        new CommittedOffset("billing", "orders", 3, 1L << 40, 7),
+                        new CommittedOffset("billing", "orders", 4, 5),
+                        new CommittedOffset("audit", "orders", 0, 0, 0))),
                 new OffsetsDeleted("billing", ""),
                 new DelayCursorMoved(18, 7),
                 new LogTrimmed(1L << 33),
@@ -82,11 +87,14 @@ class ControlRecordTest {
 
     @Test
     void everyKindHasItsOwnCode() {
-        long typeCount = everyKind().map(Object::getClass).distinct().count();
+        var types = everyKind()
+                .collect(Collectors.groupingBy(
+                        ControlRecord::kind, Collectors.mapping(Object::getClass, Collectors.toSet())));
 
-        assertThat(everyKind().map(ControlRecord::kind).distinct())
-                .hasSize((int) typeCount)
-                .allMatch(kind -> kind > 0 && kind < 128);
+        assertThat(types).allSatisfy((kind, ofKind) -> {
+            assertThat(kind).isBetween(1, 127);
+            assertThat(ofKind).hasSize(1);
+        });
     }
 
     @Test
@@ -97,7 +105,9 @@ class ControlRecordTest {
     @Property(seed = "1")
     void anyBytesAreARecordOrAClearError(@ForAll("kinds") int kind, @ForAll byte[] bytes) {
         try {
-            assertThat(decode(kind, bytes).kind()).isEqualTo(kind);
+            // A record with room for leader epochs may hold none.
+            assertThat(decode(kind, bytes).kind())
+                    .isIn(kind, kind == OffsetsCommitted.KIND_WITH_EPOCHS ? OffsetsCommitted.KIND : kind);
         } catch (IllegalArgumentException e) {
             assertThat(e).hasMessageContaining("expected");
         }

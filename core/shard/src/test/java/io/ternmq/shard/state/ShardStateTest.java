@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.protocol.legacy.LegacyKeys;
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.send.ProducerSequence;
 import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.upgrade.Feature;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
@@ -12,6 +15,7 @@ import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.DelayCursorMoved;
+import io.ternmq.shard.record.FeatureLevelRaised;
 import io.ternmq.shard.record.GroupDeleted;
 import io.ternmq.shard.record.GroupPut;
 import io.ternmq.shard.record.HalfCarried;
@@ -22,6 +26,8 @@ import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.shard.record.HalfPrepared;
 import io.ternmq.shard.record.OffsetsCommitted;
 import io.ternmq.shard.record.OffsetsDeleted;
+import io.ternmq.shard.record.ProducerBatchStored;
+import io.ternmq.shard.record.ProducersExpired;
 import io.ternmq.shard.record.RecordInput;
 import io.ternmq.shard.record.RecordOutput;
 import io.ternmq.shard.record.SettingPut;
@@ -32,6 +38,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ShardStateTest {
@@ -100,18 +107,22 @@ class ShardStateTest {
     void aReplayFromSlicesOfDifferentMomentsComesToTheSameState(@ForAll long seed) {
         Random random = new Random(seed);
         StateFixture live = new StateFixture();
-        byte[][] slices = new byte[ShardState.SLICE_COUNT][];
-        long[] stamps = new long[ShardState.SLICE_COUNT];
+        int upgradeStep = random.nextInt(80) - 40;
+        for (int step = -40; step < 0; step++) {
+            live.randomChange(random, step == upgradeStep);
+        }
+        byte[][] slices = new byte[live.state.sliceCount()][];
+        long[] stamps = new long[slices.length];
         int nextSlice = 0;
         for (int step = 0; step < 120; step++) {
-            live.randomChange(random);
-            for (int i = random.nextInt(5); i > 0 && nextSlice < slices.length; i--, nextSlice++) {
-                slices[nextSlice] = live.slice(nextSlice);
+            live.randomChange(random, step == upgradeStep);
+            for (int i = random.nextInt(10); i > 0 && nextSlice < slices.length; i--, nextSlice++) {
+                slices[nextSlice] = live.slice(nextSlice, slices.length);
                 stamps[nextSlice] = live.nextPosition();
             }
         }
         for (; nextSlice < slices.length; nextSlice++) {
-            slices[nextSlice] = live.slice(nextSlice);
+            slices[nextSlice] = live.slice(nextSlice, slices.length);
             stamps[nextSlice] = live.nextPosition();
         }
 
@@ -163,7 +174,10 @@ class ShardStateTest {
             return topic;
         }
 
-        void randomChange(Random random) {
+        void randomChange(Random random, boolean isUpgrade) {
+            if (isUpgrade) {
+                apply(new FeatureLevelRaised(FeatureLevel.NEWEST));
+            }
             String topic = "topic-" + random.nextInt(12);
             String group = "group-" + random.nextInt(6);
             if (random.nextInt(3) == 0) {
@@ -171,12 +185,17 @@ class ShardStateTest {
                         random.nextBoolean() ? memberKey(group, topic) : offsetKey(group, topic, random.nextInt(5)),
                         "row"));
             }
+            changeProducer(random, state.topics().get(topic));
             switch (random.nextInt(13)) {
                 case 0, 1 -> putTopic(topic, 1 + random.nextInt(5));
                 case 2 -> deleteTopic(topic);
                 case 3 -> apply(new GroupPut(GroupConfig.of(group)));
                 case 4 -> state.groups().decideDelete(group).ifPresent(this::apply);
-                case 5 -> commit(group, topic, random.nextInt(5), random.nextInt(1000));
+                case 5 -> {
+                    int epoch = state.featureLevel().has(Feature.OFFSET_EPOCHS) ? random.nextInt(3) - 1 : -1;
+                    apply(new OffsetsCommitted(List.of(
+                            new CommittedOffset(group, topic, random.nextInt(5), random.nextInt(1000), epoch))));
+                }
                 case 6 ->
                     state.progress()
                             .decideDelete(group, random.nextBoolean() ? "" : topic)
@@ -193,6 +212,17 @@ class ShardStateTest {
             }
         }
 
+        private void changeProducer(Random random, @Nullable Topic topic) {
+            for (int i = 0; topic != null && i < 4; i++) {
+                var sequence = new ProducerSequence(random.nextInt(2), random.nextInt(20) / 19, random.nextInt(8));
+                apply(new ProducerBatchStored(
+                        topic.name(), topic.queueNo(0), sequence, 1, records.size(), records.size()));
+            }
+            if (random.nextInt(20) == 0) {
+                apply(new ProducersExpired(records.size() - random.nextInt(100)));
+            }
+        }
+
         private void prepare() {
             long id = nextPosition();
             apply(new HalfPrepared(new HalfMessage(id, id / 7, id, "producers", 0, id + 10)));
@@ -203,9 +233,9 @@ class ShardStateTest {
             return random.nextInt(records.size() + 1) * 100L;
         }
 
-        byte[] slice(int slice) {
+        byte[] slice(int slice, int sliceCount) {
             RecordOutput out = new RecordOutput();
-            state.writeSlice(slice, out);
+            state.writeSlice(slice, sliceCount, out);
             byte[] bytes = new byte[out.length()];
             out.buffer().getBytes(0, bytes);
             return bytes;
@@ -232,10 +262,16 @@ class ShardStateTest {
                         .forEach(parts::add);
                 for (int t = 0; t < 12; t++) {
                     for (int queueId = 0; queueId < 5; queueId++) {
-                        parts.add(group + t + queueId + "=" + state.progress().get(group, "topic-" + t, queueId));
+                        parts.add(group + t + queueId + "=" + state.progress().get(group, "topic-" + t, queueId)
+                                + " in epoch " + state.progress().leaderEpoch(group, "topic-" + t, queueId));
                     }
                 }
             }
+            state.producers()
+                    .all()
+                    .map(producer -> producer.batches().toString())
+                    .sorted()
+                    .forEach(parts::add);
             for (int level = 1; level <= DelayCursors.LEVEL_MAX; level++) {
                 parts.add("cursor " + state.delayCursors().next(level));
             }
