@@ -5,7 +5,7 @@ import io.ternmq.node.messaging.TopicPartitions;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The topics whose partitions the coordinator assigns. */
+/** The topics whose partitions the coordinator assigns. Thread-safe. */
 interface AssignableTopics {
 
     /** Returns a number that changes whenever a topic does. */
@@ -14,11 +14,20 @@ interface AssignableTopics {
     /** Returns the topic's partitions in order; none if it does not exist. */
     List<AssignedPartition> partitions(String topic);
 
+    /** Returns the size of {@link #partitions} without listing them. */
+    int partitionCount(String topic);
+
     static AssignableTopics of(PartitionDirectory directory) {
         return new AssignableTopics() {
             @Override
             public long version() {
                 return directory.version();
+            }
+
+            @Override
+            public int partitionCount(String name) {
+                TopicPartitions topic = directory.find(name);
+                return topic == null ? 0 : topic.count();
             }
 
             @Override

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves the classic members of an incremental group, during a rolling change of protocol (KIP-848). Such a member is
  * never the leader, and its generation is its member epoch. A heartbeat tells it to join again, a join reports what it
- * still owns and reconciles it, and a sync returns its partitions. No request waits.
+ * still owns and reconciles it, and a sync returns its partitions. A join may wait for the assignment.
  */
 record ClassicAdapter(IncrementalGroup group) implements ClassicRequests {
 
@@ -54,8 +54,7 @@ record ClassicAdapter(IncrementalGroup group) implements ClassicRequests {
         if (current != null) {
             session.revokingSinceMs = current.revokingSinceMs;
         }
-        group.admit(known, session, nowMs);
-        reply.accept(GroupReply.of(new JoinedGeneration(
+        Runnable respond = () -> reply.accept(GroupReply.of(new JoinedGeneration(
                 identity.id(),
                 session.member.ownership().epoch(),
                 GroupState.CONSUMER,
@@ -63,10 +62,11 @@ record ClassicAdapter(IncrementalGroup group) implements ClassicRequests {
                 "",
                 false,
                 List.of())));
+        group.admit(known, session, respond, failure -> reply.accept(failure.toReply()), nowMs);
     }
 
     private List<ClassicMember> classicMembersExcept(@Nullable Session known) {
-        return group.members().stream()
+        return group.candidates().stream()
                 .filter(member -> known == null || !member.identity().id().equals(known.id()))
                 .flatMap(member -> Stream.ofNullable(member.classic()))
                 .toList();

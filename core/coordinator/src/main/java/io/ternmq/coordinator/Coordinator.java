@@ -21,11 +21,17 @@ import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,10 +39,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the groups' state machines, for as long as this node leads the metadata shard. Each request is a command of that
  * shard: it changes a group on the shard thread and appends the changed rows. The responses that it causes, also those
- * to requests that have waited, are sent only after its commit. Thread-safe.
+ * to requests that have waited, are sent only after its commit. Large assignments are computed
+ * on another thread, one for each group at a time, because the shard thread also stores everybody's records. Thread-safe.
  */
 public final class Coordinator implements AutoCloseable {
     private static final long TICK_MS = 200;
+    private static final long THREAD_IDLE_MS = 10_000;
 
     private final LocalShard shard;
     private final Broker broker;
@@ -50,8 +58,19 @@ public final class Coordinator implements AutoCloseable {
     private final AtomicBoolean isTickScheduled = new AtomicBoolean();
     private volatile boolean isClosed;
 
+    /** Its queue has at most one task for each name in {@link #assigning}. */
+    private final ThreadPoolExecutor assignorThread = new ThreadPoolExecutor(
+            0,
+            1,
+            THREAD_IDLE_MS,
+            TimeUnit.MILLISECONDS,
+            new LinkedBlockingQueue<>(),
+            Coordinator::newAssignorThread,
+            new ThreadPoolExecutor.DiscardPolicy());
+
     // Shard thread only. A group without members is loaded for each request.
     private final Map<String, StoredGroup> groups = new HashMap<>();
+    private final Set<String> assigning = new HashSet<>();
     private List<Response<?>> responses = new ArrayList<>();
 
     /** Applies a request to its group. It must throw a {@link GroupException}, or see to it that the reply is sent. */
@@ -68,6 +87,12 @@ public final class Coordinator implements AutoCloseable {
         this.rules = new ConsumerRules(broker, shard.identity().creation(), true);
         this.expiry = new GroupExpiry(shard, retentionMs);
         expiry.start();
+    }
+
+    private static Thread newAssignorThread(Runnable work) {
+        var thread = new Thread(work, "tern-assignor");
+        thread.setDaemon(true);
+        return thread;
     }
 
     /** Starts the session timeouts of the members that an earlier leader has stored. */
@@ -113,7 +138,12 @@ public final class Coordinator implements AutoCloseable {
 
     /** Call on the client's event loop, after authorizing it. */
     <T> void run(Client client, String group, Callback<GroupReply<T>> callback, Step<T> step) {
-        var request = new Pending<>(client.replies(), callback);
+        run(client, group, false, callback, step);
+    }
+
+    /** @param isJoin whether the request is rejected for good if the assignment that it waits for is too large */
+    <T> void run(Client client, String group, boolean isJoin, Callback<GroupReply<T>> callback, Step<T> step) {
+        var request = new Pending<>(client.replies(), isJoin, callback);
         pending.add(request);
         if (isClosed || !client.submit(new Transition<>(group, step, request).command())) {
             request.fail("the coordinator is busy or has moved");
@@ -122,8 +152,39 @@ public final class Coordinator implements AutoCloseable {
 
     /** Runs a step that no client waits for. If the shard is busy, it tries again later. */
     void runQuietly(String group, Step<Boolean> step) {
-        if (!isClosed && !broker.shard().submit(new Transition<>(group, step, null).command())) {
-            later(() -> runQuietly(group, step));
+        submit(new Transition<>(group, step, null));
+    }
+
+    private void submit(Transition<Boolean> transition) {
+        if (!isClosed && !broker.shard().submit(transition.command())) {
+            later(() -> submit(transition));
+        }
+    }
+
+    /** Computes the assignment if it is outdated, or starts to. Shard thread only. */
+    private void assign(String name, IncrementalGroup group, long nowMs) {
+        AssignmentTask task = group.dueAssignment();
+        if (task != null && task.isSmall()) {
+            group.assign(task.compute(), nowMs);
+        } else if (task != null && assigning.add(name)) {
+            var result = new FutureTask<>(task::compute);
+            Step<Boolean> finish = (stored, reply, timeMs) -> {
+                if (stored.machine() == group) { // it may have been deleted or loaded again meanwhile
+                    group.assign(resultOf(result), timeMs);
+                }
+            };
+            assignorThread.execute(() -> {
+                result.run();
+                submit(new Transition<>(name, finish, null).endingAssignment());
+            });
+        }
+    }
+
+    private static AssignmentTask.Result resultOf(FutureTask<AssignmentTask.Result> finished) {
+        try {
+            return finished.get();
+        } catch (ExecutionException | InterruptedException failure) {
+            throw new IllegalStateException("the assignor has failed", failure);
         }
     }
 
@@ -155,15 +216,19 @@ public final class Coordinator implements AutoCloseable {
     public void close() {
         isClosed = true;
         matcher.close();
+        assignorThread.shutdown();
+        assignorThread.getQueue().clear();
         pending.forEach(request -> request.fail("the coordinator has moved"));
     }
 
     /** A request without a response yet. */
     private final class Pending<T> {
         private final LoopReplies loop;
+        private final boolean isJoin;
         private final Callback<GroupReply<T>> callback;
 
-        Pending(LoopReplies loop, Callback<GroupReply<T>> callback) {
+        Pending(LoopReplies loop, boolean isJoin, Callback<GroupReply<T>> callback) {
+            this.isJoin = isJoin;
             this.loop = loop;
             this.callback = callback;
         }
@@ -175,7 +240,11 @@ public final class Coordinator implements AutoCloseable {
         }
 
         void fail(String reason) {
-            complete(GroupReply.failed(GroupError.COORDINATOR_NOT_AVAILABLE, reason));
+            fail(GroupError.COORDINATOR_NOT_AVAILABLE, reason);
+        }
+
+        void fail(GroupError error, String reason) {
+            complete(GroupReply.failed(error, reason));
         }
     }
 
@@ -192,11 +261,18 @@ public final class Coordinator implements AutoCloseable {
         private final @Nullable Pending<T> request;
         private final List<Response<?>> caused = new ArrayList<>();
         private boolean isStored;
+        private boolean isDecided;
+        private boolean isAssignment;
 
         Transition(String name, Step<T> step, @Nullable Pending<T> request) {
             this.name = name;
             this.step = step;
             this.request = request;
+        }
+
+        Transition<T> endingAssignment() {
+            isAssignment = true;
+            return this;
         }
 
         Command command() {
@@ -206,8 +282,15 @@ public final class Coordinator implements AutoCloseable {
         private boolean decide(Decision decision) {
             responses = caused;
             StoredGroup group = load(decision);
+            isDecided = true;
+            if (isAssignment) {
+                assigning.remove(name);
+            }
             try {
                 apply(group, decision.nowMs());
+                if (group.machine() instanceof IncrementalGroup incremental) {
+                    assign(name, incremental, decision.nowMs());
+                }
                 if (!group.machine().members().isEmpty()) {
                     GroupExpiry.suspend(decision, name);
                 } else if (group.isUsed()) {
@@ -272,16 +355,23 @@ public final class Coordinator implements AutoCloseable {
         @Override
         public void onRejected(ErrorCode errorCode, String detail) {
             if (request != null) {
-                request.complete(GroupReply.failed(
-                        errorCode == ErrorCode.TOO_LARGE
-                                ? GroupError.GROUP_MAX_SIZE_REACHED
-                                : GroupError.COORDINATOR_NOT_AVAILABLE,
-                        detail));
+                request.complete(GroupReply.failed(errorOf(errorCode), detail));
             }
             if (isStored) {
                 discard(detail); // its batch was not committed
+            } else if (isAssignment && !isDecided) {
+                assigning.remove(name);
+                discard(detail); // or requests would wait for ever
             }
-            caused.forEach(response -> response.request.fail(detail));
+            caused.forEach(response -> response.request.fail(
+                    isAssignment && response.request.isJoin ? errorOf(errorCode) : GroupError.COORDINATOR_NOT_AVAILABLE,
+                    detail));
+        }
+
+        private GroupError errorOf(ErrorCode errorCode) {
+            return errorCode == ErrorCode.TOO_LARGE
+                    ? GroupError.GROUP_MAX_SIZE_REACHED
+                    : GroupError.COORDINATOR_NOT_AVAILABLE;
         }
     }
 }

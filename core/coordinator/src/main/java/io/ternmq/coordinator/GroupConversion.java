@@ -74,6 +74,7 @@ final class GroupConversion {
      */
     static GroupMachine toClassicIfDue(GroupMachine machine, long nowMs) {
         if (!(machine instanceof IncrementalGroup group)
+                || group.isAssignmentDue()
                 || group.members().stream().anyMatch(member -> member.classic() == null)
                 || group.state().phase() != GroupState.Phase.STABLE) {
             return machine;

@@ -8,13 +8,15 @@ import io.ternmq.coordinator.IncrementalMember.Wish;
 import io.ternmq.protocol.member.GroupState;
 import io.ternmq.protocol.member.GroupState.Phase;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * A group with the protocol of KIP-848. Each change of members, subscriptions or topics begins an epoch with a new target
  * assignment. A member first gives up the partitions that are not in its target. It then enters the group's epoch, and
  * gets each partition of its target once no other member owns it. {@link ClassicAdapter} serves classic members.
+ *
+ * <p>A change only makes the assignment outdated. The caller computes the {@link #dueAssignment}, on any thread and once
+ * for all changes so far, and passes the result to {@link #assign}. Until then, joins and heartbeats wait for a response.
  */
 final class IncrementalGroup implements GroupMachine {
     static final int SESSION_TIMEOUT_MS = 45_000;
@@ -45,6 +50,28 @@ final class IncrementalGroup implements GroupMachine {
     private String assignor;
     private long topicsVersion = UNKNOWN_VERSION;
 
+    // The version of the assignment that the changes so far call for, and of the one that the members have.
+    private long dueVersion;
+    private long assignedVersion;
+
+    /** The version that the last member to come or go calls for. */
+    private long membersVersion;
+
+    /** By member id. */
+    private final Map<String, Waiter> waiters = new LinkedHashMap<>();
+
+    /**
+     * A request that waits for an assignment of at least this version.
+     *
+     * @param owned the partitions that the member has reported; null if they have not changed
+     */
+    private record Waiter(
+            Session session,
+            long version,
+            @Nullable Map<String, Set<Integer>> owned,
+            Runnable onReconciled,
+            Consumer<GroupException> onFailure) {}
+
     static final class Session {
         IncrementalMember member;
         long seenMs;
@@ -53,6 +80,9 @@ final class IncrementalGroup implements GroupMachine {
 
         /** Set once a classic member has been told to join again. */
         long joinDeadlineMs = NO_DEADLINE;
+
+        /** No assignment has included the member yet. It is not stored, so it is gone if that assignment does not fit. */
+        boolean isNew;
 
         Session(IncrementalMember member, long nowMs) {
             this.member = member;
@@ -85,9 +115,9 @@ final class IncrementalGroup implements GroupMachine {
 
     @Override
     public GroupState state() {
-        Phase phase = sessions.isEmpty()
-                ? Phase.EMPTY
-                : members().stream().allMatch(this::isSettled) ? Phase.STABLE : Phase.RECONCILING;
+        List<IncrementalMember> members = members();
+        boolean isStable = membersVersion <= assignedVersion && members.stream().allMatch(this::isSettled);
+        Phase phase = members.isEmpty() ? Phase.EMPTY : isStable ? Phase.STABLE : Phase.RECONCILING;
         return new GroupState(GroupState.Type.INCREMENTAL, phase, epoch, GroupState.CONSUMER, assignor, "");
     }
 
@@ -99,6 +129,14 @@ final class IncrementalGroup implements GroupMachine {
 
     @Override
     public List<IncrementalMember> members() {
+        return sessions.values().stream()
+                .filter(session -> !session.isNew)
+                .map(session -> session.member)
+                .toList();
+    }
+
+    /** Returns the members, including those that wait for their first assignment. */
+    List<IncrementalMember> candidates() {
         return sessions.values().stream().map(session -> session.member).toList();
     }
 
@@ -107,11 +145,21 @@ final class IncrementalGroup implements GroupMachine {
         return sessions.size();
     }
 
-    /** @param matches what the request's regular expression matches; empty if it has none */
-    RenewedMember heartbeat(RenewIncremental request, List<String> matches, MemberOrigin origin, long nowMs) {
+    /**
+     * Returns the member's id. The reply may come later.
+     *
+     * @param matches what the request's regular expression matches; empty if it has none
+     */
+    String heartbeat(
+            RenewIncremental request,
+            List<String> matches,
+            MemberOrigin origin,
+            Consumer<GroupReply<RenewedMember>> reply,
+            long nowMs) {
         check(request);
         if (request.epoch() < JOIN) {
-            return leave(findIncremental(request.member()), request.epoch(), nowMs);
+            reply.accept(GroupReply.of(leave(findIncremental(request.member()), request.epoch(), nowMs)));
+            return request.member().id();
         }
         boolean isJoin = request.epoch() == JOIN;
         Session known = isJoin ? predecessor(request.member()) : findCurrent(request);
@@ -123,21 +171,57 @@ final class IncrementalGroup implements GroupMachine {
             requireRoom(wish.chars() - before.chars());
             session.member = session.member.with(wish);
         }
-        if (known != null && known != session) {
+        session.seenMs = nowMs;
+        put(known, session, before);
+        Set<AssignedPartition> told = session.member.ownership().assigned();
+        Runnable respond = () -> {
+            Ownership now = session.member.ownership();
+            // A member that reports its partitions may have missed a response.
+            boolean isKnown =
+                    !isJoin && request.owned() == null && now.assigned().equals(told);
+            reply.accept(GroupReply.of(
+                    new RenewedMember(session.id(), now.epoch(), HEARTBEAT_MS, isKnown ? null : now.assigned())));
+        };
+        reconcileWhenAssigned(session, request.owned(), respond, failure -> reply.accept(failure.toReply()), nowMs);
+        return session.id();
+    }
+
+    /** Puts a session in the place of its predecessor, which may be the same one, and notes what that outdates. */
+    private void put(@Nullable Session known, Session session, Wish before) {
+        session.isNew = known == null || known.isNew;
+        if (known != null) {
             sessions.remove(known.id());
         }
         sessions.put(session.id(), session);
-        session.seenMs = nowMs;
-        if (known == null || !wish.equals(before) || topicsVersion != topics.version()) {
-            assignTargets(known == null);
+        if (known == null) {
+            membersChanged();
+        } else if (!before.equals(session.member.wish())) {
+            outdateAssignment();
         }
-        Ownership was = session.member.ownership();
-        reconcile(session, request.owned(), nowMs);
-        Ownership now = session.member.ownership();
-        // A member that reports its partitions may have missed a response.
-        boolean isKnown = !isJoin && request.owned() == null && now.assigned().equals(was.assigned());
+        followTopics();
+    }
 
-        return new RenewedMember(session.id(), now.epoch(), HEARTBEAT_MS, isKnown ? null : now.assigned());
+    private void reconcileWhenAssigned(
+            Session session,
+            @Nullable Map<String, Set<Integer>> owned,
+            Runnable onReconciled,
+            Consumer<GroupException> onFailure,
+            long nowMs) {
+        if (!isAssignmentDue()) {
+            reconcile(session, owned, () -> freeTarget(session), nowMs);
+            onReconciled.run();
+            return;
+        }
+        dropWaiter(session.id());
+        waiters.put(session.id(), new Waiter(session, dueVersion, owned, onReconciled, onFailure));
+    }
+
+    private void dropWaiter(String memberId) {
+        Waiter earlier = waiters.remove(memberId);
+        if (earlier != null) {
+            earlier.onFailure.accept(new GroupException(
+                    GroupError.COORDINATOR_NOT_AVAILABLE, "a later request of the member has replaced this one"));
+        }
     }
 
     private static void check(RenewIncremental request) {
@@ -202,7 +286,7 @@ final class IncrementalGroup implements GroupMachine {
 
     private void requireRoom(long moreChars) {
         long chars =
-                members().stream().mapToLong(member -> member.wish().chars()).sum();
+                candidates().stream().mapToLong(member -> member.wish().chars()).sum();
         GroupLimits.requireAtMost("bytes of all subscriptions", chars + moreChars, GroupLimits.METADATA_BYTES_MAX);
     }
 
@@ -233,51 +317,82 @@ final class IncrementalGroup implements GroupMachine {
             Wish wish = before.withMatches(matches);
             requireRoom(wish.chars() - before.chars());
             session.member = session.member.with(wish);
-            assignTargets(false);
+            outdateAssignment();
         }
     }
 
-    /** Begins a new epoch if the members or their targets have changed. */
-    private void assignTargets(boolean haveMembersChanged) {
+    private void outdateAssignment() {
         topicsVersion = topics.version();
-        // Static members are ordered by instance id, so that their ranges survive a restart.
-        List<Session> ordered = sessions.values().stream()
-                .sorted(Comparator.comparing(session ->
-                        Objects.requireNonNullElse(session.member.identity().instanceId(), session.id())))
-                .toList();
-        Assignor elected = electAssignor();
-        List<Set<AssignedPartition>> targets = elected.assign(
-                ordered.stream()
-                        .map(session ->
-                                new Assignor.Candidate(session.member.wish().allTopics(), session.member.target()))
-                        .toList(),
-                topics);
-        boolean hasChanged = haveMembersChanged;
-        for (int i = 0; i < ordered.size(); i++) {
-            IncrementalMember member = ordered.get(i).member;
-            if (!member.target().equals(targets.get(i))) {
-                ordered.get(i).member = new IncrementalMember(
-                        member.identity(), member.wish(), member.ownership(), targets.get(i), member.classic());
+        dueVersion++;
+    }
+
+    private void membersChanged() {
+        outdateAssignment();
+        membersVersion = dueVersion;
+    }
+
+    boolean isAssignmentDue() {
+        return assignedVersion < dueVersion;
+    }
+
+    /** Returns the task whose result this group needs, or null if its assignment is current. */
+    @Nullable
+    AssignmentTask dueAssignment() {
+        return isAssignmentDue() ? new AssignmentTask(dueVersion, candidates(), topics) : null;
+    }
+
+    /**
+     * Sets the targets, and responds to the requests that have waited for them. Begins a new epoch if the members or
+     * their targets have changed. Does nothing if a later result was quicker.
+     */
+    void assign(AssignmentTask.Result result, long nowMs) {
+        if (result.version() <= assignedVersion) {
+            return;
+        }
+        boolean hasChanged = membersVersion > assignedVersion;
+        for (Session session : sessions.values()) {
+            IncrementalMember member = session.member;
+            Set<AssignedPartition> computed = result.targets().get(AssignmentTask.placeOf(member));
+            Set<AssignedPartition> target = computed == null ? Set.of() : computed;
+            session.isNew &= computed == null;
+            if (!member.target().equals(target)) {
+                session.member = new IncrementalMember(
+                        member.identity(), member.wish(), member.ownership(), target, member.classic());
                 hasChanged = true;
             }
         }
-        assignor = elected.label();
+        assignedVersion = result.version();
+        assignor = result.assignor().label();
         epoch += hasChanged ? 1 : 0;
+        resumeWaiters(nowMs);
     }
 
-    private Assignor electAssignor() {
-        Map<String, Long> votes = members().stream()
-                .map(member -> member.wish().assignor())
-                .filter(label -> !label.isEmpty())
-                .collect(Collectors.groupingBy(label -> label, TreeMap::new, Collectors.counting()));
-        return votes.entrySet().stream()
-                .max(Map.Entry.comparingByValue())
-                .map(most -> Assignor.named(most.getKey()))
-                .orElse(Assignor.UNIFORM);
+    private void resumeWaiters(long nowMs) {
+        List<Waiter> ready = waiters.values().stream()
+                .filter(waiter -> waiter.version <= assignedVersion)
+                .toList();
+        // Collected once for all waiters. No two of them have a partition in both their targets.
+        Set<AssignedPartition> owned = sessions.values().stream()
+                .flatMap(session -> session.member.ownership().all())
+                .collect(Collectors.toSet());
+        for (Waiter waiter : ready) {
+            Session session = waiter.session;
+            waiters.remove(session.id());
+            if (sessions.get(session.id()) == session) {
+                reconcile(session, waiter.owned, () -> freeTarget(session, owned), nowMs);
+                waiter.onReconciled.run();
+            } else {
+                waiter.onFailure.accept(GroupException.unknownMember(session.id()));
+            }
+        }
     }
 
     /** @param owned the partitions that the member reports, by topic id; null if they have not changed */
-    private void reconcile(Session session, @Nullable Map<String, Set<Integer>> owned, long nowMs) {
+    private void reconcile(
+            Session session,
+            @Nullable Map<String, Set<Integer>> owned,
+            Supplier<Set<AssignedPartition>> freeTarget,
+            long nowMs) {
         IncrementalMember member = session.member;
         Ownership own = member.ownership();
         boolean isRevoking = !own.revoking().isEmpty()
@@ -296,7 +411,7 @@ final class IncrementalGroup implements GroupMachine {
             session.revokingSinceMs = nowMs;
             return;
         }
-        kept.addAll(freeTarget(session));
+        kept.addAll(freeTarget.get());
         session.member = member.with(
                 new Ownership(epoch, own.epoch() == epoch ? own.previousEpoch() : own.epoch(), kept, Set.of()));
     }
@@ -311,28 +426,34 @@ final class IncrementalGroup implements GroupMachine {
         return free;
     }
 
+    /** Like {@link #freeTarget(Session)}, given what all members own, this one included. */
+    private static Set<AssignedPartition> freeTarget(Session session, Set<AssignedPartition> owned) {
+        Set<AssignedPartition> revoking = session.member.ownership().revoking();
+        return session.member.target().stream()
+                .filter(partition -> !owned.contains(partition) || revoking.contains(partition))
+                .collect(Collectors.toSet());
+    }
+
     Roster<Session> roster() {
         return roster;
     }
 
-    /** Puts a classic member that has joined in the place of its predecessor, and reconciles it. */
-    void admit(@Nullable Session known, Session session, long nowMs) {
+    /** Puts a classic member that has joined in the place of its predecessor, and reconciles it now or later. */
+    void admit(
+            @Nullable Session known,
+            Session session,
+            Runnable onReconciled,
+            Consumer<GroupException> onFailure,
+            long nowMs) {
         Wish before = known == null ? Wish.NONE : known.member.wish();
         requireRoom(session.member.wish().chars() - before.chars());
-        if (known != null) {
-            sessions.remove(known.id());
-        }
-        sessions.put(session.id(), session);
-        if (known == null || !before.equals(session.member.wish())) {
-            assignTargets(known == null);
-        }
-        followTopics();
-        reconcile(session, null, nowMs);
+        put(known, session, before);
+        reconcileWhenAssigned(session, null, onReconciled, onFailure, nowMs);
     }
 
     void followTopics() {
         if (topicsVersion != topics.version()) {
-            assignTargets(false);
+            outdateAssignment();
         }
     }
 
@@ -354,12 +475,13 @@ final class IncrementalGroup implements GroupMachine {
     }
 
     private RenewedMember leave(Session session, int leaveEpoch, long nowMs) {
+        dropWaiter(session.id());
         if (leaveEpoch == AWAY) {
             session.member = session.member.with(new Ownership(AWAY, AWAY, Set.of(), Set.of()));
             session.seenMs = nowMs;
         } else {
             sessions.remove(session.id());
-            assignTargets(true);
+            membersChanged();
         }
         return new RenewedMember(session.id(), leaveEpoch, 0, null);
     }
@@ -372,7 +494,7 @@ final class IncrementalGroup implements GroupMachine {
             errors.add(roster.remove(who, session -> sessions.remove(session.id())));
         }
         if (sessions.size() < before) {
-            assignTargets(true);
+            membersChanged();
         }
         return errors;
     }
@@ -409,13 +531,14 @@ final class IncrementalGroup implements GroupMachine {
     @Override
     public void expire(long nowMs) {
         if (sessions.values().removeIf(session -> session.deadlineMs() <= nowMs)) {
-            assignTargets(true);
+            membersChanged();
         }
     }
 
     @Override
     public void abort(GroupException cause) {
-        // No request waits in this protocol.
+        waiters.values().forEach(waiter -> waiter.onFailure.accept(cause));
+        waiters.clear();
     }
 
     /** Accepts the previous epoch from a member that has missed a response, if it owns nothing that it should not. */

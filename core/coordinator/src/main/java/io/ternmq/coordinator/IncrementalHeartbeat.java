@@ -64,15 +64,14 @@ final class IncrementalHeartbeat {
             callback.onSuccess(matched.asFailure());
             return;
         }
-        coordinator.run(client, request.group(), callback, (stored, reply, nowMs) -> {
-            Function<IncrementalGroup, RenewedMember> renew = group -> group.heartbeat(request, matches, origin, nowMs);
-            RenewedMember member = request.epoch() == 0
+        coordinator.run(client, request.group(), request.epoch() == 0, callback, (stored, reply, nowMs) -> {
+            Function<IncrementalGroup, String> renew = group -> group.heartbeat(request, matches, origin, reply, nowMs);
+            String memberId = request.epoch() == 0
                     ? stored.joinIncremental(renew, nowMs)
                     : renew.apply(stored.incrementalOf(request.member().id()));
-            reply.accept(GroupReply.of(member));
-            String regex = stored.incrementalOf(member.memberId()).takeOutdatedRegex(member.memberId());
+            String regex = stored.incrementalOf(memberId).takeOutdatedRegex(memberId);
             if (regex != null) {
-                coordinator.matcher().match(regex, principal, again -> update(member.memberId(), regex, again.value()));
+                coordinator.matcher().match(regex, principal, again -> update(memberId, regex, again.value()));
             }
         });
     }

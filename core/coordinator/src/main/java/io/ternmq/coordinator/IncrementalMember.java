@@ -53,9 +53,16 @@ public record IncrementalMember(
         }
 
         long chars() {
-            return Stream.concat(topics.stream(), matches.stream())
-                    .mapToLong(topic -> topic.length() + 1L)
-                    .sum();
+            return chars(topics) + chars(matches);
+        }
+
+        /** A plain loop, because each join sums up the subscriptions of its whole group. */
+        private static long chars(List<String> names) {
+            long chars = names.size();
+            for (String name : names) {
+                chars += name.length();
+            }
+            return chars;
         }
     }
 

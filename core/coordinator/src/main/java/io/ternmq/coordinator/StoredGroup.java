@@ -106,7 +106,7 @@ final class StoredGroup {
         requireCreated();
         if (machine instanceof IncrementalGroup) {
             requireMayMix(GroupError.INCONSISTENT_GROUP_PROTOCOL);
-            if (machine.members().isEmpty()) {
+            if (machine.size() == 0) {
                 machine = new ClassicGroup(machine.state(), List.of(), nowMs);
             }
         }
@@ -116,8 +116,11 @@ final class StoredGroup {
         return classicRequests();
     }
 
-    /** Runs a join with the incremental protocol. A classic group is converted only if the join succeeds. */
-    RenewedMember joinIncremental(Function<IncrementalGroup, RenewedMember> join, long nowMs) {
+    /**
+     * Runs a join with the incremental protocol, and returns the member's id. A classic group is converted only if the
+     * join is accepted.
+     */
+    String joinIncremental(Function<IncrementalGroup, String> join, long nowMs) {
         requireCreated();
         if (!(machine instanceof ClassicGroup classic)) {
             return join.apply((IncrementalGroup) machine);
@@ -129,14 +132,15 @@ final class StoredGroup {
         } catch (GroupException obstacle) {
             throw otherProtocol(GroupError.GROUP_ID_NOT_FOUND, ": " + obstacle.getMessage());
         }
-        RenewedMember member = join.apply(converted);
+        String memberId = join.apply(converted);
         classic.abort(GroupException.rebalancing());
         machine = converted;
-        return member;
+        return memberId;
     }
 
     private void requireMayMix(GroupError error) {
-        if (!mayMixProtocols && !machine.members().isEmpty()) {
+        boolean isEmpty = machine instanceof ClassicGroup ? machine.members().isEmpty() : machine.size() == 0;
+        if (!mayMixProtocols && !isEmpty) {
             throw otherProtocol(error, ", or run 'tern upgrade finalize'");
         }
     }

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -96,6 +97,7 @@ class GroupConversionTest {
                         .isEqualTo(GroupError.REBALANCE_IN_PROGRESS);
                 next = Next.JOIN;
             }
+            finishAssignment();
             group = GroupConversion.toClassicIfDue(group, nowMs);
         }
 
@@ -142,7 +144,10 @@ class GroupConversionTest {
                     List.of("a"),
                     null,
                     Map.of(topics.partitions("a").get(0).topicId(), owned));
-            RenewedMember renewed = ((IncrementalGroup) group).heartbeat(request, List.of(), origin(), nowMs);
+            List<GroupReply<RenewedMember>> replies = new ArrayList<>();
+            String unused = ((IncrementalGroup) group).heartbeat(request, List.of(), origin(), replies::add, nowMs);
+            finishAssignment();
+            RenewedMember renewed = Objects.requireNonNull(replies.get(0).value());
             id = renewed.memberId();
             epoch = renewed.epoch();
             take(Stream.ofNullable(renewed.assignment())
@@ -166,7 +171,15 @@ class GroupConversionTest {
         }
     }
 
+    private void finishAssignment() {
+        if (group instanceof IncrementalGroup incremental && incremental.isAssignmentDue()) {
+            incremental.assign(
+                    Objects.requireNonNull(incremental.dueAssignment()).compute(), nowMs);
+        }
+    }
+
     private ClassicRequests classic() {
+        finishAssignment();
         return group instanceof IncrementalGroup incremental ? new ClassicAdapter(incremental) : (ClassicGroup) group;
     }
 

@@ -9,11 +9,13 @@ import io.ternmq.coordinator.GroupRequest.MemberRef;
 import io.ternmq.coordinator.GroupRequest.RenewIncremental;
 import io.ternmq.protocol.member.GroupState;
 import io.ternmq.protocol.upgrade.FeatureLevel;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -29,6 +31,11 @@ class IncrementalGroupTest {
     private IncrementalGroup group = new IncrementalGroup(GroupState.UNUSED, List.of(), topics, 0);
     private long nowMs;
     private int ids;
+    private int acceptedCount;
+    private int responseCount;
+
+    /** The assignment that another thread would be computing. */
+    private @Nullable AssignmentTask running;
 
     /** A client as KIP-848 describes it. */
     private final class Member {
@@ -39,6 +46,7 @@ class IncrementalGroupTest {
         @Nullable
         String assignor;
 
+        int requestCount;
         int epoch;
         Set<AssignedPartition> owned = Set.of();
         Set<AssignedPartition> told = Set.of();
@@ -47,7 +55,16 @@ class IncrementalGroupTest {
             this.instanceId = instanceId;
         }
 
+        /** Sends a heartbeat, and returns its response once all assignments are computed. */
         RenewedMember send(int withEpoch) {
+            List<GroupReply<RenewedMember>> replies = new ArrayList<>();
+            send(withEpoch, replies::add);
+            finishAssignments();
+            assertThat(replies).hasSize(1);
+            return Objects.requireNonNull(replies.get(0).value());
+        }
+
+        void send(int withEpoch, Consumer<GroupReply<RenewedMember>> reply) {
             Map<String, Set<Integer>> reported = owned.stream()
                     .collect(Collectors.groupingBy(
                             AssignedPartition::topicId,
@@ -62,19 +79,31 @@ class IncrementalGroupTest {
                     subscription,
                     null,
                     reported);
-            return group.heartbeat(request, List.of(), new MemberOrigin("client", "host:1", "unused"), nowMs);
+            String unused =
+                    group.heartbeat(request, List.of(), new MemberOrigin("client", "host:1", "unused"), reply, nowMs);
         }
 
         /** It takes new partitions at once, and gives up the old ones only in {@link #revoke}. */
         void heartbeat(boolean isResponseLost) {
+            startHeartbeat(isResponseLost);
+            finishAssignments();
+        }
+
+        /** The member gives up a heartbeat that still waits, and ignores the response to it. */
+        void startHeartbeat(boolean isResponseLost) {
+            int number = ++requestCount;
             try {
-                RenewedMember response = send(epoch);
-                if (!isResponseLost) {
-                    assertThat(response.epoch()).isGreaterThanOrEqualTo(epoch);
-                    epoch = response.epoch();
-                    told = Objects.requireNonNull(response.assignment());
-                    owned = Stream.concat(owned.stream(), told.stream()).collect(Collectors.toSet());
-                }
+                send(epoch, reply -> {
+                    responseCount++;
+                    RenewedMember response = reply.value();
+                    if (response != null && !isResponseLost && number == requestCount) {
+                        assertThat(response.epoch()).isPositive().isGreaterThanOrEqualTo(epoch);
+                        epoch = response.epoch();
+                        told = Objects.requireNonNull(response.assignment());
+                        owned = Stream.concat(owned.stream(), told.stream()).collect(Collectors.toSet());
+                    }
+                });
+                acceptedCount++;
             } catch (GroupException fenced) {
                 assertThat(fenced.error())
                         .isIn(
@@ -90,6 +119,7 @@ class IncrementalGroupTest {
         }
 
         void forget() {
+            requestCount++;
             epoch = 0;
             owned = Set.of();
             told = Set.of();
@@ -109,6 +139,18 @@ class IncrementalGroupTest {
         }
     }
 
+    private void stepAssignment() {
+        if (running != null) {
+            group.assign(running.compute(), nowMs);
+        }
+        running = group.dueAssignment();
+    }
+
+    private void finishAssignments() {
+        stepAssignment();
+        stepAssignment();
+    }
+
     private void settle(List<Member> members) {
         for (int round = 0; round < 4; round++) {
             for (Member member : members) {
@@ -126,6 +168,8 @@ class IncrementalGroupTest {
                 .map(member -> (IncrementalMember) MemberRows.decode(state.type(), MemberRows.encode(member)))
                 .toList();
         assertThat(stored).isEqualTo(group.members());
+        group.abort(GroupException.rebalancing());
+        running = null;
         group = new IncrementalGroup(state, stored, topics, nowMs);
     }
 
@@ -159,6 +203,7 @@ class IncrementalGroupTest {
         }
         assertThat(group.state().phase()).isEqualTo(GroupState.Phase.STABLE);
         assertThat(group.size()).isEqualTo(members.size());
+        assertThat(responseCount).isEqualTo(acceptedCount);
         assertThat(members.stream().flatMap(member -> member.owned.stream()))
                 .containsExactlyInAnyOrderElementsOf(members.stream()
                         .flatMap(member -> member.subscription.stream())
@@ -168,7 +213,7 @@ class IncrementalGroupTest {
     }
 
     private void randomStep(Member member, Random random) {
-        switch (random.nextInt(20)) {
+        switch (random.nextInt(30)) {
             case 0 -> member.restart(random.nextBoolean());
             case 1 -> member.subscription = TopicsFixture.someNames(random);
             case 2 -> topics.put(TopicsFixture.NAMES.get(random.nextInt(3)), random.nextInt(8));
@@ -179,8 +224,32 @@ class IncrementalGroupTest {
                 group.expire(nowMs);
             }
             case 6, 7, 8, 9, 10 -> member.revoke();
+            case 11, 12, 13, 14, 15 -> stepAssignment();
+            case 16, 17, 18, 19, 20, 21, 22, 23 -> member.startHeartbeat(random.nextInt(5) == 0);
             default -> member.heartbeat(random.nextInt(5) == 0);
         }
+    }
+
+    @Test
+    void oneAssignmentServesAllJoinsThatHaveArrived() {
+        topics.put("a", 2_000);
+        List<Member> members =
+                Stream.generate(() -> new Member(null)).limit(200).toList();
+        members.forEach(member -> member.startHeartbeat(false));
+        AssignmentTask task = Objects.requireNonNull(group.dueAssignment());
+        var late = new Member(null);
+        late.startHeartbeat(false);
+        assertThat(task.isSmall()).isFalse();
+        assertThat(responseCount).isZero();
+        assertThat(group.members()).as("stored").isEmpty();
+
+        group.assign(task.compute(), nowMs);
+
+        assertThat(members).allSatisfy(member -> assertThat(member.owned).hasSize(10));
+        assertThat(group.state().epoch()).isOne();
+        assertThat(late.epoch).isZero();
+        finishAssignments();
+        assertThat(late.epoch).isEqualTo(2);
     }
 
     @Test

@@ -37,6 +37,11 @@ final class TopicsFixture implements AssignableTopics {
     }
 
     @Override
+    public int partitionCount(String topic) {
+        return partitions(topic).size();
+    }
+
+    @Override
     public List<AssignedPartition> partitions(String topic) {
         return topics.getOrDefault(topic, List.of());
     }

@@ -21,7 +21,9 @@ import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -152,6 +154,44 @@ class KafkaCoordinatorTest {
         assertThat(joinIncrementally("billing", "(").errorCode()).isEqualTo(KafkaError.INVALID_REGULAR_EXPRESSION);
         assertThat(joinIncrementally("billing", "orders").memberEpoch()).isGreaterThan(classic.generationId());
         assertThat(join("billing", MINUTES_MS).errorCode()).isEqualTo(KafkaError.INCONSISTENT_GROUP_PROTOCOL);
+    }
+
+    @Test
+    void joinsWaitForAnAssignmentThatIsTooLargeForTheShardThread() throws IOException {
+        start();
+        administer(admin -> admin.topics().put("orders", TopicAdmin.Change.NONE.withPartitions(1_000)));
+        ConsumerGroupHeartbeatApi.Response first = client.call(ConsumerGroupHeartbeatApi.API, 1, renewal("first", 0));
+        assertThat(partitionsOf(first)).hasSize(1_000);
+
+        List<WireClient> others = new ArrayList<>();
+        for (int i = 0; i < 9; i++) {
+            others.add(new WireClient(server.server().kafkaPort()));
+            others.get(i).write(WireClient.frame(ConsumerGroupHeartbeatApi.API, 1, 0, renewal("other" + i, 0)));
+        }
+        for (WireClient other : others) {
+            try (other) {
+                ConsumerGroupHeartbeatApi.Response joined = other.read(ConsumerGroupHeartbeatApi.API, 1, 0);
+                assertThat(joined.memberEpoch()).isGreaterThan(first.memberEpoch());
+                assertThat(partitionsOf(joined))
+                        .as("before the first member gives any up")
+                        .isEmpty();
+            }
+        }
+
+        assertThat(partitionsOf(client.call(ConsumerGroupHeartbeatApi.API, 1, renewal("first", first.memberEpoch()))))
+                .hasSize(100);
+    }
+
+    private static ConsumerGroupHeartbeatApi.Request renewal(String memberId, int epoch) {
+        return new ConsumerGroupHeartbeatApi.Request(
+                "billing", memberId, epoch, null, null, MINUTES_MS, List.of("orders"), null, null, List.of());
+    }
+
+    private static List<Integer> partitionsOf(ConsumerGroupHeartbeatApi.Response response) {
+        assertThat(response.errorCode()).isEqualTo(KafkaError.NONE);
+        return Objects.requireNonNull(response.assignment()).topicPartitions().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .toList();
     }
 
     @Test
