@@ -4,7 +4,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The client's TLS settings.
+ * The client's TLS settings. Each new connection uses the files as they are then, so a renewal needs no restart. If a
+ * renewed file is expired, incomplete or does not match, the client logs a warning and keeps what it has.
  *
  * @param trusted a PEM file of trusted certificates; empty to use the JVM's trust store
  * @param certificate the client certificate in PEM, which requires {@code key}; empty for none

@@ -57,11 +57,19 @@ public record NodeReport(
     }
 
     /**
-     * The first certificate to expire, among those in the file that a setting names.
+     * The first certificate to expire, among those that the server uses for a setting.
      *
-     * @param notAfter null if the file is unusable
-     * @param description the certificate's subject, or why the file cannot be read
+     * @param notAfter null if the certificate is unusable for another reason than its expiry
+     * @param description the certificate's subject, or why it is unusable
+     * @param rejectedRenewal why the server does not use what the setting's file holds now; null if it does
      */
     public record CertificateExpiry(
-            String setting, @Nullable Instant notAfter, String description) {}
+            String setting,
+            @Nullable Instant notAfter,
+            String description,
+            @Nullable String rejectedRenewal) {
+        public CertificateExpiry(String setting, @Nullable Instant notAfter, String description) {
+            this(setting, notAfter, description, null);
+        }
+    }
 }

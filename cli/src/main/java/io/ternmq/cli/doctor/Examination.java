@@ -9,11 +9,13 @@ import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.NodeReport;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TokenView;
+import io.ternmq.pem.CertificateFailure;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -36,10 +38,14 @@ public final class Examination {
         this.findings = findings;
     }
 
-    public static Finding unreachable(String reason) {
+    public static Finding unreachable(RuntimeException failure) {
+        Optional<CertificateFailure> tls = CertificateFailure.of(failure);
+        if (tls.isPresent()) {
+            return Finding.fail("certificate", tls.get().cause(), tls.get().remedy());
+        }
         return Finding.fail(
                 "connection",
-                reason,
+                String.valueOf(failure.getMessage()),
                 "start the server, or name it with --connect; 'tern cluster status' works without a leader, and"
                         + " 'tern doctor --data DIR' checks a stopped server's machine");
     }

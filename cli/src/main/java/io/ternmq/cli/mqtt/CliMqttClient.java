@@ -6,6 +6,7 @@ import io.ternmq.OutcomeUnknownException;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
 import io.ternmq.cli.mqtt.MqttBytes.Packet;
+import io.ternmq.pem.CertificateFailure;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -82,7 +83,10 @@ public final class CliMqttClient implements AutoCloseable {
         try {
             this.transport = MqttTransport.open(address, tls, timeout);
         } catch (IOException e) {
-            throw new UnavailableException("cannot connect to " + address + ": " + e.getMessage(), e);
+            throw new UnavailableException(
+                    "cannot connect to " + address + ": "
+                            + CertificateFailure.of(e).map(String::valueOf).orElse(e.getMessage()),
+                    e);
         }
         threads.execute(this::read);
         try {

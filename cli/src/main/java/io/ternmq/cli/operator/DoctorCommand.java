@@ -106,7 +106,7 @@ final class DoctorCommand extends QueueCommand {
                 return ExitStatus.OK;
             });
         } catch (TernMQException | AdminException failure) {
-            report(Examination.unreachable(String.valueOf(failure.getMessage())));
+            report(Examination.unreachable(failure));
         }
     }
 

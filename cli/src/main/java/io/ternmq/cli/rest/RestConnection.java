@@ -13,6 +13,7 @@ import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.client.admin.RemoteAdmin;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.json.JsonText;
+import io.ternmq.pem.CertificateFailure;
 import io.ternmq.pem.Pem;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -137,8 +138,10 @@ public final class RestConnection {
                     unreachable);
         } catch (SSLHandshakeException untrusted) {
             throw new InvalidRequestException(
-                    "TLS with " + url + " failed: " + untrusted.getMessage()
-                            + "; pass the server's certificate or its CA as --trust",
+                    "TLS with " + url + " failed: "
+                            + CertificateFailure.of(untrusted)
+                                    .map(String::valueOf)
+                                    .orElse(untrusted.getMessage()),
                     untrusted);
         } catch (IOException lost) {
             String detail = "no response from " + url + ": " + lost;

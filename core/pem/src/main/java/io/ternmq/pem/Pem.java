@@ -1,76 +1,86 @@
 package io.ternmq.pem;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyStore;
-import java.security.PrivateKey;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
-import java.security.spec.InvalidKeySpecException;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.Optional;
+import java.util.Set;
 
 /**
- * Reads PEM files, which may be in UTF-16, indented, or contain other text between their blocks. Each method throws
- * {@link IOException} for an unreadable file and {@link GeneralSecurityException} for an invalid one, naming the file.
+ * Reads certificates. Each method throws {@link IOException} for an unreadable file and
+ * {@link GeneralSecurityException} for an invalid one, naming the file.
  */
 public final class Pem {
+    /** OpenSSL's format of a certificate that is followed by the usages for which it is trusted or rejected. */
+    private static final String TRUSTED = "TRUSTED CERTIFICATE";
 
-    private static final String BEGIN = "-----BEGIN";
-    private static final Pattern END = Pattern.compile("-----END [^-]+-----");
-    private static final Pattern CERTIFICATE =
-            Pattern.compile("-----BEGIN CERTIFICATE-----.*?(-----END CERTIFICATE-----|\\z)", Pattern.DOTALL);
-    private static final Pattern KEY =
-            Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
-    private static final Pattern OTHER_KEY = Pattern.compile("-----BEGIN ([A-Z]+ PRIVATE KEY)-----");
+    private static final Set<String> LABELS = Set.of("CERTIFICATE", "X509 CERTIFICATE", "PKCS7", TRUSTED);
 
     private Pem() {}
 
-    /** Returns the content in the strict form that libraries expect, after checking that no block is truncated. */
-    public static InputStream normalized(Path file) throws IOException, GeneralSecurityException {
-        return new ByteArrayInputStream(text(file).getBytes(ISO_8859_1));
+    /** Returns the certificates in the file, at least one. A file without PEM blocks is read as DER. */
+    public static List<X509Certificate> certificates(Path file) throws IOException, GeneralSecurityException {
+        return certificates(new PemFile(file), Set.of());
     }
 
-    /** Returns the certificates in the file, at least one. A file without PEM certificates is read as DER or PKCS#7. */
-    public static List<X509Certificate> certificates(Path file) throws IOException, GeneralSecurityException {
-        List<byte[]> blocks = CERTIFICATE
-                .matcher(text(file))
-                .results()
-                .map(block -> block.group().getBytes(ISO_8859_1))
-                .toList();
+    /** @param usages leaves out the certificates that the file marks as not trusted for one of these */
+    static List<X509Certificate> certificates(PemFile file, Set<Usage> usages) throws CertificateException {
         CertificateFactory factory = CertificateFactory.getInstance("X.509");
         List<X509Certificate> found = new ArrayList<>();
         try {
-            // One at a time, because newer JDKs ignore a malformed block that follows a valid one.
-            for (byte[] block : blocks.isEmpty() ? List.of(bytes(file)) : blocks) {
-                factory.generateCertificates(new ByteArrayInputStream(block))
+            for (byte[] encoded : file.blocks().isEmpty() ? List.of(file.bytes()) : decode(file, usages)) {
+                factory.generateCertificates(new ByteArrayInputStream(encoded))
                         .forEach(certificate -> found.add((X509Certificate) certificate));
             }
-        } catch (CertificateException malformed) {
-            throw new CertificateException(file + " has an invalid certificate: " + malformed.getMessage(), malformed);
+        } catch (CertificateException | IllegalArgumentException malformed) {
+            throw new CertificateException(
+                    file.path() + " has an invalid certificate: " + malformed.getMessage(), malformed);
         }
         if (found.isEmpty()) {
-            throw new CertificateException(file + " has no certificate");
+            boolean isRejected =
+                    file.blocks().stream().anyMatch(block -> block.label().equals(TRUSTED));
+            throw new CertificateException(
+                    file.path() + " has no certificate" + (isRejected ? " that is trusted for " + usages : ""));
         }
-        return found;
+        return found.stream().distinct().toList();
     }
 
-    /** Returns a trust store with the file's certificates. */
+    private static List<byte[]> decode(PemFile file, Set<Usage> usages) {
+        List<byte[]> decoded = new ArrayList<>();
+        for (PemFile.Block block : file.blocks()) {
+            if (block.label().equals(TRUSTED)) {
+                Der both = Der.of(Der.SEQUENCE, block.decode());
+                if (both.children().size() == 1 || usages.stream().allMatch(usage -> isTrusted(both.child(1), usage))) {
+                    decoded.add(both.child(0).encoded());
+                }
+            } else if (LABELS.contains(block.label())) {
+                decoded.add(block.decode());
+            }
+        }
+        return decoded;
+    }
+
+    /** @param settings may hold a sequence of the trusted usages, and the rejected ones with the tag 0 */
+    private static boolean isTrusted(Der settings, Usage usage) {
+        return settings.children().stream().allMatch(list -> switch (list.tag()) {
+            case Der.SEQUENCE -> usage.isIn(list);
+            case Der.CONTEXT_0 -> !usage.isIn(list);
+            default -> true;
+        });
+    }
+
+    /** Returns a trust store with the file's certificates, for a client that verifies servers. */
     public static KeyStore trustStore(Path file) throws IOException, GeneralSecurityException {
-        return trustStore(certificates(file));
+        return trustStore(new AuthorityFile(file, Set.of(Usage.SERVER)).read());
     }
 
     public static KeyStore trustStore(List<X509Certificate> certificates) throws IOException, GeneralSecurityException {
@@ -82,55 +92,17 @@ public final class Pem {
         return store;
     }
 
-    /** @param algorithm the certificate's key algorithm, because the PEM header does not name it */
-    static PrivateKey privateKey(Path file, String algorithm) throws IOException, GeneralSecurityException {
-        String text = text(file);
-        Matcher key = KEY.matcher(text);
-        if (!key.find()) {
-            Matcher other = OTHER_KEY.matcher(text);
-            throw new InvalidKeySpecException(file + " has no private key in PKCS#8, PKCS#1 or SEC 1 without a password"
-                    + (other.find()
-                            ? ". It has '" + other.group(1)
-                                    + "'; convert it with: openssl pkcs8 -topk8 -nocrypt -in FILE"
-                            : ""));
-        }
+    /** Returns why the certificate is not valid now. Like every handshake, this goes by the computer's clock. */
+    static Optional<String> invalidity(X509Certificate certificate) {
+        String name = "the certificate " + certificate.getSubjectX500Principal().getName();
         try {
-            byte[] encoded = Base64.getMimeDecoder().decode(key.group(1));
-            return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
-        } catch (GeneralSecurityException | IllegalArgumentException invalid) {
-            throw new InvalidKeySpecException(
-                    file + " has no private key of the certificate's type, " + algorithm, invalid);
-        }
-    }
-
-    private static String text(Path file) throws IOException, GeneralSecurityException {
-        // PEM blocks are ASCII, so dropping the NUL bytes decodes UTF-16.
-        String text = new String(bytes(file), ISO_8859_1)
-                .replace("\0", "")
-                .lines()
-                .map(String::strip)
-                .map(line -> line.startsWith("#") ? "" : line)
-                .collect(Collectors.joining("\n"));
-        int begin = text.indexOf(BEGIN);
-        while (begin >= 0) {
-            int next = text.indexOf(BEGIN, begin + 1);
-            if (!END.matcher(text)
-                    .region(begin, next < 0 ? text.length() : next)
-                    .find()) {
-                long line = text.substring(0, begin + 1).lines().count();
-                throw new GeneralSecurityException(
-                        file + " is truncated: the block on line " + line + " has no END line");
-            }
-            begin = next;
-        }
-        return Pkcs8.convert(text);
-    }
-
-    private static byte[] bytes(Path file) throws IOException {
-        try {
-            return Files.readAllBytes(file);
-        } catch (IOException unreadable) {
-            throw new IOException("cannot read '" + file + "': " + unreadable, unreadable);
+            certificate.checkValidity();
+            return Optional.empty();
+        } catch (CertificateExpiredException expired) {
+            return Optional.of(name + " expired on " + certificate.getNotAfter().toInstant());
+        } catch (CertificateNotYetValidException early) {
+            return Optional.of(
+                    name + " is not valid before " + certificate.getNotBefore().toInstant());
         }
     }
 }

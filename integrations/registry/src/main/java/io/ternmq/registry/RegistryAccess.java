@@ -1,5 +1,6 @@
 package io.ternmq.registry;
 
+import io.ternmq.pem.ClientFiles;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +26,9 @@ public final class RegistryAccess {
     private static final List<String> NAMES = List.of(CREDENTIALS, TLS_AUTHORITIES, TLS_CERTIFICATE, TLS_KEY);
 
     private final String credentials;
-    private final @Nullable RegistryTls tls;
+    private final @Nullable ClientFiles<RegistryTls> tls;
 
-    private RegistryAccess(String credentials, @Nullable RegistryTls tls) {
+    private RegistryAccess(String credentials, @Nullable ClientFiles<RegistryTls> tls) {
         this.credentials = credentials;
         this.tls = tls;
     }
@@ -64,7 +65,7 @@ public final class RegistryAccess {
     }
 
     @Nullable
-    RegistryTls tls() {
+    ClientFiles<RegistryTls> tls() {
         return tls;
     }
 }

@@ -1,5 +1,7 @@
 package io.ternmq.registry;
 
+import io.ternmq.pem.CertificateFailure;
+import io.ternmq.pem.ClientFiles;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -16,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +37,8 @@ final class RegistryHttp {
 
     private final List<String> servers;
     private final String scheme;
-    private final HttpClient client;
+    private final @Nullable ClientFiles<RegistryTls> tls;
+    private @Nullable HttpClient client;
     private int current;
 
     record Response(int status, HttpHeaders headers, String body) {
@@ -66,11 +70,19 @@ final class RegistryHttp {
 
     RegistryHttp(List<String> servers, RegistryAccess access) {
         this.servers = servers;
-        RegistryTls tls = access.tls();
+        this.tls = access.tls();
         this.scheme = tls == null ? "http://" : "https://";
-        HttpClient.Builder builder =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT);
-        this.client = (tls == null ? builder : builder.sslContext(tls.context())).build();
+    }
+
+    /** An HTTP client cannot change its TLS context, so renewed certificates get a new client. */
+    private synchronized HttpClient client() {
+        SSLContext context = tls == null ? null : tls.context().context();
+        if (client == null || (context != null && !context.equals(client.sslContext()))) {
+            HttpClient.Builder builder =
+                    HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT);
+            client = (context == null ? builder : builder.sslContext(context)).build();
+        }
+        return client;
     }
 
     /** @throws IOException if no server responds */
@@ -106,7 +118,7 @@ final class RegistryHttp {
         request.headers.forEach(builder::header);
         var body = new LimitedBody(request.linesMax);
         AtomicReference<HttpResponse.ResponseInfo> head = new AtomicReference<>();
-        CompletableFuture<HttpResponse<String>> response = client.sendAsync(builder.build(), received -> {
+        CompletableFuture<HttpResponse<String>> response = client().sendAsync(builder.build(), received -> {
             head.set(received);
             return body;
         });
@@ -135,7 +147,10 @@ final class RegistryHttp {
      */
     private static String reason(String server, @Nullable Throwable cause) {
         if (cause instanceof SSLException) {
-            return server + ": " + cause.getMessage();
+            return server + ": "
+                    + CertificateFailure.of(cause)
+                            .map(CertificateFailure::cause)
+                            .orElse(cause.getMessage());
         }
         return server
                 + (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException

@@ -1,12 +1,16 @@
 package io.ternmq.registry;
 
+import io.ternmq.pem.ClientFiles;
 import io.ternmq.pem.Pem;
 import io.ternmq.pem.PemIdentity;
+import io.ternmq.pem.Reloading;
+import io.ternmq.pem.TlsCredentials;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.util.Optional;
 import java.util.UUID;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
@@ -14,19 +18,24 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The TLS context for a registry, read from PEM files.
+ * The TLS context for a registry, with the content that its files had at one time.
  *
  * @param trusted null for the JVM's trust store
  * @param own the client's key and certificate; null for none
- * @param password random; protects the key in {@code own}
  */
 record RegistryTls(
         SSLContext context,
         @Nullable KeyStore trusted,
-        @Nullable KeyStore own,
-        String password) {
+        @Nullable KeyStore own) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RegistryTls.class);
+
+    /** Protects the key in the files for ZooKeeper, whose client is told it only once. Never leaves the memory. */
+    static final String PASSWORD = UUID.randomUUID().toString();
 
     /** Used instead of a file name to select the JVM's trust store. */
     static final String JAVA = "java";
@@ -38,7 +47,7 @@ record RegistryTls(
      * @return null for plain text
      * @throws IllegalArgumentException if a file is unusable or its counterpart is missing
      */
-    static @Nullable RegistryTls of(String authorities, String certificate, String key) {
+    static @Nullable ClientFiles<RegistryTls> of(String authorities, String certificate, String key) {
         if (certificate.isEmpty() != key.isEmpty()) {
             throw new IllegalArgumentException(RegistryAccess.TLS_CERTIFICATE + ", " + RegistryAccess.TLS_KEY
                     + ": one of them alone (expected: both or neither)");
@@ -51,22 +60,31 @@ record RegistryTls(
             return null;
         }
         try {
-            String password = UUID.randomUUID().toString();
-            KeyStore own = certificate.isEmpty() ? null : keyStore(Path.of(certificate), Path.of(key), password);
-            KeyStore trusted = authorities.equals(JAVA) ? null : Pem.trustStore(Path.of(authorities));
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(own == null ? null : keyManagers(own, password), trustManagers(trusted), null);
-            return new RegistryTls(context, trusted, own, password);
+            return new ClientFiles<>(
+                    path(authorities.equals(JAVA) ? "" : authorities),
+                    path(certificate),
+                    path(key),
+                    RegistryTls::of,
+                    new Reloading.Log(LOG::info, LOG::warn));
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalArgumentException(
-                    RegistryAccess.PREFIX + "tls-*: cannot be used (expected: files in PEM): " + e.getMessage(), e);
+                    RegistryAccess.TLS_AUTHORITIES + ", " + RegistryAccess.TLS_CERTIFICATE + ", "
+                            + RegistryAccess.TLS_KEY + " (expected: matching PEM files): " + e.getMessage(),
+                    e);
         }
     }
 
-    /** Omits the password. */
-    @Override
-    public String toString() {
-        return "RegistryTls";
+    private static Optional<Path> path(String file) {
+        return file.isEmpty() ? Optional.empty() : Optional.of(Path.of(file));
+    }
+
+    private static RegistryTls of(TlsCredentials credentials) throws GeneralSecurityException, IOException {
+        PemIdentity identity = credentials.identity();
+        KeyStore own = identity == null ? null : keyStore(identity);
+        KeyStore trusted = credentials.authorities().isEmpty() ? null : Pem.trustStore(credentials.authorities());
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(own == null ? null : keyManagers(own), trustManagers(trusted), null);
+        return new RegistryTls(context, trusted, own);
     }
 
     private static TrustManager[] trustManagers(@Nullable KeyStore store) throws GeneralSecurityException {
@@ -75,27 +93,17 @@ record RegistryTls(
         return factory.getTrustManagers();
     }
 
-    private static KeyStore keyStore(Path certificate, Path key, String password)
-            throws GeneralSecurityException, IOException {
-        PemIdentity identity;
-        try {
-            identity = PemIdentity.read(certificate, key);
-        } catch (GeneralSecurityException invalid) {
-            throw new IllegalArgumentException(
-                    RegistryAccess.TLS_CERTIFICATE + ": '" + certificate + "', " + RegistryAccess.TLS_KEY + ": '" + key
-                            + "' (expected: matching PEM files): " + invalid.getMessage(),
-                    invalid);
-        }
+    private static KeyStore keyStore(PemIdentity identity) throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         store.setKeyEntry(
-                "own", identity.key(), password.toCharArray(), identity.chain().toArray(Certificate[]::new));
+                "own", identity.key(), PASSWORD.toCharArray(), identity.path().toArray(Certificate[]::new));
         return store;
     }
 
-    private static KeyManager[] keyManagers(KeyStore store, String password) throws GeneralSecurityException {
+    private static KeyManager[] keyManagers(KeyStore store) throws GeneralSecurityException {
         KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        factory.init(store, password.toCharArray());
+        factory.init(store, PASSWORD.toCharArray());
         return factory.getKeyManagers();
     }
 }

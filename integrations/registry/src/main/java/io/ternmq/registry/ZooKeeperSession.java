@@ -1,5 +1,6 @@
 package io.ternmq.registry;
 
+import io.ternmq.pem.ClientFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -8,8 +9,9 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.WatchedEvent;
@@ -17,12 +19,23 @@ import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One session of ZooKeeper's client, which reconnects by itself until the session expires. Used by one thread. */
 final class ZooKeeperSession implements AutoCloseable {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperSession.class);
+    private static final String TRUST_STORE = "zookeeper.ssl.trustStore";
+    private static final String KEY_STORE = "zookeeper.ssl.keyStore";
+
     private final Runnable onEvent;
-    private final List<Path> files = new ArrayList<>();
+    private final @Nullable ClientFiles<RegistryTls> tls;
+
+    /** The temporary files by their properties. Guarded by this, like {@link #written}. */
+    private final Map<String, Path> files = new HashMap<>();
+
+    private @Nullable RegistryTls written;
     private final ZooKeeper client;
     /** This latch is open while the client is connected, and after the session has ended permanently. */
     private volatile CountDownLatch settled = new CountDownLatch(1);
@@ -31,9 +44,9 @@ final class ZooKeeperSession implements AutoCloseable {
     ZooKeeperSession(List<String> servers, RegistryAccess access, Duration timeout, Runnable onEvent)
             throws IOException {
         this.onEvent = onEvent;
+        this.tls = access.tls();
         try {
-            this.client = new ZooKeeper(
-                    String.join(",", servers), (int) timeout.toMillis(), this::process, config(access.tls()));
+            this.client = new ZooKeeper(String.join(",", servers), (int) timeout.toMillis(), this::process, config());
         } catch (IOException | RuntimeException failure) {
             deleteFiles();
             throw failure;
@@ -46,38 +59,58 @@ final class ZooKeeperSession implements AutoCloseable {
         }
     }
 
-    private ZKClientConfig config(@Nullable RegistryTls tls) throws IOException {
+    private synchronized ZKClientConfig config() throws IOException {
         var config = new ZKClientConfig();
         if (tls != null) {
             config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
             config.setProperty(
                     ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
             config.setProperty("zookeeper.ssl.hostnameVerification", "true");
-            addStore(config, "zookeeper.ssl.trustStore", tls.trusted(), tls.password());
-            addStore(config, "zookeeper.ssl.keyStore", tls.own(), tls.password());
+            RegistryTls stores = tls.context();
+            addStore(config, TRUST_STORE, stores.trusted());
+            addStore(config, KEY_STORE, stores.own());
+            written = stores;
         }
         return config;
     }
 
-    /**
-     * Writes the key store to a temporary file, because ZooKeeper reads keys only from files. The file's password is
-     * random and stays in memory.
-     */
-    private void addStore(ZKClientConfig config, String property, @Nullable KeyStore store, String password)
-            throws IOException {
+    /** Writes the key store to a temporary file, because ZooKeeper reads keys only from files. */
+    private void addStore(ZKClientConfig config, String property, @Nullable KeyStore store) throws IOException {
         if (store == null) {
             return;
         }
         Path file = Files.createTempFile("tern-zookeeper", ".p12");
-        files.add(file);
+        files.put(property, file);
+        write(property, store);
+        config.setProperty(property + ".location", file.toString());
+        config.setProperty(property + ".type", "PKCS12");
+        config.setProperty(property + ".password", RegistryTls.PASSWORD);
+    }
+
+    private void write(String property, @Nullable KeyStore store) throws IOException {
+        Path file = files.get(property);
+        if (file == null || store == null) {
+            return;
+        }
         try (OutputStream out = Files.newOutputStream(file)) {
-            store.store(out, password.toCharArray());
+            store.store(out, RegistryTls.PASSWORD.toCharArray());
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot write " + file, e);
         }
-        config.setProperty(property + ".location", file.toString());
-        config.setProperty(property + ".type", "PKCS12");
-        config.setProperty(property + ".password", password);
+    }
+
+    /** ZooKeeper's client reads the files for each connection, and repeats an attempt that meets a half-written one. */
+    private synchronized void renewStores() {
+        RegistryTls stores = tls == null ? null : tls.context();
+        if (stores != null && !stores.equals(written)) {
+            try {
+                write(TRUST_STORE, stores.trusted());
+                write(KEY_STORE, stores.own());
+                written = stores;
+            } catch (IOException failed) {
+                LOG.warn("Failed to pass the renewed certificates to ZooKeeper's client: {}", failed.toString());
+            }
+        }
     }
 
     private void process(WatchedEvent event) {
@@ -96,6 +129,7 @@ final class ZooKeeperSession implements AutoCloseable {
     /** Returns the client once it is connected, or null if the session is over or the time has passed. */
     @Nullable
     ZooKeeper awaitConnection(Duration timeout) throws InterruptedException {
+        renewStores();
         return settled.await(timeout.toMillis(), TimeUnit.MILLISECONDS) && !isOver() ? client : null;
     }
 
@@ -111,9 +145,10 @@ final class ZooKeeperSession implements AutoCloseable {
         }
     }
 
-    private void deleteFiles() {
-        for (Path file : files) {
+    private synchronized void deleteFiles() {
+        for (Path file : files.values()) {
             boolean unused = file.toFile().delete();
         }
+        files.clear();
     }
 }

@@ -51,14 +51,14 @@ class RegistryTlsTest {
 
     @Test
     void readsAnRsaKeyAndItsCertificate() throws Exception {
-        RegistryTls tls = Objects.requireNonNull(RegistryTls.of(certificateFile, certificateFile, keyFile));
+        RegistryTls tls = Objects.requireNonNull(RegistryTls.of(certificateFile, certificateFile, keyFile))
+                .context();
 
         KeyStore own = Objects.requireNonNull(tls.own());
-        assertThat(own.getKey("own", tls.password().toCharArray())).isEqualTo(key);
+        assertThat(own.getKey("own", RegistryTls.PASSWORD.toCharArray())).isEqualTo(key);
         assertThat(own.getCertificateChain("own")).containsExactly(certificate);
         assertThat(Objects.requireNonNull(tls.trusted()).getCertificateAlias(certificate))
                 .isNotNull();
-        assertThat(tls.toString()).doesNotContain(tls.password());
     }
 
     @Test
@@ -89,13 +89,11 @@ class RegistryTlsTest {
 
     @Test
     void aFileWithoutAnUnencryptedPkcs8KeyIsNamed() throws IOException {
-        for (String file : List.of(
-                write("empty.key", ""),
-                write("dsa.key", pem("DSA PRIVATE KEY", key.getEncoded())),
-                write("encrypted.key", pem("ENCRYPTED PRIVATE KEY", key.getEncoded())),
-                certificateFile)) {
+        for (String file : List.of(write("empty.key", ""), certificateFile)) {
             assertRejected(RegistryTls.JAVA, certificateFile, file, file + " has no private key in PKCS#8");
         }
+        String encrypted = write("encrypted.key", pem("ENCRYPTED PRIVATE KEY", key.getEncoded()));
+        assertRejected(RegistryTls.JAVA, certificateFile, encrypted, encrypted + " is encrypted");
         String truncated = write("truncated.key", "-----BEGIN PRIVATE KEY-----\nA");
         assertRejected(RegistryTls.JAVA, certificateFile, truncated, truncated + " is truncated");
     }

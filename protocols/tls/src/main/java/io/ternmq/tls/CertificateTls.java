@@ -1,21 +1,25 @@
 package io.ternmq.tls;
 
+import io.ternmq.pem.AuthorityFile;
+import io.ternmq.pem.IdentityFiles;
 import io.ternmq.pem.Pem;
+import io.ternmq.pem.PresentedIdentity;
+import io.ternmq.pem.Reloading;
+import io.ternmq.pem.Usage;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.Principal;
-import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Mutual TLS between processes with certificates from the same CAs. Each handshake uses the latest files that match, so
@@ -25,78 +29,58 @@ public final class CertificateTls extends X509ExtendedTrustManager {
     /** The JDK's name for the key exchange of TLS 1.3. */
     private static final String KEY_EXCHANGE = "UNKNOWN";
 
-    private record Version(int number, ServerIdentity identity, X509ExtendedTrustManager trust) {
-        String alias() {
-            return Integer.toString(number);
-        }
+    private static final Set<Usage> USAGES = Set.of(Usage.SERVER, Usage.CLIENT);
 
-        X509Certificate[] chain() {
-            return identity.chain().toArray(X509Certificate[]::new);
-        }
-    }
-
-    private final ReloadingIdentity files;
-    private Version latest;
-
-    /** A handshake asks for the certificate and the key separately, and a reload may fall between the two. */
-    private Version previous;
+    private final Reloading<ServerIdentity> files;
+    private ServerIdentity trusting;
+    private X509ExtendedTrustManager trust;
 
     /** @throws IllegalArgumentException naming the files, if they are unreadable or do not match */
-    public CertificateTls(TlsFiles files) {
-        this.files = new ReloadingIdentity(files);
-        latest = version(0, this.files.reload());
-        previous = latest;
+    public CertificateTls(TlsFiles paths) {
+        try {
+            files = new Reloading<>(
+                    new NodeFiles(
+                            paths.identity(USAGES), paths.authorities(USAGES).orElseThrow()),
+                    TlsFiles.RENEWALS);
+        } catch (IOException | GeneralSecurityException e) {
+            throw paths.unusable(e);
+        }
+        trusting = files.current();
+        trust = trustManager(trusting);
     }
 
     public KeyManager keyManager() {
-        return new Keys();
+        return new PresentedIdentity(() -> files.reload().own());
     }
 
-    /** Returns why a peer with the same CAs would reject this certificate. Host names are not checked. */
-    public Optional<String> rejection() {
-        return rejection(current());
+    /** Reads the files, and describes the certificate that is used from now on. Host names are not checked. */
+    public CertificateStatus status() {
+        return new CertificateStatus(
+                CertificateStatus.firstToExpire(files.reload().own()), files.fault(), files.rejection());
     }
 
-    private static Optional<String> rejection(Version own) {
-        try {
-            own.trust().checkClientTrusted(own.chain(), KEY_EXCHANGE);
-            own.trust().checkServerTrusted(own.chain(), KEY_EXCHANGE);
-            return Optional.empty();
-        } catch (CertificateException rejected) {
-            Throwable cause = rejected;
-            while (cause.getCause() != null) {
-                cause = cause.getCause();
-            }
-            return Optional.of(cause.getClass().getSimpleName() + ": " + cause.getMessage());
+    /** Describes the CAs in use. They are renewed together with the certificate, so {@link #status} has the faults. */
+    public CertificateStatus authoritiesStatus() {
+        return new CertificateStatus(
+                CertificateStatus.lastToExpire(files.current().clientAuthorities()),
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    private synchronized X509ExtendedTrustManager trust() {
+        ServerIdentity latest = files.reload();
+        if (!latest.equals(trusting)) {
+            trusting = latest;
+            trust = trustManager(latest);
         }
+        return trust;
     }
 
-    private synchronized Version current() {
-        ServerIdentity identity = files.reload(this::checkRenewal);
-        if (!identity.equals(latest.identity())) {
-            previous = latest;
-            latest = version(latest.number() + 1, identity);
-        }
-        return latest;
-    }
-
-    /** Renewals are often automated, so a faulty one would otherwise cut off all nodes at once. */
-    private void checkRenewal(ServerIdentity renewed) {
-        Optional<String> cause = rejection(version(0, renewed));
-        if (cause.isPresent() && rejection(latest).isEmpty()) {
-            throw new IllegalArgumentException("peers would reject the new files: " + cause.get());
-        }
-    }
-
-    private synchronized Version byAlias(String alias) {
-        return previous.alias().equals(alias) ? previous : latest;
-    }
-
-    private static Version version(int number, ServerIdentity identity) {
+    private static X509ExtendedTrustManager trustManager(ServerIdentity identity) {
         try {
             var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             factory.init(Pem.trustStore(identity.clientAuthorities()));
-            return new Version(number, identity, (X509ExtendedTrustManager) factory.getTrustManagers()[0]);
+            return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException("Failed to create a trust manager", e);
         }
@@ -104,32 +88,32 @@ public final class CertificateTls extends X509ExtendedTrustManager {
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        current().trust().checkClientTrusted(chain, type);
+        trust().checkClientTrusted(chain, type);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
-        current().trust().checkClientTrusted(chain, type, socket);
+        trust().checkClientTrusted(chain, type, socket);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        current().trust().checkClientTrusted(chain, type, engine);
+        trust().checkClientTrusted(chain, type, engine);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        current().trust().checkServerTrusted(chain, type);
+        trust().checkServerTrusted(chain, type);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
-        current().trust().checkServerTrusted(chain, type, socket);
+        trust().checkServerTrusted(chain, type, socket);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        current().trust().checkServerTrusted(chain, type, engine);
+        trust().checkServerTrusted(chain, type, engine);
     }
 
     /** Empty, because a listener would keep announcing the CAs that it started with. */
@@ -138,55 +122,43 @@ public final class CertificateTls extends X509ExtendedTrustManager {
         return new X509Certificate[0];
     }
 
-    private final class Keys extends X509ExtendedKeyManager {
-        private @Nullable String choose(String... keyTypes) {
-            Version own = current();
-            String algorithm = own.identity().key().getAlgorithm();
-            // A type may also name the issuer's algorithm, as in EC_RSA.
-            return Arrays.stream(keyTypes).anyMatch(type -> type.equals(algorithm) || type.startsWith(algorithm + "_"))
-                    ? own.alias()
-                    : null;
+    /** Peers have the same CAs, so the certificate and the CAs only work together. */
+    private record NodeFiles(IdentityFiles own, AuthorityFile authorities) implements Reloading.Source<ServerIdentity> {
+        @Override
+        public List<Path> files() {
+            return Stream.concat(own.files().stream(), authorities.files().stream())
+                    .toList();
         }
 
         @Override
-        public @Nullable String chooseEngineClientAlias(String[] keyTypes, Principal[] issuers, SSLEngine engine) {
-            return choose(keyTypes);
+        public ServerIdentity read() throws IOException, GeneralSecurityException {
+            return new ServerIdentity(own.read(), authorities.read());
         }
 
         @Override
-        public @Nullable String chooseEngineServerAlias(String keyType, Principal[] issuers, SSLEngine engine) {
-            return choose(keyType);
+        public void tryOut(ServerIdentity identity) throws GeneralSecurityException {
+            own.tryOut(identity.own());
         }
 
         @Override
-        public @Nullable String chooseClientAlias(String[] keyTypes, Principal[] issuers, Socket socket) {
-            return choose(keyTypes);
+        public Optional<String> fault(ServerIdentity identity) {
+            return own.fault(identity.own()).or(() -> distrust(identity));
         }
 
-        @Override
-        public @Nullable String chooseServerAlias(String keyType, Principal[] issuers, Socket socket) {
-            return choose(keyType);
-        }
-
-        @Override
-        public String @Nullable [] getClientAliases(String keyType, Principal[] issuers) {
-            String alias = choose(keyType);
-            return alias == null ? null : new String[] {alias};
-        }
-
-        @Override
-        public String @Nullable [] getServerAliases(String keyType, Principal[] issuers) {
-            return getClientAliases(keyType, issuers);
-        }
-
-        @Override
-        public X509Certificate[] getCertificateChain(String alias) {
-            return byAlias(alias).chain();
-        }
-
-        @Override
-        public PrivateKey getPrivateKey(String alias) {
-            return byAlias(alias).identity().key();
+        private static Optional<String> distrust(ServerIdentity identity) {
+            X509Certificate[] chain = identity.chain().toArray(X509Certificate[]::new);
+            try {
+                X509ExtendedTrustManager peer = trustManager(identity);
+                peer.checkClientTrusted(chain, KEY_EXCHANGE);
+                peer.checkServerTrusted(chain, KEY_EXCHANGE);
+                return Optional.empty();
+            } catch (CertificateException rejected) {
+                Throwable cause = rejected;
+                while (cause.getCause() != null) {
+                    cause = cause.getCause();
+                }
+                return Optional.of("peers with the same CAs reject " + identity.own() + ": " + cause.getMessage());
+            }
         }
     }
 }

@@ -1,54 +1,73 @@
 package io.ternmq.tls;
 
+import io.ternmq.pem.AuthorityFile;
+import io.ternmq.pem.PemIdentity;
+import io.ternmq.pem.Reloading;
+import io.ternmq.pem.Usage;
 import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.Optional;
+import java.util.Set;
 
-/** The latest usable content of TLS files. Not thread-safe. */
-final class ReloadingIdentity {
-    private static final Logger LOG = LoggerFactory.getLogger(ReloadingIdentity.class);
+/**
+ * What a server's listeners serve. The certificate and the clients' CAs are reloaded separately, so that a rejected
+ * certificate does not keep a removed CA trusted. Thread-safe.
+ */
+public final class ReloadingIdentity {
+    /** The minimum interval between checks for changed files. */
+    private static final long CHECK_MS = 10_000;
 
-    private final TlsFiles files;
+    private final Reloading<PemIdentity> own;
+    private final Optional<Reloading<List<X509Certificate>>> authorities;
     private ServerIdentity identity;
-    private List<Object> readState = List.of();
-    private String loggedFailure = "";
+    private long checkedMs;
 
     /** @throws IllegalArgumentException naming the files, if they are unreadable or do not match */
-    ReloadingIdentity(TlsFiles files) {
-        this.files = files;
-        identity = files.read();
-    }
-
-    /**
-     * Returns the same object as before unless the files have changed. While they are being replaced they may not
-     * match; the old identity is then kept.
-     */
-    ServerIdentity reload() {
-        return reload(read -> {});
-    }
-
-    /** @param check rejects a changed identity with an {@link IllegalArgumentException} */
-    ServerIdentity reload(Consumer<ServerIdentity> check) {
+    public ReloadingIdentity(TlsFiles files) {
         try {
-            List<Object> state = files.state();
-            if (!state.equals(readState)) {
-                ServerIdentity read = files.read();
-                if (!read.equals(identity)) {
-                    check.accept(read);
-                    LOG.info("Loaded the new TLS certificate from {}", files.certificates());
-                    identity = read;
-                }
-                readState = state;
-            }
-            loggedFailure = "";
-        } catch (IOException | IllegalArgumentException e) {
-            if (!e.toString().equals(loggedFailure)) {
-                loggedFailure = e.toString();
-                LOG.warn("Failed to reload the TLS certificate, keeping the current one: {}", loggedFailure);
-            }
+            own = new Reloading<>(files.identity(Set.of(Usage.SERVER)), TlsFiles.RENEWALS);
+            Optional<AuthorityFile> file = files.authorities(Set.of(Usage.CLIENT));
+            authorities =
+                    file.isEmpty() ? Optional.empty() : Optional.of(new Reloading<>(file.get(), TlsFiles.RENEWALS));
+        } catch (IOException | GeneralSecurityException e) {
+            throw files.unusable(e);
+        }
+        identity = new ServerIdentity(
+                own.current(), authorities.map(Reloading::current).orElse(List.of()));
+    }
+
+    boolean hasAuthorities() {
+        return authorities.isPresent();
+    }
+
+    synchronized ServerIdentity identity(long nowMs) {
+        if (Math.abs(nowMs - checkedMs) >= CHECK_MS) {
+            checkedMs = nowMs;
+            reload();
         }
         return identity;
+    }
+
+    private synchronized void reload() {
+        var latest = new ServerIdentity(
+                own.reload(), authorities.map(Reloading::reload).orElse(List.of()));
+        if (!latest.equals(identity)) {
+            identity = latest;
+        }
+    }
+
+    /** Reads the files, and describes the certificate that is served from now on. */
+    public CertificateStatus status() {
+        reload();
+        return new CertificateStatus(CertificateStatus.firstToExpire(own.current()), own.fault(), own.rejection());
+    }
+
+    /** Like {@link #status}, for the clients' CAs. */
+    public Optional<CertificateStatus> authoritiesStatus() {
+        reload();
+        return authorities.map(one ->
+                new CertificateStatus(CertificateStatus.lastToExpire(one.current()), one.fault(), one.rejection()));
     }
 }

@@ -6,38 +6,29 @@ import org.jspecify.annotations.Nullable;
 
 /** The server's TLS configuration. Changed files are reloaded, so a new certificate needs no restart. Thread-safe. */
 public final class ServerTls {
-    /** The minimum interval between checks for changed files. */
-    private static final long CHECK_MS = 10_000;
-
-    private final Optional<TlsFiles> files;
     private final Optional<ReloadingIdentity> loaded;
     private final boolean isRequired;
     private final ClientAuthentication clientAuth;
 
-    private @Nullable ServerIdentity identity;
-    private long checkedMs;
+    private @Nullable ServerIdentity selfSigned;
 
-    /**
-     * @param files empty to use a self-signed certificate generated for this run
-     * @throws IllegalArgumentException if the files are unusable
-     */
-    public ServerTls(Optional<TlsFiles> files, boolean isRequired) {
-        this(files, isRequired, ClientAuthentication.REQUIRED);
+    /** @param loaded empty to use a self-signed certificate generated for this run */
+    public ServerTls(Optional<ReloadingIdentity> loaded, boolean isRequired) {
+        this(loaded, isRequired, ClientAuthentication.REQUIRED);
     }
 
-    private ServerTls(Optional<TlsFiles> files, boolean isRequired, ClientAuthentication clientAuth) {
+    private ServerTls(Optional<ReloadingIdentity> loaded, boolean isRequired, ClientAuthentication clientAuth) {
         this.clientAuth = clientAuth;
-        this.files = files;
+        this.loaded = loaded;
         this.isRequired = isRequired;
-        loaded = files.map(ReloadingIdentity::new);
-        identity = loaded.map(ReloadingIdentity::reload).orElse(null);
     }
 
     /** Returns the configuration for a listener with its own rule for client certificates. */
     public ServerTls withClientAuth(ClientAuthentication rule) {
-        return rule == clientAuth || files.flatMap(TlsFiles::clientAuthorities).isEmpty()
+        return rule == clientAuth
+                        || loaded.filter(ReloadingIdentity::hasAuthorities).isEmpty()
                 ? this
-                : new ServerTls(files, isRequired, rule);
+                : new ServerTls(loaded, isRequired, rule);
     }
 
     public ClientAuthentication clientAuth() {
@@ -54,13 +45,13 @@ public final class ServerTls {
      * @param nowMs epoch milliseconds
      */
     public synchronized ServerIdentity identity(long nowMs) {
-        if (identity == null) {
-            identity = selfSigned(nowMs);
-        } else if (loaded.isPresent() && Math.abs(nowMs - checkedMs) >= CHECK_MS) {
-            checkedMs = nowMs;
-            identity = loaded.get().reload();
+        if (loaded.isPresent()) {
+            return loaded.get().identity(nowMs);
         }
-        return identity;
+        if (selfSigned == null) {
+            selfSigned = selfSigned(nowMs);
+        }
+        return selfSigned;
     }
 
     private static ServerIdentity selfSigned(long nowMs) {

@@ -12,7 +12,6 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -98,8 +97,7 @@ public final class TlsDetector {
     }
 
     private SslContext createContext(ServerIdentity identity) {
-        SslContextBuilder builder = SslContextBuilder.forServer(
-                        identity.key(), identity.chain().toArray(new X509Certificate[0]))
+        SslContextBuilder builder = SslContextBuilder.forServer(identity.keyManager())
                 .sslProvider(SslProvider.JDK)
                 .protocols("TLSv1.3", "TLSv1.2");
         if (!protocols.isEmpty()) {

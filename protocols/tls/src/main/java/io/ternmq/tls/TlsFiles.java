@@ -1,54 +1,46 @@
 package io.ternmq.tls;
 
-import io.ternmq.pem.Pem;
-import io.ternmq.pem.PemIdentity;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.ternmq.pem.AuthorityFile;
+import io.ternmq.pem.IdentityFiles;
+import io.ternmq.pem.Reloading;
+import io.ternmq.pem.Usage;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.cert.X509Certificate;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The PEM files of the TLS configuration.
+ * The files of a server's or a node's TLS configuration.
  *
- * @param certificates the server's certificate, followed by its issuers
- * @param key the private key, without a password
+ * @param certificates the own certificate and its issuers
  * @param clientAuthorities the CAs accepted for client certificates; empty if clients need none
+ * @param passwords the passwords to try on an encrypted key, one on each line
  */
-public record TlsFiles(Path certificates, Path key, Optional<Path> clientAuthorities) {
+public record TlsFiles(Path certificates, Path key, Optional<Path> clientAuthorities, Optional<Path> passwords) {
+    private static final Logger LOG = LoggerFactory.getLogger(TlsFiles.class);
 
-    /** @throws IllegalArgumentException naming the files, if they are unreadable or do not match */
-    ServerIdentity read() {
-        try {
-            PemIdentity files = PemIdentity.read(certificates, key);
-            List<X509Certificate> authorities =
-                    clientAuthorities.isPresent() ? Pem.certificates(clientAuthorities.get()) : List.of();
-            return new ServerIdentity(files.chain(), files.key(), authorities);
-        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "certificate " + certificates + ", key " + key
-                            + clientAuthorities
-                                    .map(file -> ", client authorities " + file)
-                                    .orElse("")
-                            + " (expected: matching PEM files, the key without a password): "
-                            + e.getMessage(),
-                    e);
-        }
+    static final Reloading.Log RENEWALS = new Reloading.Log(LOG::info, LOG::warn);
+
+    public TlsFiles(Path certificates, Path key, Optional<Path> clientAuthorities) {
+        this(certificates, key, clientAuthorities, Optional.empty());
     }
 
-    /** Returns the files' modification times and sizes, to detect changes. */
-    List<Object> state() throws IOException {
-        List<Path> files = Stream.concat(Stream.of(certificates, key), clientAuthorities.stream())
-                .toList();
-        List<Object> state = new ArrayList<>();
-        for (Path file : files) {
-            state.add(Files.getLastModifiedTime(file));
-            state.add(Files.size(file));
-        }
-        return state;
+    IdentityFiles identity(Set<Usage> usages) {
+        return new IdentityFiles(certificates, key, passwords, usages);
+    }
+
+    Optional<AuthorityFile> authorities(Set<Usage> usages) {
+        return clientAuthorities.map(file -> new AuthorityFile(file, usages));
+    }
+
+    IllegalArgumentException unusable(Exception cause) {
+        return new IllegalArgumentException(
+                "certificate " + certificates + ", key " + key
+                        + clientAuthorities
+                                .map(file -> ", client authorities " + file)
+                                .orElse("")
+                        + " (expected: matching PEM files): " + cause.getMessage(),
+                cause);
     }
 }

@@ -37,7 +37,8 @@ public record PemFiles(Path certificate, Path key) {
 
     /** @return a server that shows them */
     public ServerTls tls(boolean isRequired) {
-        return new ServerTls(Optional.of(new TlsFiles(certificate, key, Optional.empty())), isRequired);
+        return new ServerTls(
+                Optional.of(new ReloadingIdentity(new TlsFiles(certificate, key, Optional.empty()))), isRequired);
     }
 
     private static Path write(Path file, String kind, byte[] content) throws IOException {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ternmq.pem.PemIdentity;
+import io.ternmq.pem.Reloading;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -13,9 +13,11 @@ import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +66,49 @@ class ServerTlsTest {
         assertThat(tls.identity(NOW_MS + 180_000).chain()).isNotEqualTo(old.chain());
     }
 
+    @Test
+    void aCertificateThatIsNotValidYetDoesNotReplaceAValidOne() throws Exception {
+        long nowMs = System.currentTimeMillis();
+        ServerTls tls = PemFiles.make(folder, "server", nowMs).tls(false);
+        ServerIdentity old = tls.identity(nowMs);
+
+        PemFiles unused = PemFiles.make(folder, "server", nowMs + TimeUnit.DAYS.toMillis(2));
+
+        assertThat(tls.identity(nowMs + 60_000)).isSameAs(old);
+    }
+
+    @Test
+    void aRejectedRenewalIsTakenOnceItsFaultHasEnded() throws Exception {
+        Path file = Files.writeString(folder.resolve("file"), "old");
+        var isEarly = new AtomicBoolean(true);
+        List<String> warnings = new ArrayList<>();
+        var source = new Reloading.Source<String>() {
+            @Override
+            public List<Path> files() {
+                return List.of(file);
+            }
+
+            @Override
+            public String read() throws IOException {
+                return Files.readString(file);
+            }
+
+            @Override
+            public Optional<String> fault(String content) {
+                return Optional.of("not valid yet").filter(fault -> content.equals("new") && isEarly.get());
+            }
+        };
+        var reloading = new Reloading<>(source, new Reloading.Log(line -> {}, warnings::add));
+
+        Files.writeString(file, "new");
+        assertThat(List.of(reloading.reload(), reloading.reload())).containsOnly("old");
+        assertThat(warnings).singleElement().asString().endsWith("not valid yet");
+
+        isEarly.set(false);
+        assertThat(reloading.reload()).isEqualTo("new");
+        assertThat(reloading.rejection()).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void readsOneFileWithCertificateAndKeyInEitherOrderAndAByteOrderMark(Charset charset) throws Exception {
@@ -82,40 +127,14 @@ class ServerTlsTest {
     }
 
     @Test
-    void aTruncatedChainAndAKeyInAnotherFormatAreRejectedWithTheCause() throws Exception {
+    void aTruncatedChainIsRejectedWithTheCause() throws Exception {
         PemFiles files = PemFiles.make(folder, "server", NOW_MS);
         String certificate = Files.readString(files.certificate());
         Path truncated =
                 Files.writeString(folder.resolve("truncated.pem"), certificate + certificate.substring(0, 100));
-        Path other = Files.writeString(
-                folder.resolve("other.key"), Files.readString(files.key()).replace("PRIVATE", "EC PRIVATE"));
 
         assertThatThrownBy(() -> new PemFiles(truncated, files.key()).tls(false))
                 .hasMessageContaining(truncated + " is truncated");
-        assertThatThrownBy(() -> new PemFiles(files.certificate(), other).tls(false))
-                .hasMessageContaining("has 'EC PRIVATE KEY'; convert it");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"rsa:2048", "ec -pkeyopt ec_paramgen_curve:P-256", "ec -pkeyopt ec_paramgen_curve:P-521"})
-    void aKeyInTheTraditionalFormatOfOpenSslIsRead(String type) throws Exception {
-        openssl("req -x509 -nodes -subj /CN=mq -out mq.pem -keyout pkcs8.key -newkey " + type);
-        openssl("pkey -traditional -in pkcs8.key -out mq.key");
-        assertThat(folder.resolve("mq.key")).content().containsPattern("BEGIN (RSA|EC) PRIVATE KEY");
-
-        assertThat(PemIdentity.read(folder.resolve("mq.pem"), folder.resolve("mq.key")))
-                .hasToString("CN=mq");
-    }
-
-    private void openssl(String arguments) throws InterruptedException {
-        var command = new ProcessBuilder(("openssl " + arguments).split(" ", -1))
-                .directory(folder.toFile())
-                .redirectError(ProcessBuilder.Redirect.DISCARD);
-        try {
-            assertThat(command.start().waitFor()).isZero();
-        } catch (IOException missing) {
-            Assumptions.abort("openssl is not installed");
-        }
     }
 
     @Test

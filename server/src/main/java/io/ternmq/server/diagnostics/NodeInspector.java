@@ -3,7 +3,6 @@ package io.ternmq.server.diagnostics;
 import io.ternmq.admin.NodeReport;
 import io.ternmq.admin.NodeReport.CertificateExpiry;
 import io.ternmq.cli.text.Redaction;
-import io.ternmq.pem.Pem;
 import io.ternmq.server.settings.DataDirectory;
 import io.ternmq.server.settings.ListenAddress;
 import io.ternmq.server.settings.LiveSettings;
@@ -11,15 +10,10 @@ import io.ternmq.server.settings.NodeTls;
 import io.ternmq.server.settings.ServerConfig;
 import io.ternmq.server.settings.ServerSetting;
 import io.ternmq.server.settings.Version;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -61,36 +55,9 @@ public final class NodeInspector {
                 config.get(ServerSetting.BROKER_PORT),
                 !listen.isLoopbackAddress(),
                 isNode ? NodeTls.isRequired(config) : null);
-        List<CertificateExpiry> certificates = ServerSetting.all().stream()
-                .filter(setting ->
-                        setting.key().endsWith("certificate") || setting.key().endsWith("authorities"))
-                .filter(setting -> !List.of("", "java").contains(String.valueOf(config.get(setting))))
-                .map(setting -> expiry(setting.key(), Path.of(String.valueOf(config.get(setting)))))
-                .map(expiry -> isNode && expiry.setting().equals(ServerSetting.CLUSTER_TLS_CERTIFICATE.key())
-                        ? NodeTls.certificateProblem(config)
-                                .map(problem -> new CertificateExpiry(expiry.setting(), null, problem))
-                                .orElse(expiry)
-                        : expiry)
-                .toList();
+        List<CertificateExpiry> certificates = CertificateProbe.inspect(config, started);
         return new NodeReport(
                 Version.current(), started, Instant.ofEpochMilli(clock.time()), disk, use, listener, certificates);
-    }
-
-    /**
-     * Finds when the file's certificates expire. For a chain, the earliest expiry counts; for a set of CAs, the latest.
-     */
-    private static CertificateExpiry expiry(String setting, Path file) {
-        try {
-            Comparator<X509Certificate> byExpiry = Comparator.comparing(X509Certificate::getNotAfter);
-            X509Certificate decisive = Collections.min(
-                    Pem.certificates(file), setting.endsWith("authorities") ? byExpiry.reversed() : byExpiry);
-            return new CertificateExpiry(
-                    setting,
-                    decisive.getNotAfter().toInstant(),
-                    decisive.getSubjectX500Principal().getName());
-        } catch (IOException | GeneralSecurityException unreadable) {
-            return new CertificateExpiry(setting, null, String.valueOf(unreadable.getMessage()));
-        }
     }
 
     /** Returns the contents of the support files by file name, with credentials removed. */

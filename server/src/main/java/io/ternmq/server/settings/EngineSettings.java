@@ -21,7 +21,6 @@ import io.ternmq.remoting.connection.RemotingLimits;
 import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.transaction.TransactionSettings;
 import io.ternmq.tls.ServerTls;
-import io.ternmq.tls.TlsFiles;
 import io.ternmq.web.SecretKeyFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -253,14 +252,12 @@ public final class EngineSettings {
             throw new SettingException(
                     certificateSetting.key() + ": '' (expected: a file path, since tls.client-authorities is set)");
         }
-        Optional<TlsFiles> files = certificate.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new TlsFiles(
-                        Path.of(certificate),
-                        Path.of(key),
-                        authorities.isEmpty() ? Optional.empty() : Optional.of(Path.of(authorities))));
         try {
-            return new ServerTls(files, config.get(ServerSetting.TLS_REQUIRED));
+            return new ServerTls(
+                    certificate.isEmpty()
+                            ? Optional.empty()
+                            : Optional.of(Certificates.forClients(config, certificateSetting, keySetting)),
+                    config.get(ServerSetting.TLS_REQUIRED));
         } catch (IllegalArgumentException e) {
             throw new SettingException(certificateSetting.key() + ", " + keySetting.key() + ": " + e.getMessage());
         }

@@ -4,12 +4,10 @@ import io.ternmq.cluster.config.NodeIdentity;
 import io.ternmq.cluster.config.NodeTlsMode;
 import io.ternmq.tls.CertificateTls;
 import io.ternmq.tls.SharedSecretTls;
-import io.ternmq.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,11 +19,6 @@ public final class NodeTls {
     private NodeTls() {}
 
     public static void logWarnings(NodeConfig node) {
-        certificateProblem(node.settings())
-                .ifPresent(problem -> LOG.warn(
-                        "Other nodes will reject cluster.tls-certificate (expected: valid now, issued by "
-                                + "cluster.tls-authorities, for both server and client authentication): {}",
-                        problem));
         if (!isRequired(node.settings()) && !ListenAddress.of(node.listenHost()).isLoopbackAddress()) {
             LOG.warn(
                     "Anyone who can reach the inter-node port {} can read messages and change the cluster. Set "
@@ -76,29 +69,11 @@ public final class NodeTls {
                     + ": '' (expected: a file path, since other cluster.tls-* settings are set)");
         }
         try {
-            CertificateTls certificates = certificates(serverConfig);
+            CertificateTls certificates = Certificates.forNodes(serverConfig);
             return new NodeIdentity(certificates.keyManager(), certificates, mode);
         } catch (IllegalArgumentException e) {
             throw new SettingException("cluster.tls-*: " + e.getMessage());
         }
-    }
-
-    /** Returns why the node's certificate files, as they are now, would fail a handshake. Empty if it has none. */
-    public static Optional<String> certificateProblem(ServerConfig config) {
-        try {
-            return config.get(ServerSetting.CLUSTER_TLS_CERTIFICATE).isEmpty()
-                    ? Optional.empty()
-                    : certificates(config).rejection();
-        } catch (IllegalArgumentException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private static CertificateTls certificates(ServerConfig config) {
-        return new CertificateTls(new TlsFiles(
-                Path.of(config.get(ServerSetting.CLUSTER_TLS_CERTIFICATE)),
-                Path.of(config.get(ServerSetting.CLUSTER_TLS_KEY)),
-                Optional.of(Path.of(config.get(ServerSetting.CLUSTER_TLS_AUTHORITIES)))));
     }
 
     /** @throws SettingException if the file is unreadable or invalid */

@@ -6,23 +6,28 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The effective server configuration: explicit values plus defaults. Immutable. */
+/** The effective server configuration: explicit values plus defaults. The values are immutable. */
 public final class ServerConfig {
 
     private final Map<String, Object> valueByKey;
     private final Map<String, RawValue> rawValueByKey;
     private final @Nullable RegistrySettings registry;
+    private final Certificates certificates;
 
     /** A setting's value as the user wrote it, and where it came from. */
     public record RawValue(String text, String source) {}
 
     /** Only {@link SettingsReader} creates instances, which guarantees that each value has its setting's type. */
     ServerConfig(Map<String, Object> valueByKey, Map<String, RawValue> rawValueByKey) {
-        this(valueByKey, rawValueByKey, null);
+        this(valueByKey, rawValueByKey, null, new Certificates());
     }
 
     private ServerConfig(
-            Map<String, Object> valueByKey, Map<String, RawValue> rawValueByKey, @Nullable RegistrySettings registry) {
+            Map<String, Object> valueByKey,
+            Map<String, RawValue> rawValueByKey,
+            @Nullable RegistrySettings registry,
+            Certificates certificates) {
+        this.certificates = certificates;
         this.registry = registry;
         this.valueByKey = Map.copyOf(valueByKey);
         this.rawValueByKey = Map.copyOf(rawValueByKey);
@@ -40,7 +45,7 @@ public final class ServerConfig {
     <T> ServerConfig with(Setting<T> setting, T value) {
         Map<String, Object> values = new HashMap<>(valueByKey);
         values.put(setting.key(), value);
-        return new ServerConfig(values, rawValueByKey);
+        return new ServerConfig(values, rawValueByKey, null, certificates);
     }
 
     /** Returns a copy in which these settings have the values, texts and sources of another configuration. */
@@ -51,12 +56,12 @@ public final class ServerConfig {
             values.compute(setting.key(), (key, old) -> other.valueByKey.get(key));
             rawValues.compute(setting.key(), (key, old) -> other.rawValueByKey.get(key));
         }
-        return new ServerConfig(values, rawValues);
+        return new ServerConfig(values, rawValues, null, certificates);
     }
 
     /** Returns a copy that references the registry that its values came from. Further copies drop the reference. */
     ServerConfig withRegistry(RegistrySettings source) {
-        return new ServerConfig(valueByKey, rawValueByKey, source);
+        return new ServerConfig(valueByKey, rawValueByKey, source, certificates);
     }
 
     /** Returns the registry that the values came from, or null. */
@@ -71,6 +76,11 @@ public final class ServerConfig {
      */
     public Optional<String> recovery() {
         return registry == null ? Optional.empty() : registry.recovery();
+    }
+
+    /** All copies of a configuration share the certificates that were loaded from its files. */
+    Certificates certificates() {
+        return certificates;
     }
 
     public boolean isSet(Setting<?> setting) {

@@ -112,11 +112,8 @@ public final class ServerSetting {
     public static final Setting<String> GRPC_CERTIFICATE =
             define("grpc.tls-certificate", Text.file().orEmpty(), "", "Overrides tls.certificate for gRPC clients.");
 
-    public static final Setting<String> GRPC_KEY = define(
-            "grpc.tls-key",
-            Text.file().orEmpty(),
-            "",
-            "File with the private key of grpc.tls-certificate, in PEM, without a password.");
+    public static final Setting<String> GRPC_KEY =
+            define("grpc.tls-key", Text.file().orEmpty(), "", "File with the private key of grpc.tls-certificate.");
 
     public static final Setting<AccessMode> ACCESS = define(
             "access",
@@ -139,11 +136,14 @@ public final class ServerSetting {
             "PEM file with the server's TLS certificate, followed by its chain. Reloaded when it "
                     + "changes. If empty: a self-signed certificate is generated on each start.");
 
-    public static final Setting<String> TLS_KEY = define(
-            "tls.key",
+    public static final Setting<String> TLS_KEY =
+            define("tls.key", Text.file().orEmpty(), "", "File with the private key of tls.certificate.");
+
+    public static final Setting<String> TLS_KEY_PASSWORD_FILE = define(
+            "tls.key-password-file",
             Text.file().orEmpty(),
             "",
-            "File with the private key of tls.certificate, in PEM, without a password.");
+            "File with the passwords of tls.key, grpc.tls-key and cluster.tls-key, if they are encrypted, one on each line.");
 
     public static final Setting<Boolean> TLS_REQUIRED = define(
             "tls.required",
@@ -540,10 +540,7 @@ public final class ServerSetting {
                     + "TLS and reject peers without a trusted certificate. Changed files are reloaded.");
 
     public static final Setting<String> CLUSTER_TLS_KEY = define(
-            "cluster.tls-key",
-            Text.file().orEmpty(),
-            "",
-            "File with the private key of cluster.tls-certificate, in PEM, without a password.");
+            "cluster.tls-key", Text.file().orEmpty(), "", "File with the private key of cluster.tls-certificate.");
 
     public static final Setting<String> CLUSTER_TLS_AUTHORITIES = define(
             "cluster.tls-authorities",

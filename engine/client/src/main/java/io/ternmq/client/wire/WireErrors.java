@@ -6,11 +6,13 @@ import io.ternmq.OutcomeUnknownException;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
 import io.ternmq.UnsupportedException;
+import io.ternmq.pem.CertificateFailure;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +77,8 @@ public final class WireErrors {
 
     /** Returns the exception for a request that was written but got no response. */
     static TernMQException noResponse(Request request, HostPort address, String why, @Nullable Throwable cause) {
-        String message = "cannot " + request.description() + ": " + address + ' ' + why;
+        String message = "cannot " + request.description() + ": " + address + ' ' + why
+                + CertificateFailure.of(cause).map(failure -> ": " + failure).orElse("");
         return request.isChange()
                 ? new OutcomeUnknownException(message, cause)
                 : new UnavailableException(message, cause);
@@ -85,7 +88,10 @@ public final class WireErrors {
     static TernMQException unreachable(Request request, HostPort address, @Nullable Throwable cause) {
         String why = cause == null || cause.getMessage() == null ? "" : ": " + reason(cause, cause.getMessage());
         String hint = "";
-        if (cause instanceof SSLException) {
+        Optional<CertificateFailure> certificate = CertificateFailure.of(cause);
+        if (certificate.isPresent()) {
+            why = ": " + certificate.get();
+        } else if (cause instanceof SSLException) {
             hint = " (does the server speak TLS there, and does this client trust its certificate?)";
         } else if (!(cause instanceof UnknownHostException)) {
             hint = " (is a server running there?)";

@@ -1,5 +1,6 @@
 package io.ternmq.client.wire;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -44,12 +45,16 @@ class ClientTlsTest {
         ofClient = TestCertificate.make(folder, "client", "dns:client.example");
         server = serve(SslContextBuilder.forServer(
                 ofHost.certificate().toFile(), ofHost.key().toFile()));
-        strict = serve(SslContextBuilder.forServer(
-                        ofHost.certificate().toFile(), ofHost.key().toFile())
-                .trustManager(ofClient.certificate().toFile())
-                .clientAuth(ClientAuth.REQUIRE));
+        strict = serve(requiringClient());
         mistaken = serve(SslContextBuilder.forServer(
                 ofOther.certificate().toFile(), ofOther.key().toFile()));
+    }
+
+    private static SslContextBuilder requiringClient() {
+        return SslContextBuilder.forServer(
+                        ofHost.certificate().toFile(), ofHost.key().toFile())
+                .trustManager(ofClient.certificate().toFile())
+                .clientAuth(ClientAuth.REQUIRE);
     }
 
     private static LocalServer serve(SslContextBuilder tls) throws SSLException {
@@ -74,11 +79,15 @@ class ClientTlsTest {
     /** What a server answers to a client that goes by these rules. */
     private static String ask(LocalServer asked, Tls tls) {
         try (Connections connections = new TurnedConnections().open(1, 1 << 20, Optional.of(tls))) {
-            CompletableFuture<String> answer = new Call(CODE, "ask", TIMEOUT_MS)
-                    .field("v", "x")
-                    .expect(connections.to(asked.address()), frame -> frame.getRequired("v"));
-            return answer.join();
+            return ask(connections, asked);
         }
+    }
+
+    private static String ask(Connections connections, LocalServer asked) {
+        return new Call(CODE, "ask", TIMEOUT_MS)
+                .field("v", "x")
+                .expect(connections.to(asked.address()), frame -> frame.getRequired("v"))
+                .join();
     }
 
     @Test
@@ -133,6 +142,31 @@ class ClientTlsTest {
         assertThatThrownBy(() -> ask(strict, Tls.trusting(ofHost.certificate())))
                 .hasCauseInstanceOf(UnavailableException.class);
         assertThat(strict.asked()).hasSize(1);
+    }
+
+    @Test
+    void aRunningClientReloadsItsCertificateAndItsAuthorities() throws Exception {
+        Path trusted = Files.copy(ofOther.certificate(), folder.resolve("renewed-trust.crt"));
+        Path certificate = Files.copy(ofOther.certificate(), folder.resolve("renewed.crt"));
+        Path key = Files.copy(ofOther.key(), folder.resolve("renewed.key"));
+        var tls = new Tls(Optional.of(trusted), Optional.of(certificate), Optional.of(key), true);
+        try (LocalServer renewed = serve(requiringClient());
+                Connections connections = new TurnedConnections().open(1, 1 << 20, Optional.of(tls))) {
+            assertThatThrownBy(() -> ask(connections, server)).hasMessageContaining("certificate is not trusted");
+
+            Files.copy(ofHost.certificate(), trusted, REPLACE_EXISTING);
+            Files.copy(ofClient.certificate(), certificate, REPLACE_EXISTING);
+            Files.copy(ofClient.key(), key, REPLACE_EXISTING);
+            assertThat(ask(connections, renewed)).isEqualTo("x");
+
+            Files.writeString(trusted, "-----BEGIN CERTIFICATE-----\nMII");
+            Files.copy(ofOther.key(), key, REPLACE_EXISTING);
+            try (LocalServer another = serve(requiringClient())) {
+                assertThat(ask(connections, another))
+                        .as("after a faulty renewal")
+                        .isEqualTo("x");
+            }
+        }
     }
 
     @Test

@@ -6,7 +6,6 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.ternmq.tls.ServerIdentity;
 import io.ternmq.tls.ServerTls;
-import java.security.cert.X509Certificate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.agrona.concurrent.EpochClock;
@@ -37,8 +36,7 @@ public final class TlsContexts implements Supplier<SslContext> {
     }
 
     private SslContext create(ServerIdentity identity) {
-        SslContextBuilder builder =
-                SslContextBuilder.forServer(identity.key(), identity.chain().toArray(new X509Certificate[0]));
+        SslContextBuilder builder = SslContextBuilder.forServer(identity.keyManager());
         tls.clientAuth().configure(builder, identity);
         try {
             return GrpcSslContexts.configure(builder, SslProvider.JDK).build();

@@ -106,8 +106,9 @@ class NodeCredentialsTest {
 
         shell("cd c1; openssl req -x509 -key node.key -subj /CN=node -out node.pem " + options);
 
-        assertThat(running.rejection()).isEmpty();
-        assertThat(new CertificateTls(paths).rejection()).get().asString().contains(cause);
+        assertThat(running.status().fault()).isEmpty();
+        assertThat(running.status().rejectedRenewal()).get().asString().contains(cause);
+        assertThat(new CertificateTls(paths).status().fault()).get().asString().contains(cause);
     }
 
     private static void restartSecond(DocumentedCluster cluster) throws Exception {

@@ -185,7 +185,7 @@ class RegistryTest {
                 awaitPorts(discovery, 2);
                 await().atMost(PATIENCE)
                         .untilAsserted(() -> assertThatThrownBy(distrustful.servers()::join)
-                                .hasMessageFindingMatch("PKIX|TLS handshake"));
+                                .hasMessageFindingMatch("is not trusted|TLS handshake"));
             }
         }
     }
