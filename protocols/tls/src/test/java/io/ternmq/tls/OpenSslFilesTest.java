@@ -117,10 +117,11 @@ class OpenSslFilesTest {
     }
 
     @Test
-    void servesEd448WithTls13() throws Exception {
+    void servesEd448ToAClientThatOffersIt() throws Exception {
         shell("generate ed448");
 
-        assertThat(handshake(load(), "1_3")).contains("subject=CN=mq");
+        assertThat(handshake(load(), "'1_2 -sigalgs ed448' '1_3 -sigalgs ed448'"))
+                .contains("subject=CN=mq");
     }
 
     @ParameterizedTest
