@@ -51,7 +51,8 @@ public final class Lookups {
                 .orElseThrow(() -> missing("group", name, ifPermitted(known, List.of())));
     }
 
-    private static InvalidRequestException missing(String kind, String name, List<String> known) {
+    /** Returns the error for a name that is not among the known ones. */
+    public static InvalidRequestException missing(String kind, String name, List<String> known) {
         String suggestion = NearestWord.of(name, known)
                 .map(nearest -> "; did you mean '" + nearest + "'?")
                 .orElse("");

@@ -1,19 +1,15 @@
 package io.ternmq.cli.message;
 
 import io.ternmq.InvalidRequestException;
-import io.ternmq.admin.AdminException;
+import io.ternmq.TernMQ;
+import io.ternmq.UnsupportedException;
 import io.ternmq.admin.MessageView;
-import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
-import io.ternmq.admin.ServerAdmin;
-import io.ternmq.admin.TopicView;
 import io.ternmq.admin.common.NumberedPartition;
-import io.ternmq.admin.common.PageSize;
 import io.ternmq.cli.argument.MessageTexts;
 import io.ternmq.cli.argument.NameArguments;
 import io.ternmq.cli.argument.TimeArgument;
 import io.ternmq.cli.command.CommandContext;
-import io.ternmq.cli.command.Lookups;
 import io.ternmq.cli.command.MessageFormat;
 import io.ternmq.cli.command.QueueCommand;
 import io.ternmq.cli.terminal.ExitStatus;
@@ -22,6 +18,7 @@ import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.protocol.message.KeyLookup;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +29,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "list",
         description = {
-            "Browses a topic's messages, queue by queue, without consuming them. Can also look "
+            "Browses a topic's messages, partition by partition, without consuming them. Can also look "
                     + "messages up by key or id.",
             "With --json it prints a line for each message, as 'tern sub --json' does."
         },
@@ -44,8 +41,6 @@ import picocli.CommandLine.Parameters;
         })
 final class ListCommand extends QueueCommand {
 
-    private static final int SEARCH_BODY_BYTES_MAX = 4 << 10;
-
     @Parameters(paramLabel = "TOPIC", description = "topic name")
     private String topic = "";
 
@@ -55,7 +50,7 @@ final class ListCommand extends QueueCommand {
     @Option(names = "--queue", paramLabel = "N", description = "only this queue of each shard")
     private @Nullable Integer queueId;
 
-    @Option(names = "--from-offset", paramLabel = "N", description = "start at this offset in each queue")
+    @Option(names = "--from-offset", paramLabel = "N", description = "start at this offset in each partition")
     private @Nullable Long fromOffset;
 
     @Option(
@@ -100,58 +95,30 @@ final class ListCommand extends QueueCommand {
         if (partition != null && queueId != null) {
             throw new UsageException("--partition and --queue together (expected: one of them)");
         }
-        return server.administer(context, admin -> {
-            var browser = new TopicBrowser(admin, topic);
-            List<PartitionView> all = browser.partitions();
-            if (all.isEmpty()) {
-                TopicView unused = Lookups.topic(admin, topic);
+        try {
+            return server.administer(
+                    context, admin -> list(new TopicBrowser(admin, topic, !server.isDatabase()), wanted));
+        } catch (UnsupportedException noAdminInterface) {
+            try (TernMQ queue = server.api(context, Map.of("io.threads", "1"))) {
+                return list(new PulledTopic(queue, topic), wanted);
             }
-            if (id != null) {
-                show(byId(admin, id)
-                        .orElseThrow(() ->
-                                new InvalidRequestException("no message with id '" + id + "' in topic " + topic)));
-            } else {
-                Optional.ofNullable(wanted)
-                        .flatMap(text -> fromIndex(admin, text))
-                        .orElseGet(() -> browse(browser, chosen(all), wanted))
-                        .forEach(this::show);
-            }
+        }
+    }
+
+    private int list(TopicListing listing, @Nullable String wanted) {
+        List<PartitionView> all = listing.existingPartitions();
+        if (id != null) {
+            show(listing.byId(id)
+                    .orElseThrow(
+                            () -> new InvalidRequestException("no message with id '" + id + "' in topic " + topic)));
             return ExitStatus.OK;
-        });
-    }
-
-    private Optional<MessageView> byId(ServerAdmin admin, String wanted) {
-        return server.isDatabase()
-                ? scan(admin)
-                        .filter(message -> message.id().equals(wanted)
-                                || message.offsetId().equals(wanted))
-                        .findFirst()
-                : AdminException.ifFound(() -> admin.messages().get(topic, wanted));
-    }
-
-    /**
-     * Returns empty if the topic must be scanned instead: the key index knows no positions, and returns only one page.
-     * That page is limited in size, so large bodies are fetched one by one.
-     */
-    private Optional<Stream<MessageView>> fromIndex(ServerAdmin admin, String wanted) {
-        if (server.isDatabase() || partition != null || queueId != null || fromOffset != null || fromTime != null) {
-            return Optional.empty();
         }
-        List<MessageView> page =
-                admin.messages().byKey(topic, wanted, Math.min(countMax, Page.LIMIT_MAX), SEARCH_BODY_BYTES_MAX);
-        if (page.size() < countMax && PageSize.mayBeFull(page)) {
-            return Optional.empty();
-        }
-        return Optional.of(page.stream()
-                .map(found -> found.body().length < found.bodyBytes()
-                        ? admin.messages().get(topic, found.offsetId())
-                        : found));
-    }
-
-    /** A database has no key index, and its searches examine only the newest messages. */
-    private Stream<MessageView> scan(ServerAdmin admin) {
-        var browser = new TopicBrowser(admin, topic);
-        return browser.partitions().stream().flatMap(each -> browser.read(each, 0, null, null, Page.LIMIT_MAX));
+        // The key index knows neither partitions nor positions.
+        boolean isWholeTopic = partition == null && queueId == null && fromOffset == null && fromTime == null;
+        Optional<Stream<MessageView>> indexed =
+                wanted != null && isWholeTopic ? listing.fromIndex(wanted, countMax) : Optional.empty();
+        indexed.orElseGet(() -> browse(listing, chosen(all), wanted)).forEach(this::show);
+        return ExitStatus.OK;
     }
 
     private List<PartitionView> chosen(List<PartitionView> all) {
@@ -170,7 +137,7 @@ final class ListCommand extends QueueCommand {
         return chosen;
     }
 
-    private Stream<MessageView> browse(TopicBrowser browser, List<PartitionView> partitions, @Nullable String wanted) {
+    private Stream<MessageView> browse(TopicListing listing, List<PartitionView> partitions, @Nullable String wanted) {
         Instant from = fromTime == null
                 ? null
                 : Instant.ofEpochMilli(TimeArgument.any(
@@ -178,7 +145,7 @@ final class ListCommand extends QueueCommand {
         long offset = fromOffset == null ? 0 : Ranges.check("--from-offset", fromOffset, 0, Long.MAX_VALUE);
         return partitions.stream()
                 .filter(each -> offset < each.endOffset())
-                .flatMap(each -> browser.read(each, offset, from, wanted, countMax))
+                .flatMap(each -> listing.read(each, offset, from, wanted, countMax))
                 .limit(countMax);
     }
 

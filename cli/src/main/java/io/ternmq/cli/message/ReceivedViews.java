@@ -28,10 +28,14 @@ final class ReceivedViews {
     }
 
     MessageView of(ReceivedMessage message) {
-        return view(((EngineReceivedMessage) message).stored().asStored(), this::number);
+        return of(((EngineReceivedMessage) message).stored());
     }
 
-    private int number(Partition stored) {
+    MessageView of(StoredMessage message) {
+        return view(message.asStored(), this::number);
+    }
+
+    int number(Partition stored) {
         var shown = new Partition(NameEscaping.unescape(stored.topic()), stored.broker(), stored.id());
         try {
             return numbers.computeIfAbsent(

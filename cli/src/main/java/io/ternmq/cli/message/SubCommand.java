@@ -4,12 +4,15 @@ import io.ternmq.AllocationStrategies;
 import io.ternmq.Filter;
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.Partition;
+import io.ternmq.Reader;
+import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
 import io.ternmq.StartAt;
 import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
+import io.ternmq.UnsupportedException;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.EscapingAdmin;
 import io.ternmq.admin.MessageView;
@@ -36,11 +39,13 @@ import io.ternmq.runtime.EngineMQ;
 import io.ternmq.runtime.consume.HandlerStoppedException;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -75,6 +80,7 @@ final class SubCommand extends QueueCommand {
     private static final Duration WAIT_MIN = Duration.ofMillis(1);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
     private static final int BATCH_MAX = 32;
+    private static final int READ_COUNT_MAX = 256;
 
     /** A leased message is redelivered if the next program in the pipe has not read it within this time. */
     private static final Duration LEASE = Duration.ofMinutes(5);
@@ -136,15 +142,12 @@ final class SubCommand extends QueueCommand {
         Filter filter = filter();
         StartAt startAt = startAt();
         if (group == null) {
-            follow(startAt, printer);
+            follow(filter, startAt, printer);
         } else if (server.isHttp()) {
             leaseOverHttp(group, filter, startAt, printer);
         } else {
             try (TernMQ queue = server.api(context, true, Map.of("io.threads", "1"))) {
-                if (await(EngineMQ.engineOf(queue).readable(NameEscaping.escape(topic)))
-                        .isEmpty()) {
-                    warnOfMissingTopic(queue.admin().topics(), printer);
-                }
+                warnIfTopicMissing(queue, printer);
                 if (server.isDatabase()) {
                     lease(queue, group, filter, startAt, printer);
                 } else {
@@ -154,12 +157,53 @@ final class SubCommand extends QueueCommand {
         }
     }
 
-    private void follow(StartAt startAt, MessagePrinter printer) {
+    /**
+     * Reads as a consumer does where it can, because long polls and prefetching are much faster than browsing. Browsing
+     * also serves a user who may only view the topic, and copes with a shard that is down.
+     */
+    private void follow(Filter filter, StartAt startAt, MessagePrinter printer) {
+        if (server.isHttp() || server.isDatabase()) {
+            browse(startAt, printer);
+            return;
+        }
+        try (TernMQ queue = server.api(context, Map.of("io.threads", "1"))) {
+            if (!new PulledTopic(queue, topic).isReadable()) {
+                try {
+                    browse(startAt, printer);
+                    return;
+                } catch (UnsupportedException noAdminInterface) {
+                    warnIfTopicMissing(queue, printer);
+                }
+            }
+            read(queue, filter, startAt, printer);
+        }
+    }
+
+    private void read(TernMQ queue, Filter filter, StartAt startAt, MessagePrinter printer) {
+        var views = new ReceivedViews(queue.admin());
+        Queue<ReceivedMessage> unread = new ArrayDeque<>();
+        try (Reader reader = queue.reader(topic).filter(filter).startAt(startAt).open()) {
+            printer.notice("following '" + topic + "' without a group");
+            printer.printAll(
+                    patiently(
+                            timeout -> {
+                                if (unread.isEmpty()) {
+                                    unread.addAll(reader.read(READ_COUNT_MAX, timeout));
+                                }
+                                return unread.poll();
+                            },
+                            printer),
+                    message -> format(views.of(message)),
+                    (message, isConsumed) -> {});
+        }
+    }
+
+    private void browse(StartAt startAt, MessagePrinter printer) {
         List<String> wanted = wantedTags();
         Predicate<MessageView> isWanted =
                 message -> wanted.isEmpty() || (message.tag() != null && wanted.contains(message.tag()));
         int unused = server.administerPartly(context, admin -> {
-            var browser = new TopicBrowser(admin, topic);
+            var browser = new TopicBrowser(admin, topic, !server.isDatabase());
             warnIfTopicMissing(admin, printer);
             if (startAt == StartAt.LATEST) {
                 browser.skipExisting();
@@ -304,8 +348,14 @@ final class SubCommand extends QueueCommand {
         }
     }
 
+    private void warnIfTopicMissing(TernMQ queue, MessagePrinter printer) {
+        if (await(EngineMQ.engineOf(queue).readable(NameEscaping.escape(topic))).isEmpty()) {
+            warnOfMissingTopic(queue.admin().topics(), printer);
+        }
+    }
+
     private void warnIfTopicMissing(ServerAdmin admin, MessagePrinter printer) {
-        if (new TopicBrowser(admin, topic).partitions().isEmpty()) {
+        if (new TopicBrowser(admin, topic, !server.isDatabase()).partitions().isEmpty()) {
             warnOfMissingTopic(
                     Lookups.topics(admin, false).stream().map(TopicView::name).toList(), printer);
         }

@@ -8,6 +8,8 @@ import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.TopicView;
+import io.ternmq.admin.common.PageSize;
 import io.ternmq.cli.command.Lookups;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -25,21 +28,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a topic through the admin interface. It joins no consumer group, so it gets every message. */
-final class TopicBrowser {
+final class TopicBrowser implements TopicListing {
+    private static final int SEARCH_BODY_BYTES_MAX = 4 << 10;
     private static final int PAGE_COUNT_MAX = 256;
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final ServerAdmin admin;
     private final String topic;
+    private final boolean hasIndex;
 
     /** For {@link #follow}: the next offset of each partition, by broker and index. */
     private final Map<String, Long> offsets = new HashMap<>();
 
     private final Queue<MessageView> unread = new ArrayDeque<>();
 
-    TopicBrowser(ServerAdmin admin, String topic) {
+    /** @param hasIndex false for a database, whose searches examine only the newest messages */
+    TopicBrowser(ServerAdmin admin, String topic, boolean hasIndex) {
         this.admin = admin;
         this.topic = topic;
+        this.hasIndex = hasIndex;
     }
 
     /** Returns none if the topic does not exist. */
@@ -48,13 +55,39 @@ final class TopicBrowser {
                 .orElse(List.of());
     }
 
-    /**
-     * Returns the messages up to the end that the partition had when it was listed. Pages are read on demand.
-     *
-     * @param from null for no limit
-     * @param key null for any
-     */
-    Stream<MessageView> read(
+    @Override
+    public List<PartitionView> existingPartitions() {
+        List<PartitionView> all = partitions();
+        if (all.isEmpty()) {
+            TopicView unused = Lookups.topic(admin, topic);
+        }
+        return all;
+    }
+
+    @Override
+    public Optional<MessageView> byId(String id) {
+        return hasIndex ? AdminException.ifFound(() -> admin.messages().get(topic, id)) : TopicListing.super.byId(id);
+    }
+
+    /** The index returns only one page. That page is limited in size, so large bodies are fetched one by one. */
+    @Override
+    public Optional<Stream<MessageView>> fromIndex(String key, int countMax) {
+        if (!hasIndex) {
+            return Optional.empty();
+        }
+        List<MessageView> page =
+                admin.messages().byKey(topic, key, Math.min(countMax, Page.LIMIT_MAX), SEARCH_BODY_BYTES_MAX);
+        if (page.size() < countMax && PageSize.mayBeFull(page)) {
+            return Optional.empty();
+        }
+        return Optional.of(page.stream()
+                .map(found -> found.body().length < found.bodyBytes()
+                        ? admin.messages().get(topic, found.offsetId())
+                        : found));
+    }
+
+    @Override
+    public Stream<MessageView> read(
             PartitionView partition, long offset, @Nullable Instant from, @Nullable String key, int pageCount) {
         return pages(partition, offset, from, key, pageCount)
                 .flatMap(page -> page.items().stream())

@@ -1,0 +1,42 @@
+package io.ternmq.cli.message;
+
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.PartitionView;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The messages of one topic, for {@code tern list}. Reading them consumes nothing. */
+interface TopicListing {
+
+    /** @throws io.ternmq.InvalidRequestException if the topic does not exist */
+    List<PartitionView> existingPartitions();
+
+    /**
+     * Returns the messages up to the end that the partition had when it was listed. Pages are read on demand.
+     *
+     * @param from replaces the offset unless it is null
+     * @param key null for any
+     */
+    Stream<MessageView> read(
+            PartitionView partition, long offset, @Nullable Instant from, @Nullable String key, int pageCount);
+
+    /** Finds a message by its id or its offset id. The default scans the topic. */
+    default Optional<MessageView> byId(String id) {
+        return existingPartitions().stream()
+                .map(partition -> read(partition, 0, null, null, Page.LIMIT_MAX)
+                        .filter(message ->
+                                message.id().equals(id) || message.offsetId().equals(id))
+                        .findFirst())
+                .flatMap(Optional::stream)
+                .findFirst();
+    }
+
+    /** Returns a key's newest messages from an index, or empty if the caller must scan the topic instead. */
+    default Optional<Stream<MessageView>> fromIndex(String key, int countMax) {
+        return Optional.empty();
+    }
+}
