@@ -235,6 +235,18 @@ public interface Admin {
     }
 
     /**
+     * Lists everything that is wrong with the server, database or data directory, and with the outbox. Unlike
+     * {@link #health}, it includes the problems of consumer groups, such as dead letters, and advice about the setup.
+     * It queries the groups, so it is too slow for a frequent health check. A user without the role {@code reader} sees
+     * only the kinds of the server's problems.
+     *
+     * @return the problems, most severe first; a queue that cannot be reached has one of the kind {@code unavailable}
+     */
+    default List<Health.Problem> problems() {
+        throw new UnsupportedException("problems: this implementation of Admin has no list of problems");
+    }
+
+    /**
      * Resets a group's offsets in a topic to a point in time. Running consumers continue from there.
      *
      * @param group the consumer group

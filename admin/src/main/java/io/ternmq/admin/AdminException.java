@@ -79,6 +79,11 @@ public final class AdminException extends RuntimeException {
         return kind;
     }
 
+    /** Returns whether the engine, or the server's version, lacks the operation. */
+    public boolean isUnsupported() {
+        return code.equals("unsupported");
+    }
+
     public boolean isTransient() {
         return kind == Kind.BUSY || kind == Kind.UNAVAILABLE;
     }

@@ -29,7 +29,12 @@ public enum AlertMetric {
      */
     BACKUP_AGE(93_600),
     /** The age of a Kafka producer's open transaction, in seconds. Version 0.1 cannot decode this constant. */
-    TRANSACTION_AGE(900);
+    TRANSACTION_AGE(900),
+    /**
+     * The severity of each problem that none of the other default rules watches: 1 for a notice, 2 for a warning and 3
+     * for a critical one. Versions before 0.4 cannot decode this constant.
+     */
+    HEALTH(1);
 
     private final long defaultThreshold;
 

@@ -47,25 +47,26 @@ public record AlertRule(
     /** Returns the built-in rules, none of which fires on a healthy server. */
     public static List<AlertRule> defaults() {
         return List.of(
-                builtIn("far-behind", AlertMetric.LAG_SECONDS, 5),
-                builtIn("no-consumer", AlertMetric.NO_CONSUMER, 10),
+                builtIn("far-behind", AlertMetric.LAG_SECONDS, 300),
+                builtIn("no-consumer", AlertMetric.NO_CONSUMER, 600),
                 builtIn("expiring", AlertMetric.EXPIRING, 0),
                 builtIn("dead-letters", AlertMetric.DEAD_LETTERS, 0),
-                builtIn("disk", AlertMetric.DISK, 1),
-                builtIn("backup", AlertMetric.BACKUP_AGE, 15),
+                builtIn("disk", AlertMetric.DISK, 60),
+                builtIn("backup", AlertMetric.BACKUP_AGE, 900),
                 builtIn("damage", AlertMetric.DAMAGE, 0),
                 builtIn("failed-schedule", AlertMetric.FAILED_SCHEDULE, 0),
-                builtIn("stuck-transaction", AlertMetric.TRANSACTION_AGE, 0));
+                builtIn("stuck-transaction", AlertMetric.TRANSACTION_AGE, 0),
+                builtIn("health", AlertMetric.HEALTH, 30));
     }
 
-    private static AlertRule builtIn(String name, AlertMetric metric, int minutes) {
+    private static AlertRule builtIn(String name, AlertMetric metric, int forSeconds) {
         return new AlertRule(
                 name,
                 metric,
                 metric.defaultThreshold(),
                 List.of(),
                 List.of(),
-                TimeUnit.MINUTES.toMillis(minutes),
+                TimeUnit.SECONDS.toMillis(forSeconds),
                 REPEAT_MS,
                 List.of(),
                 true);

@@ -2,7 +2,6 @@ package io.ternmq.admin;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -11,13 +10,18 @@ import org.jspecify.annotations.Nullable;
 public interface MonitorAdmin {
     int ISSUES_MAX = 20;
 
-    /** The health reason reported by a node that cannot reach any shard. */
-    String NO_LEADER = "no leader: this node is starting, is cut off, or the cluster has no quorum."
-            + " Try another node; 'tern cluster status' shows which nodes respond";
-
+    /**
+     * Returns the status and the list of problems without waiting for any shard. The problems of groups are from the
+     * latest sample, which a server takes every 15 seconds.
+     */
+    @Requires(Role.APPLICATION)
     Health health();
 
-    /** Returns the issues that need an operator's attention, most severe first. */
+    /** Samples the groups and services, and returns the whole list of problems, most severe first. */
+    @Requires(Role.APPLICATION)
+    List<HealthProblem> problems();
+
+    /** Returns the first {@link #problems} in the form that clients before version 0.4 know. */
     List<Attention> attention();
 
     Stats stats();
@@ -51,8 +55,11 @@ public interface MonitorAdmin {
         DOWN
     }
 
-    /** @param reasons why the status is not UP, each with a remedy */
-    record Health(Status status, @Name List<String> reasons) {}
+    /**
+     * @param reasons the problems that keep the status from being UP, each as one line with its remedy
+     * @param problems all problems, most severe first; empty from a server before version 0.4
+     */
+    record Health(Status status, @Name List<String> reasons, List<HealthProblem> problems) {}
 
     enum Kind {
         /** The group has lag and no connected members. */
@@ -87,34 +94,7 @@ public interface MonitorAdmin {
             long messages,
             long seconds,
             @Nullable String detail,
-            @Nullable String blockedKey) {
-        public static final Comparator<Attention> MOST_SEVERE_FIRST = Comparator.comparing(Attention::severity)
-                .thenComparing(Comparator.comparingLong(Attention::seconds).reversed());
-
-        public Attention(
-                Kind kind,
-                Severity severity,
-                @Nullable String group,
-                @Nullable String topic,
-                long messages,
-                long seconds,
-                @Nullable String detail) {
-            this(kind, severity, group, topic, messages, seconds, detail, null);
-        }
-
-        public static Attention ofServer(Severity severity, String detail) {
-            return new Attention(Kind.SERVER, severity, null, null, 0, 0, detail);
-        }
-
-        /** A blocked key explains more than a lag, and its counts are of that key alone. */
-        public Attention merge(Attention other) {
-            if (blockedKey != null || other.blockedKey != null) {
-                return blockedKey == null ? other : this;
-            }
-            return new Attention(
-                    kind, severity, group, topic, messages + other.messages, Math.max(seconds, other.seconds), detail);
-        }
-    }
+            @Nullable String blockedKey) {}
     /**
      * Server stats. Totals count since the start; rates cover the last minute.
      *

@@ -33,6 +33,7 @@ import io.ternmq.server.wiring.cluster.KeyHolders;
 import io.ternmq.server.wiring.cluster.NodeHttp;
 import io.ternmq.server.wiring.cluster.NodeRescue;
 import io.ternmq.server.wiring.cluster.NodeShard;
+import io.ternmq.server.wiring.cluster.PeerProblems;
 import io.ternmq.server.wiring.cluster.ShardAddition;
 import io.ternmq.shard.catalog.Catalog;
 import java.io.IOException;
@@ -97,6 +98,9 @@ public final class ClusteredServer implements AutoCloseable {
                 SystemNanoClock.INSTANCE);
         this.addition = new ShardAddition(runtime, config, shards, this::startAdded);
         router.follow(addition::shardCount, this::newHandle);
+        runtime.services()
+                .watchProblems(new PeerProblems(
+                        runtime, config.cluster().own(), config.cluster().zone(), shards));
     }
 
     @Nullable

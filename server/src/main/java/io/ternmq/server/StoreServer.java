@@ -1,6 +1,7 @@
 package io.ternmq.server;
 
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.http.HttpGate;
 import io.ternmq.http.HttpServer;
 import io.ternmq.http.HttpSettings;
@@ -9,6 +10,7 @@ import io.ternmq.jdbc.JdbcProvider;
 import io.ternmq.log.storage.OwnerOnly;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.protocol.access.AccessMode;
+import io.ternmq.server.diagnostics.NodeInspector;
 import io.ternmq.server.settings.DataDirectory;
 import io.ternmq.server.settings.LiveSettings;
 import io.ternmq.server.settings.ServerConfig;
@@ -21,6 +23,7 @@ import io.ternmq.web.database.DatabaseBackend;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A server for a queue in a database. It provides the console, REST API, metrics, alerts and users, but not RocketMQ's
@@ -59,6 +62,17 @@ public final class StoreServer implements AutoCloseable {
         try {
             engine.limitReadAhead(Runtime.getRuntime().maxMemory() / HEAP_PER_READ_AHEAD);
             backend = new DatabaseBackend(engine, options);
+            // The machine of such a server stores no messages, so its disk does not matter.
+            var inspector = NodeInspector.ofServer(
+                    live,
+                    engine.clock()::millis,
+                    () -> TimeUnit.MILLISECONDS.toNanos(engine.clock().millis()));
+            engine.problems()
+                    .watch(() -> inspector.problems().stream()
+                            .filter(problem -> ProblemKind.of(problem)
+                                    .filter(kind -> kind.check().equals("disk"))
+                                    .isEmpty())
+                            .toList());
             ServerAdmin owner = backend.as(AdminCaller.OWNER);
             if (options.access() == AccessMode.REQUIRED) {
                 FirstAdministrator.createIfAbsent(owner.accounts(), DataDirectory.firstAdministrator(directory));

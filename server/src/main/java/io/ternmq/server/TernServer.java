@@ -128,6 +128,7 @@ public final class TernServer implements AutoCloseable {
             throw startFailure;
         }
         var server = new TernServer(serverConfig, runtime, shards, http, gateways, kafka);
+        runtime.services().watchProblems();
         RegistrationPlan registration = node.registration();
         if (registration != null) {
             server.registryRegistration =

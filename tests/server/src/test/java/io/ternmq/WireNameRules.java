@@ -25,6 +25,7 @@ final class WireNameRules {
             "ClientAdminCall",
             "PeerInspection",
             "RemoteAdmin",
+            "ServerHealth",
             "RpcFrame",
             "RpcLink",
             "RpcSession",

@@ -37,6 +37,7 @@ final class WireSchema {
             "io.ternmq.protocol.remoting.AdminCallRequest",
             "io.ternmq.protocol.remoting.AdminCallResponse",
             "io.ternmq.server.wiring.cluster.PeerInspection$SupportFiles",
+            "io.ternmq.server.wiring.cluster.PeerInspection$ProblemReport",
             "io.ternmq.coordinator.GroupReply",
             "io.ternmq.coordinator.transaction.TransactionReply",
             "io.ternmq.admin.NodeReport",

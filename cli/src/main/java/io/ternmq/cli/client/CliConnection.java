@@ -2,10 +2,10 @@ package io.ternmq.cli.client;
 
 import io.netty.buffer.ByteBuf;
 import io.ternmq.Credentials;
-import io.ternmq.Health;
 import io.ternmq.Partition;
 import io.ternmq.Tls;
 import io.ternmq.UnavailableException;
+import io.ternmq.admin.MonitorAdmin.Health;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.client.admin.Brokers;
 import io.ternmq.client.admin.RemotingAdmin;
@@ -110,8 +110,8 @@ public final class CliConnection implements AutoCloseable {
         return new TreeMap<>(await(brokers.find())).firstEntry().getValue();
     }
 
-    public Health health() {
-        return await(admin.health());
+    public Health health(long nowMs) {
+        return await(admin.health(nowMs));
     }
 
     /** Returns the names of the applications' topics. */

@@ -1,13 +1,13 @@
 package io.ternmq.cli.doctor;
 
+import static io.ternmq.admin.problem.ClusterRules.SKEW_MS_MAX;
+
 import io.ternmq.admin.NodeReport;
 import java.util.Collection;
 import java.util.Comparator;
 
 /** The lower and upper bound of the difference between a node's clock and the local clock, in milliseconds. */
 record ClockOffset(String node, long minMs, long maxMs) {
-    /** The clock skew at which a cluster stops choosing a node as leader. */
-    private static final long SKEW_MS_MAX = 1_000;
 
     private static final String REMEDY =
             "synchronize the clocks by NTP: delays, schedules and retention follow the leader's clock";
@@ -20,7 +20,7 @@ record ClockOffset(String node, long minMs, long maxMs) {
                 report.started().toEpochMilli() - requestMs);
     }
 
-    /** Checks the clock skew between nodes, ignoring differences that network latency could explain. */
+    /** Compares the nodes' clocks with this machine's, ignoring differences that network latency could explain. */
     static Finding check(Collection<ClockOffset> offsets) {
         ClockOffset ahead = offsets.stream()
                 .max(Comparator.comparingLong(ClockOffset::minMs))
@@ -28,12 +28,6 @@ record ClockOffset(String node, long minMs, long maxMs) {
         ClockOffset behind = offsets.stream()
                 .min(Comparator.comparingLong(ClockOffset::maxMs))
                 .orElseThrow();
-        if (ahead.minMs - behind.maxMs > SKEW_MS_MAX) {
-            return Finding.fail(
-                    "clock",
-                    ahead.node + " is " + (ahead.minMs - behind.maxMs) + " ms ahead of " + behind.node,
-                    REMEDY);
-        }
         if (ahead.minMs > SKEW_MS_MAX) {
             return Finding.warn("clock", ahead.minMs + " ms ahead of this machine", REMEDY)
                     .on(ahead.node);

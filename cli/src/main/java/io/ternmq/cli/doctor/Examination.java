@@ -4,33 +4,40 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.Capability;
 import io.ternmq.admin.ClusterAdmin.NodeStatus;
-import io.ternmq.admin.ClusterAdmin.UpgradeStatus;
+import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.NodeReport;
 import io.ternmq.admin.ServerAdmin;
-import io.ternmq.admin.TokenView;
+import io.ternmq.admin.problem.AttentionView;
+import io.ternmq.admin.problem.HealthRules;
+import io.ternmq.admin.problem.NodeRules;
+import io.ternmq.admin.problem.ProblemKind;
+import io.ternmq.admin.problem.ServiceRules;
 import io.ternmq.pem.CertificateFailure;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 
-/** Runs the checks against a running installation. A check that fails does not keep the others from running. */
+/**
+ * Shows the list of problems of a running installation, and the measurements that are in order. It adds only what can
+ * be seen from outside: the clocks against this machine's, and the addresses. A request that fails does not keep the
+ * others from being made.
+ */
 public final class Examination {
-    /** The grace period between the time a backup is due and the warning that it is overdue. */
-    private static final Duration BACKUP_GRACE = Duration.ofHours(2);
-
     private final ServerAdmin admin;
     private final EpochClock clock;
     private final Consumer<Finding> findings;
+    private final Map<String, NodeReport> reports = new LinkedHashMap<>();
     private final List<ClockOffset> offsets = new ArrayList<>();
-    private final Set<String> versions = new TreeSet<>();
+    private final List<Finding> silentNodes = new ArrayList<>();
+    private List<HealthProblem> problems = List.of();
 
     public Examination(ServerAdmin admin, EpochClock clock, Consumer<Finding> findings) {
         this.admin = admin;
@@ -52,156 +59,118 @@ public final class Examination {
 
     /** Returns the node addresses to inspect; for a single server, one empty address. */
     static List<String> nodes(ServerAdmin admin) {
-        return addresses(admin.cluster().nodes());
-    }
-
-    private static List<String> addresses(List<NodeStatus> nodes) {
+        List<NodeStatus> nodes = admin.cluster().nodes();
         return nodes.isEmpty()
                 ? List.of("")
                 : nodes.stream().map(NodeStatus::address).toList();
     }
 
     public void run() {
-        attempt("health", "", this::health);
-        if (admin.capabilities().contains(Capability.CLUSTER)) {
-            attempt("nodes", "", this::inspectNodes);
-            attempt("upgrade", "", this::upgrade);
-        } else {
+        boolean isServer = admin.capabilities().contains(Capability.CLUSTER);
+        if (isServer) { // first, because a node knows the latency of its fsyncs only after it was asked to measure it
+            attempt("nodes", () -> nodes(admin).forEach(this::inspect));
+        }
+        attempt("health", this::problems);
+        silentNodes.stream()
+                .filter(silent -> problems.stream()
+                        .noneMatch(problem -> ProblemKind.NODE_DOWN.matches(problem)
+                                && problem.subject().equals(silent.node())))
+                .forEach(findings);
+        reports.forEach(this::measurements);
+        if (!isServer) {
             findings.accept(Finding.skip("node", "disks, clocks and backups are checked only for a TernMQ server"));
         }
-        if (!offsets.isEmpty()) {
+        if (!offsets.isEmpty() && isClear("clock")) {
             findings.accept(ClockOffset.check(offsets));
         }
-        if (versions.size() > 1) {
-            findings.accept(Finding.warn("version", "the nodes run " + versions, "finish the rolling upgrade"));
+        attempt(StorageCheck.NAME, this::storage);
+        confirm(
+                "upgrade",
+                Capability.CLUSTER,
+                () -> "feature level " + admin.cluster().upgradeStatus().level());
+        if (isClear("groups")) {
+            findings.accept(Finding.ok(
+                    "groups", "no dead letters, and no backlog older than 5 minutes (1 minute without a consumer)"));
         }
-        if (admin.capabilities().contains(Capability.ACCOUNTS)) {
-            setupToken();
-        }
-        attempt(StorageCheck.NAME, "", this::storage);
-        attempt("groups", "", this::groups);
-        if (admin.capabilities().contains(Capability.KAFKA_TRANSACTIONS)) {
-            attempt(
-                    TransactionCheck.NAME,
-                    "",
-                    () -> TransactionCheck.of(admin.kafkaTransactions()).forEach(findings));
-        }
-        if (admin.capabilities().contains(Capability.BACKUPS)) {
-            attempt("backup", "", this::backups);
-        }
-    }
-
-    private void setupToken() {
-        try {
-            if (!admin.accounts().tokens(TokenView.SETUP_USER).isEmpty()
-                    && !admin.accounts().list().isEmpty()) {
-                findings.accept(Finding.warn(
-                        "setup token",
-                        "users exist, and the token in the file http-token is still an administrator",
-                        "give scripts their own tokens, then run 'tern token delete " + TokenView.SETUP_ID + "'"));
-            }
-        } catch (AdminException rejected) {
-            findings.accept(Finding.skip("setup token", rejected.detail()));
-        }
-    }
-
-    private void inspectNodes() {
-        List<NodeStatus> nodes = admin.cluster().nodes();
-        addresses(nodes).forEach(node -> attempt("node", node, () -> inspect(node)));
-        ZoneCheck.of(nodes).forEach(findings);
-    }
-
-    private void upgrade() {
-        UpgradeStatus status;
-        try {
-            status = admin.cluster().upgradeStatus();
-        } catch (AdminException rejected) {
-            if (!rejected.code().equals("unsupported")) {
-                throw rejected;
-            }
-            findings.accept(Finding.skip("upgrade", "a node runs a version without feature levels"));
-            return;
-        }
-        String level = "feature level " + status.level();
-        findings.accept(
-                status.level() == status.newestLevel()
-                        ? Finding.ok("upgrade", level)
-                        : Finding.warn(
-                                "upgrade",
-                                level + " of " + status.newestLevel() + ", so the newest features are off",
-                                "once you no longer need to return to the previous version, run 'tern upgrade finalize'"));
-    }
-
-    private void backups() {
-        BackupAdmin.BackupStatus status = admin.backups().status();
-        findings.accept(backup(status, Instant.ofEpochMilli(clock.time())));
-        if (status.restoreId() != null
-                && admin.capabilities().contains(Capability.ALERTS)
-                && admin.alerts().silences().stream()
-                        .anyMatch(silence -> silence.id().equals(BackupAdmin.RESTORE_SILENCE))) {
-            findings.accept(Finding.warn(
-                    "backup",
-                    "all alerts are silenced since the restore",
-                    "if this server replaces the original, run 'tern alert delete silence "
-                            + BackupAdmin.RESTORE_SILENCE + "'"));
-        }
-    }
-
-    private void attempt(String check, String node, Runnable work) {
-        try {
-            work.run();
-        } catch (AdminException rejected) {
-            boolean isNodeFault = !node.isEmpty() && rejected.kind() != AdminException.Kind.FORBIDDEN;
-            String remedy = isNodeFault
-                    ? "restart the node if it is down; otherwise check its log and inter-node port, and that"
-                            + " all nodes have the same cluster.secret-file or cluster.tls-* settings"
-                    : "";
-            findings.accept(Finding.fail(check, rejected.detail(), remedy).on(node));
-        }
-    }
-
-    private void health() {
-        MonitorAdmin.Health health = admin.monitor().health();
-        if (health.status() == MonitorAdmin.Status.UP) {
-            findings.accept(Finding.ok("health", "up"));
-        }
-        // The text of each health problem already includes a remedy.
-        health.reasons()
-                .forEach(reason -> findings.accept(
-                        health.status() == MonitorAdmin.Status.DOWN || reason.contains("disk full:")
-                                ? Finding.fail("health", reason, "")
-                                : Finding.warn("health", reason, "")));
+        confirm("transaction", Capability.KAFKA_TRANSACTIONS, this::oldestTransaction);
+        confirm("backup", Capability.BACKUPS, this::lastBackup);
     }
 
     private void inspect(String node) {
-        long requestMs = clock.time();
-        NodeReport report = admin.cluster().inspect(node);
-        offsets.add(ClockOffset.of(node, requestMs, report, clock.time()));
-        versions.add(report.version());
-        NodeChecks.of(report).forEach(finding -> findings.accept(finding.on(node)));
+        try {
+            long requestMs = clock.time();
+            NodeReport report = admin.cluster().inspect(node);
+            offsets.add(ClockOffset.of(node, requestMs, report, clock.time()));
+            reports.put(node, report);
+        } catch (AdminException rejected) {
+            boolean isNodeFault = !node.isEmpty() && rejected.kind() != AdminException.Kind.FORBIDDEN;
+            String remedy = isNodeFault ? ProblemKind.NODE_DOWN.at(node, "").remedy() : "";
+            silentNodes.add(Finding.fail("node", rejected.detail(), remedy).on(node));
+        }
+    }
+
+    private void problems() {
+        List<HealthProblem> all = new ArrayList<>(AttentionView.problems(admin.monitor(), clock.time()));
+        MonitorAdmin.Health health = admin.monitor().health();
+        // A server before version 0.4 does not judge its own machine or services. For a newer one, this adds nothing.
+        reports.forEach((node, report) -> NodeRules.check(report).forEach(each -> all.add(each.onNode(node))));
+        if (health.problems().isEmpty() && admin.capabilities().contains(Capability.BACKUPS)) {
+            attempt(
+                    "backup",
+                    () -> all.addAll(
+                            ServiceRules.backups(admin.backups().status(), Instant.ofEpochMilli(clock.time()))));
+        }
+        problems = HealthRules.merge(all);
+        String status = health.status().name().toLowerCase(Locale.ROOT);
+        findings.accept(
+                switch (health.status()) {
+                    case UP -> Finding.ok("health", status);
+                    case DEGRADED -> Finding.warn("health", status, "");
+                    case DOWN -> Finding.fail("health", status, "");
+                });
+        problems.stream().map(Finding::of).forEach(findings);
+    }
+
+    private void measurements(String node, NodeReport report) {
+        List<HealthProblem> own =
+                problems.stream().filter(problem -> problem.node().equals(node)).toList();
+        NodeFindings.withoutProblems(report, own).forEach(finding -> findings.accept(finding.on(node)));
         findings.accept(AddressCheck.ofListener(report.listener()).on(node));
     }
 
-    static Finding backup(BackupAdmin.BackupStatus status, Instant now) {
-        if (status.failure() != null) {
-            return Finding.fail(
-                    "backup",
-                    status.failure(),
-                    status.failedDestination() == null || status.destination().equals(status.failedDestination())
-                            ? "fix backup.destination, then run 'tern backup'"
-                            : "fix the cause, then run 'tern backup " + status.failedDestination() + "' again");
+    private boolean isClear(String check) {
+        return problems.stream()
+                .noneMatch(problem -> Finding.of(problem).check().equals(check));
+    }
+
+    /** Says what is in order about a subject that has no problem. */
+    private void confirm(String check, Capability needed, Supplier<String> detail) {
+        if (isClear(check) && admin.capabilities().contains(needed)) {
+            attempt(check, () -> findings.accept(Finding.ok(check, detail.get())));
         }
-        BackupAdmin.BackupSummary last = status.last();
-        if (last == null) {
-            return Finding.warn(
-                    "backup", "none yet", "set backup.destination and backup.interval, or run 'tern backup DEST'");
+    }
+
+    private void attempt(String check, Runnable work) {
+        try {
+            work.run();
+        } catch (AdminException rejected) {
+            findings.accept(
+                    rejected.isUnsupported()
+                            ? Finding.skip(check, "a node runs a version without this feature")
+                            : Finding.fail(check, rejected.detail(), ""));
         }
-        String detail = "the last is from " + last.time() + ", in " + last.destination();
-        Duration due = Duration.ofSeconds(
-                Math.max(status.intervalSeconds(), Duration.ofDays(1).toSeconds()));
-        return last.time().plus(due).plus(BACKUP_GRACE).isBefore(now)
-                ? Finding.warn("backup", detail, "run 'tern backup', and check backup.interval")
-                : Finding.ok("backup", detail);
+    }
+
+    private String oldestTransaction() {
+        return admin.kafkaTransactions().list("", 1).stream()
+                .findFirst()
+                .map(open -> "the oldest: " + ServiceRules.describe(open))
+                .orElse("no Kafka transaction is open");
+    }
+
+    private String lastBackup() {
+        BackupAdmin.BackupSummary last = admin.backups().status().last();
+        return last == null ? "none yet" : "the last is from " + last.time() + ", in " + last.destination();
     }
 
     private void storage() {
@@ -209,46 +178,5 @@ public final class Examination {
                 ? admin.timers().counts()
                 : Map.of();
         StorageCheck.of(admin.monitor().storage(), timerCounts).forEach(findings);
-    }
-
-    /** The failure reason of a dead letter is left out, because it may quote the message. */
-    private void groups() {
-        List<Finding> issues = new ArrayList<>();
-        for (MonitorAdmin.Attention issue : admin.monitor().attention()) {
-            String lag = "%s lags by %d messages, the oldest of them in %s for %d s"
-                    .formatted(issue.group(), issue.messages(), issue.topic(), issue.seconds());
-            switch (issue.kind()) {
-                case NOBODY_CONSUMES ->
-                    issues.add(Finding.warn(
-                            "groups",
-                            lag + ", and has no consumer",
-                            "start a consumer, or delete the group if it is unused"));
-                case BEHIND ->
-                    issues.add(
-                            issue.blockedKey() == null
-                                    ? Finding.warn(
-                                            "groups",
-                                            lag,
-                                            "add consumers, or find the slow queue with 'tern group describe'")
-                                    : Finding.warn(
-                                            "groups",
-                                            issue.group() + " has " + issue.messages() + " messages of " + issue.topic()
-                                                    + " waiting behind one that fails",
-                                            "find it with 'tern group blocked', then fix the consumer or skip it"));
-                case DEAD_LETTERS ->
-                    issues.add(Finding.warn(
-                            "groups",
-                            issue.group() + " has " + issue.messages() + " dead letters",
-                            "read them with 'tern dlq show', then retry or purge them"));
-                case UNDECIDED ->
-                    issues.add(Finding.warn(
-                            "groups",
-                            issue.messages() + " transactions are pending after several checks",
-                            "start a producer of their group, so that it can commit or roll back"));
-                case SERVER -> {} // the health check already reports this
-            }
-        }
-        String healthy = "no dead letters, and no backlog older than 5 minutes (1 minute without a consumer)";
-        (issues.isEmpty() ? List.of(Finding.ok("groups", healthy)) : issues).forEach(findings);
     }
 }

@@ -1,6 +1,6 @@
 package io.ternmq.cli.doctor;
 
-import static io.ternmq.cli.doctor.NodeChecks.size;
+import static io.ternmq.admin.problem.NodeRules.size;
 
 import io.ternmq.admin.StorageUse;
 import java.util.ArrayList;
@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Says what takes the space. The checks of the disk and of health say whether that is a problem. */
+/** Says what takes the space. The list of problems says whether the disk is too full. */
 final class StorageCheck {
     static final String NAME = "storage";
     private static final int TOPICS_MAX = 5;

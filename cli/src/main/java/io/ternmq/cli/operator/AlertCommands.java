@@ -107,7 +107,7 @@ final class AlertCommands extends HelpOption {
                 "Creates or replaces an alert rule.",
                 "Metrics: lag-messages, lag-seconds, no-consumer, dead-letters, disk (percent), damage, "
                         + "rate-drop (percent), expiring (percent), failed-schedule, backup-age (seconds), "
-                        + "transaction-age (seconds).",
+                        + "transaction-age (seconds), health (severity of a problem: 1 notice, 2 warning, 3 critical).",
                 "With --json it prints the rule as an object."
             },
             footer = {

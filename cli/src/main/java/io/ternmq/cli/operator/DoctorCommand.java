@@ -8,7 +8,7 @@ import io.ternmq.cli.command.QueueCommand;
 import io.ternmq.cli.doctor.AddressCheck;
 import io.ternmq.cli.doctor.Examination;
 import io.ternmq.cli.doctor.Finding;
-import io.ternmq.cli.doctor.NodeChecks;
+import io.ternmq.cli.doctor.NodeFindings;
 import io.ternmq.cli.doctor.SupportBundle;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Fields;
@@ -28,10 +28,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "doctor",
         description = {
-            "Checks a server, or every node of a cluster, and says what to do about each problem: disk space, fsync"
-                    + " latency, clocks, file limits, heap, advertised addresses, certificates, lagging groups, stuck"
-                    + " transactions and the last backup. Exits with 1 if a check fails.",
-            "With --json it prints an array of objects: level (OK, SKIP, WARN, FAIL), check, node, detail, remedy."
+            "Lists the problems of a server or cluster, each with its remedy, and measures every node: disk space,"
+                    + " fsync latency, clocks, file limits, heap, advertised addresses and certificates. Exits with 1 if"
+                    + " a problem is critical or a check fails.",
+            "With --json it prints an array of objects: level (OK, SKIP, WARN, FAIL), check, node, detail, remedy, problem."
         },
         footer = {
             "  tern doctor",
@@ -76,7 +76,7 @@ final class DoctorCommand extends QueueCommand {
         if (data == null) {
             examine(bundle);
         } else {
-            NodeChecks.of(context.serverParts().inspect(context, data, server.configFile()))
+            NodeFindings.ofStoppedServer(context.serverParts().inspect(context, data, server.configFile()))
                     .forEach(this::report);
         }
         if (common.json()) {

@@ -211,6 +211,11 @@ public final class ClusterNode implements AutoCloseable {
         return PeerRpc.KEY.call(node, settings.identity(), request, KEY_MS_MAX);
     }
 
+    /** Returns a node's response to an inspection request; null if its version does not know the request. Blocks. */
+    public @Nullable String requestInspection(NodeAddress node, String request, long timeoutMs) throws IOException {
+        return PeerRpc.INSPECT.call(node, settings.identity(), request, timeoutMs);
+    }
+
     /**
      * Describes a replica that may run an older version; null if there is none. Blocks while it queries the other
      * replicas.

@@ -1,6 +1,7 @@
 package io.ternmq.node;
 
 import io.ternmq.admin.WireNames;
+import io.ternmq.admin.problem.ProblemList;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.Readers;
@@ -10,6 +11,7 @@ import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.SecretKeys;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryLimit;
+import io.ternmq.protocol.limit.ProblemLog;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.net.ProxyProtocol;
 import io.ternmq.protocol.request.Callback;
@@ -40,6 +42,7 @@ public final class Node implements AutoCloseable {
     private final MemoryAccount memory;
     private final Readers readers;
     private final EpochClock clock;
+    private final ProblemList problems;
     private final Map<String, Class<?>> requestTypes = new ConcurrentHashMap<>();
     private final Map<Class<?>, PerShard<?>> receivers = new ConcurrentHashMap<>();
     private final List<Consumer<LocalShard>> leadListeners = new CopyOnWriteArrayList<>();
@@ -66,6 +69,7 @@ public final class Node implements AutoCloseable {
         this.memory = memory;
         this.readers = readers;
         this.clock = clock;
+        this.problems = new ProblemList(clock::time, new ProblemLog());
     }
 
     /** Returns a node with a single shard, which the given broker serves. */
@@ -99,6 +103,11 @@ public final class Node implements AutoCloseable {
     /** Returns the account that tracks memory used outside any shard, for example by connections. */
     public MemoryAccount memory() {
         return memory;
+    }
+
+    /** Returns the list to which any part of this node reports what is wrong with the node or its machine. */
+    public ProblemList problems() {
+        return problems;
     }
 
     public Readers readers() {

@@ -1,13 +1,13 @@
 package io.ternmq.client;
 
 import io.ternmq.BusyException;
-import io.ternmq.Health;
 import io.ternmq.Lag;
 import io.ternmq.Partition;
 import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
 import io.ternmq.TransactionChecker.Decision;
+import io.ternmq.admin.MonitorAdmin.Health;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.client.admin.RemotingAdmin;
 import io.ternmq.client.lease.KnownServers;
@@ -376,7 +376,7 @@ final class ServerEngine implements Engine {
 
     @Override
     public CompletableFuture<Health> health() {
-        return admin.health();
+        return admin.health(clock().millis());
     }
 
     @Override

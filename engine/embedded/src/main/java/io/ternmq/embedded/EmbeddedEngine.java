@@ -1,13 +1,13 @@
 package io.ternmq.embedded;
 
 import io.ternmq.ClosedException;
-import io.ternmq.Health;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Lag;
 import io.ternmq.Partition;
 import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
 import io.ternmq.UnsupportedException;
+import io.ternmq.admin.MonitorAdmin.Health;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.embedded.message.EmbeddedMessageDecoder;
 import io.ternmq.engine.Engine;

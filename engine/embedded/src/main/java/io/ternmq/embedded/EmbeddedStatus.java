@@ -1,40 +1,22 @@
 package io.ternmq.embedded;
 
-import io.ternmq.Health;
 import io.ternmq.Lag;
+import io.ternmq.admin.MonitorAdmin.Health;
 import io.ternmq.admin.PartitionOffsets;
+import io.ternmq.admin.problem.HealthRules;
 import io.ternmq.broker.admin.AdminService;
-import io.ternmq.shard.ShardStats;
+import io.ternmq.node.admin.AdminCaller;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Reports health and lag without blocking. Thread-safe. */
+/** Reports health and lag without waiting for the shard. Thread-safe. */
 record EmbeddedStatus(EmbeddedShardAccess access, EmbeddedNode node) {
 
-    /** Reports the same reasons as a server's health endpoint, with remedies that apply to an application. */
     Health health() {
-        ShardStats stats = access.shard().stats();
-        if (access.isClosed() || stats.stoppedReason() != null) {
-            return Health.down(
-                    access.isClosed()
-                            ? "closed"
-                            : "stopped: " + stats.stoppedReason() + "; reopen the queue to recover");
-        }
-        List<String> reasons = new ArrayList<>();
-        String readOnly = access.shard().readOnlyReason();
-        if (readOnly != null) {
-            reasons.add("read-only: " + readOnly + "; open it with accept-damage=true to allow writes again");
-        }
-        if (access.shard().space().isFull()) {
-            reasons.add("disk full: sends are rejected until space is freed");
-        }
-        if (stats.corruptionCount() > 0) {
-            reasons.add("corruption: " + stats.corruptionCount()
-                    + " ranges of the log are unreadable; see the application log for their positions");
-        }
-        return Health.degradedBy(reasons);
+        return access.isClosed()
+                ? HealthRules.unavailable("closed", access.shard().timeMs())
+                : node.admin().as(AdminCaller.OWNER).monitor().health();
     }
 
     /** Returns a group's lag in a topic; zero if either does not exist. */

@@ -1,9 +1,14 @@
 package io.ternmq.jdbc;
 
-import io.ternmq.Health;
+import io.ternmq.admin.HealthProblem;
+import io.ternmq.admin.MonitorAdmin.Health;
+import io.ternmq.admin.problem.HealthRules;
+import io.ternmq.admin.problem.ProblemKind;
+import io.ternmq.admin.problem.ProblemList;
 import io.ternmq.jdbc.sql.BackgroundFailures;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
+import io.ternmq.runtime.message.Awaiting;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -22,7 +27,9 @@ record DatabaseHealth(
         Session querying,
         Dialect dialect,
         BackgroundFailures failures,
-        Session.Work<List<String>> idleConsumers) {
+        Session.Work<List<HealthProblem>> idleConsumers,
+        ProblemList problems) {
+    private static final String SOURCE = "database";
 
     /**
      * A delayed message is reported as late if it is overdue by this much. Due messages normally reach the log within
@@ -36,10 +43,16 @@ record DatabaseHealth(
      */
     private static final Duration RETENTION_GRACE = Duration.ofHours(1);
 
-    /** The future fails if the database is unreachable or read-only; the queue is then down. */
+    /** The queue is down if the database is unreachable or read-only. */
     CompletableFuture<Health> check() {
         return writing.submit("storing messages", this::write)
-                .thenCompose(written -> querying.submit("checking the queue's health", this::inspect));
+                .thenCompose(written -> querying.submit("checking the queue's health", this::inspect))
+                .exceptionally(failure -> List.of(ProblemKind.UNAVAILABLE.at(
+                        "", String.valueOf(Awaiting.cause(failure).getMessage()))))
+                .thenApply(found -> {
+                    problems.report(SOURCE, found);
+                    return HealthRules.health(problems.current());
+                });
     }
 
     /**
@@ -49,22 +62,22 @@ record DatabaseHealth(
         return dialect.update(connection, "UPDATE tern_chore SET until = until WHERE name = 'health'") == 0;
     }
 
-    private Health inspect(Connection connection) throws SQLException {
-        List<String> reasons = new ArrayList<>();
-        failures.recent().ifPresent(reasons::add);
+    private List<HealthProblem> inspect(Connection connection) throws SQLException {
+        List<HealthProblem> found = new ArrayList<>();
+        failures.recent().ifPresent(failure -> found.add(ProblemKind.TASK_FAILED.at("", failure)));
         String late = "SELECT $now - min(w.due) FROM tern_waiting w JOIN tern_part p ON p.id = w.part"
                 + " WHERE w.half IS NULL AND w.due < $now - " + LATE.toMillis();
         long lateMs = dialect.number(connection, late).orElse(0L);
         if (lateMs > 0) {
-            reasons.add("late: delayed and transactional messages have been due for " + lateMs / 1_000
-                    + " s; they are moved by any process that has the queue open, so see its log for the cause");
+            found.add(ProblemKind.DELIVERY_LATE.at(
+                    "", "late: delayed and transactional messages have been due for " + lateMs / 1_000 + " s"));
         }
         String full = "SELECT $now - max(began) FROM tern_logs HAVING count(*) >= " + Dialect.LOG_TABLES;
         if (dialect.number(connection, full).orElse(0L) > RETENTION_GRACE.toMillis()) {
-            reasons.add("old messages: not deleted although all log tables are in use; see the logs of the "
-                    + "processes that have the queue open");
+            found.add(ProblemKind.RETENTION_BLOCKED.at(
+                    "", "old messages: not deleted although all log tables are in use"));
         }
-        reasons.addAll(idleConsumers.run(connection));
-        return Health.degradedBy(reasons);
+        found.addAll(idleConsumers.run(connection));
+        return found;
     }
 }

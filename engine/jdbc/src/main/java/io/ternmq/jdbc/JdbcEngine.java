@@ -1,14 +1,15 @@
 package io.ternmq.jdbc;
 
 import io.ternmq.ClosedException;
-import io.ternmq.Health;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Lag;
 import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
+import io.ternmq.admin.MonitorAdmin.Health;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.problem.ProblemList;
 import io.ternmq.engine.DaemonThreads;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.Futures;
@@ -52,6 +53,7 @@ import io.ternmq.jdbc.sql.SqlFailures;
 import io.ternmq.jdbc.state.SharedState;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
+import io.ternmq.protocol.limit.ProblemLog;
 import io.ternmq.runtime.CallbackThread;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.runtime.EngineTimer;
@@ -114,6 +116,7 @@ public final class JdbcEngine implements Engine {
     private final SharedState state;
     private final DatabaseSchedules schedules;
     private final JdbcRecalls recalls;
+    private final ProblemList problems;
     private final DatabaseHealth health;
     private final JdbcRetention jdbcRetention;
     private final AdminParts adminParts;
@@ -181,7 +184,9 @@ public final class JdbcEngine implements Engine {
                 process,
                 settings.heartbeat());
         this.lag = new GroupLag(checkpointing, topics, log, consumers, databaseClock);
-        this.health = new DatabaseHealth(appending, checkpointing, dialect, failures, consumers::surplusProcesses);
+        this.problems = new ProblemList(clock::millis, new ProblemLog());
+        this.health =
+                new DatabaseHealth(appending, checkpointing, dialect, failures, consumers::surplusProcesses, problems);
         this.once = new OnceRows(qualified);
         this.state = new SharedState(checkpointing, dialect, process);
         Session administering = session.apply("ternmq-admin");
@@ -205,7 +210,8 @@ public final class JdbcEngine implements Engine {
                 delayed,
                 schedules.service(),
                 new TopicExpiry(dialect, settings.retention(), nanoTime),
-                health::check);
+                health::check,
+                problems);
         this.jdbcRetention =
                 new JdbcRetention(dialect, process, settings.retention(), settings.truncates(dialect), nanoTime);
         if (settings.deletes()) {
@@ -470,6 +476,11 @@ public final class JdbcEngine implements Engine {
     @Override
     public CompletableFuture<Lag> lag(String group, String topic) {
         return lag.of(group, topic);
+    }
+
+    /** Returns the list to which the engine, and a server that uses it, report what is wrong. */
+    public ProblemList problems() {
+        return problems;
     }
 
     @Override

@@ -10,12 +10,16 @@ import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQException;
 import io.ternmq.TopicSettings;
+import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.NameEscaping;
+import io.ternmq.admin.problem.ProblemKind;
+import io.ternmq.admin.problem.ProblemList;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.engine.TransactionOutbox;
 import io.ternmq.jdbc.sql.SentId;
+import io.ternmq.protocol.limit.ProblemLog;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.spi.OpenOptions;
@@ -46,6 +50,7 @@ final class JdbcOutbox implements TransactionOutbox {
     private final String name;
     private final long onceWindowMs;
     private final OutboxForwarder forwarder;
+    private final ProblemList problems;
 
     /** Starts to relay. Closing the outbox closes the engine. */
     JdbcOutbox(JdbcEngine engine, String name, JdbcSettings settings, Producer target) {
@@ -53,6 +58,7 @@ final class JdbcOutbox implements TransactionOutbox {
         this.database = EngineMQ.of(engine, OpenOptions.NONE);
         this.name = name;
         this.onceWindowMs = settings.retention().toMillis();
+        this.problems = new ProblemList(engine.clock()::millis, new ProblemLog());
         this.forwarder = new OutboxForwarder(target);
         keep(name, settings.partitions(), "consumed");
         keep(database.admin().deadLetterTopic(name), 1, "forever");
@@ -121,25 +127,30 @@ final class JdbcOutbox implements TransactionOutbox {
     }
 
     @Override
-    public List<String> problems() {
-        List<String> problems = new ArrayList<>();
+    public List<HealthProblem> problems() {
+        List<HealthProblem> found = new ArrayList<>();
         try {
             Lag lag = lag();
             Optional<String> outage = forwarder.outage();
             if (lag.messages() > 0 && (outage.isPresent() || lag.age().compareTo(BACKLOG_AGE_MAX) > 0)) {
-                problems.add("outbox: " + lag.messages() + " messages wait, the oldest for "
-                        + lag.age().toSeconds() + " s"
-                        + outage.map(cause -> ": " + cause).orElse(""));
+                found.add(ProblemKind.OUTBOX_BACKLOG.at(
+                        name,
+                        "outbox: " + lag.messages() + " messages wait, the oldest for "
+                                + lag.age().toSeconds() + " s"
+                                + outage.map(cause -> ": " + cause).orElse("")));
             }
             long rejected = database.admin().deadLetters(name).unresolved();
             if (rejected > 0) {
-                problems.add("outbox: " + rejected + " rejected messages are dead letters of the group '" + name
-                        + "' in its database");
+                found.add(ProblemKind.OUTBOX_REJECTED.at(
+                        name,
+                        "outbox: " + rejected + " rejected messages are dead letters of the group '" + name
+                                + "' in its database"));
             }
         } catch (TernMQException e) {
-            problems.add("outbox: " + e.getMessage());
+            found.add(ProblemKind.OUTBOX_UNAVAILABLE.at(name, "outbox: " + e.getMessage()));
         }
-        return problems;
+        problems.report("outbox", found);
+        return problems.current();
     }
 
     @Override

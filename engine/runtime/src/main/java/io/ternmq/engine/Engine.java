@@ -1,11 +1,11 @@
 package io.ternmq.engine;
 
-import io.ternmq.Health;
 import io.ternmq.Lag;
 import io.ternmq.Partition;
 import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
 import io.ternmq.UnsupportedException;
+import io.ternmq.admin.MonitorAdmin.Health;
 import io.ternmq.admin.ServerAdmin;
 import java.time.Duration;
 import java.time.Instant;
@@ -259,7 +259,7 @@ public interface Engine extends AutoCloseable {
     /** Returns a group's lag on a topic; zero if the group or the topic does not exist. */
     CompletableFuture<Lag> lag(String group, String topic);
 
-    /** Returns the health status and its reasons. A failed future means that the instance is down. */
+    /** Returns the status and the list of problems. A failed future means that the instance is down. */
     CompletableFuture<Health> health();
 
     /** Returns the admin operations that use RocketMQ's requests; empty unless the engine is a network client. */

@@ -3,6 +3,7 @@ package io.ternmq.engine;
 import io.ternmq.Lag;
 import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
+import io.ternmq.admin.HealthProblem;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -31,8 +32,8 @@ public interface TransactionOutbox extends AutoCloseable {
 
     Lag lag();
 
-    /** Returns what needs an operator's attention, one line each. */
-    List<String> problems();
+    /** Checks the outbox, and returns its problems. Blocks. */
+    List<HealthProblem> problems();
 
     @Override
     void close();

@@ -1,10 +1,10 @@
 package io.ternmq.runtime;
 
-import io.ternmq.Health;
 import io.ternmq.Lag;
 import io.ternmq.Partition;
 import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
+import io.ternmq.admin.MonitorAdmin.Health;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.GroupMember;

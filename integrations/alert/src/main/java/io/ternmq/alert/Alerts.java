@@ -4,6 +4,7 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AlertMetric;
 import io.ternmq.admin.AlertRule;
 import io.ternmq.admin.ChannelKind;
+import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.alert.channel.AlertNotification;
@@ -31,7 +32,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -63,7 +63,8 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
     private final AlertStore store;
     private final Authentication authentication;
     private final EpochClock clock;
-    private final BooleanSupplier allowsTransactions;
+    private final Predicate<AlertMetric> isStorable;
+    private final boolean hasHistory;
 
     private final RuleEvaluator evaluator = new RuleEvaluator();
     private final NotificationSender sender;
@@ -87,16 +88,33 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
      * Loads the stored configuration. The caller must evaluate and notify every {@link #EVERY_MS}.
      *
      * @param server the server name in notifications
-     * @param allowsTransactions whether the store's feature level has Kafka's transactions. Until then, version 0.1 may
-     *     read the rules, and must find none about them.
+     * @param isStorable whether rules of a metric may be stored and listed. Until an upgrade is finalized, the previous
+     *     version may read the rules, and must find no metric that it does not know.
      */
     public Alerts(
             String server,
             SettingStore settings,
             Authentication authentication,
             EpochClock clock,
-            BooleanSupplier allowsTransactions) {
-        this.allowsTransactions = allowsTransactions;
+            Predicate<AlertMetric> isStorable) {
+        this(server, settings, authentication, clock, isStorable, true);
+    }
+
+    /** Returns alerts that neither load nor store what the channels were notified of, so the store may be read-only. */
+    static Alerts withoutHistory(
+            String server, SettingStore settings, Authentication authentication, EpochClock clock) {
+        return new Alerts(server, settings, authentication, clock, metric -> false, false);
+    }
+
+    private Alerts(
+            String server,
+            SettingStore settings,
+            Authentication authentication,
+            EpochClock clock,
+            Predicate<AlertMetric> isStorable,
+            boolean hasHistory) {
+        this.isStorable = isStorable;
+        this.hasHistory = hasHistory;
         this.server = server;
         this.store = new AlertStore(settings);
         this.authentication = authentication;
@@ -131,7 +149,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
         silences.putAll(store.all(AlertStore.SILENCE));
         Map<String, StoredChannel> channels = store.all(AlertStore.CHANNEL);
         Stream.of(notifiers, sealed, loaded).forEach(byName -> byName.keySet().retainAll(channels.keySet()));
-        Map<String, NotifiedAlerts> notified = store.all(AlertStore.NOTIFIED);
+        Map<String, NotifiedAlerts> notified = hasHistory ? store.all(AlertStore.NOTIFIED) : Map.of();
         channels.forEach((name, stored) -> {
             if (!stored.equals(loaded.put(name, stored)) || withNotified) {
                 restore(stored, notified.getOrDefault(name, NotifiedAlerts.EMPTY));
@@ -186,8 +204,10 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
      * @param isLeaderOutdated whether the leader of the named shard runs a version that cannot be sampled
      */
     public void evaluate(ServerAdmin admin, Predicate<String> isLeaderOutdated) {
-        List<AlertRule> enabledRules =
-                rules().stream().filter(AlertRule::enabled).toList();
+        evaluateProblems(admin.monitor().problems()); // first, because the other rules wait for failed shards
+        List<AlertRule> enabledRules = rules().stream()
+                .filter(rule -> rule.enabled() && rule.watch() != AlertMetric.HEALTH)
+                .toList();
         long nowMs = clock.time();
         Set<AlertMetric> metrics = enabledRules.stream().map(AlertRule::watch).collect(Collectors.toSet());
         // shards do not sample the backup age, and a leader with an older version could not decode this metric
@@ -222,6 +242,18 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
                         unknown.getMessage());
             }
         }
+    }
+
+    /** Evaluates the rules that watch the list of problems. The default rule applies even before it can be stored. */
+    synchronized void evaluateProblems(List<HealthProblem> problems) {
+        rules.values().stream()
+                .filter(rule -> rule.enabled() && rule.watch() == AlertMetric.HEALTH)
+                .forEach(rule -> active.update(rule, RuleEvaluator.evaluateProblems(rule, problems), clock.time()));
+    }
+
+    /** Returns whether no alert fires, and every channel knows that. */
+    synchronized boolean isIdle() {
+        return active.list().isEmpty() && notifiers.values().stream().allMatch(ChannelNotifier::isIdle);
     }
 
     private synchronized void update(AlertRule rule, List<RuleViolation> found, long nowMs) {
@@ -282,7 +314,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
     private void persistNotified(ChannelNotifier notifier, NotifiedAlerts notified) {
         String name = notifier.channel().name();
         synchronized (this) {
-            if (notifiers.get(name) != notifier) { // the channel was deleted or replaced meanwhile
+            if (!hasHistory || notifiers.get(name) != notifier) { // the channel may have been deleted or replaced
                 return;
             }
         }
@@ -333,7 +365,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
 
     @Override
     public boolean supports(AlertMetric metric) {
-        return metric != AlertMetric.TRANSACTION_AGE || allowsTransactions.getAsBoolean();
+        return isStorable.test(metric);
     }
 
     @Override
@@ -344,6 +376,10 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
 
     @Override
     public AlertRule putRule(AlertRule rule) {
+        if (!supports(rule.watch()) && rule.watch() == AlertMetric.HEALTH) {
+            throw AdminException.invalid("watch: health (expected: another metric until 'tern upgrade finalize'; the"
+                    + " default rule 'health' is active already, and a silence can mute it)");
+        }
         if (!supports(rule.watch())) {
             throw AdminException.invalid("watch: transaction-age (expected: another metric; Kafka's transactions need"
                     + " a server with its own log, and 'tern upgrade finalize' after an upgrade)");

@@ -101,6 +101,10 @@ final class ChannelNotifier {
         return busy ? new AlertNotification(server, firing, resolved, unchanged) : null;
     }
 
+    boolean isIdle() {
+        return !busy && (!channel.enabled() || notified.alerts().isEmpty());
+    }
+
     static boolean isSilenced(Alert alert, List<AlertSilence> silences, long nowMs) {
         return silences.stream().anyMatch(silence -> silence.covers(alert, nowMs));
     }

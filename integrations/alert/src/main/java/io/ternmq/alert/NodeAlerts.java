@@ -17,7 +17,11 @@ public final class NodeAlerts {
             new LoggedSettings(new ShardAccess(shard.broker())),
             shard.broker().authentication(),
             shard.broker().clock(),
-            () -> shard.broker().catalog().featureLevel().has(Feature.KAFKA_TRANSACTIONS)));
+            metric -> switch (metric) {
+                case TRANSACTION_AGE -> shard.broker().catalog().featureLevel().has(Feature.KAFKA_TRANSACTIONS);
+                case HEALTH -> shard.broker().catalog().featureLevel().has(Feature.HEALTH_RULES);
+                default -> true;
+            }));
 
     private NodeAlerts() {}
 

@@ -15,7 +15,7 @@ class AlertsTest {
 
     @Test
     void aSilenceThatCannotBeStoredSuppressesNothing() {
-        try (var alerts = new Alerts("broker-a", new UnwritableStore(), null, () -> 1_000, () -> true)) {
+        try (var alerts = new Alerts("broker-a", new UnwritableStore(), null, () -> 1_000, metric -> true)) {
             assertThatThrownBy(() -> alerts.silence("*", "*", Duration.ofHours(1), ""))
                     .isInstanceOf(RejectedException.class);
             assertThat(alerts.silences()).isEmpty();

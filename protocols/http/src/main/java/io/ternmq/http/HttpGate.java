@@ -2,6 +2,8 @@ package io.ternmq.http;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.ternmq.admin.HealthProblem;
+import java.util.List;
 
 /** Decides whether a cluster node serves HTTP itself. Thread-safe and non-blocking. */
 public interface HttpGate {
@@ -36,4 +38,9 @@ public interface HttpGate {
      * @return false to leave the connection to this node
      */
     boolean divert(Channel connection, EventLoop loop);
+
+    /** Returns the node's own problems as of their last check, for the health of a closed gate. Does not block. */
+    default List<HealthProblem> problems() {
+        return List.of();
+    }
 }

@@ -164,7 +164,7 @@ public final class HttpServer implements AutoCloseable {
                 () -> router(settings, serverToken), () -> backend.messaging().shardCount());
         this.requests = request -> {
             if (!gate.isOpen()) {
-                LeaderlessHttp.respond(request, gate.isCatchingUp());
+                LeaderlessHttp.respond(request, gate.isCatchingUp(), gate.problems());
             } else if (mqtt != null && MqttWebSockets.PATH.equals(request.path())) {
                 mqtt.handle(request);
             } else {

@@ -1,8 +1,9 @@
 package io.ternmq.http;
 
-import io.ternmq.admin.MonitorAdmin;
+import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.MonitorAdmin.Health;
 import io.ternmq.admin.MonitorAdmin.Status;
+import io.ternmq.admin.problem.HealthRules;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.Problem;
 import io.vertx.core.http.HttpServerRequest;
@@ -19,15 +20,24 @@ final class LeaderlessHttp {
     private static final String CATCHING_UP =
             "catching up: this node is copying what it missed; use another node, or see 'tern cluster status'";
 
+    private static final String NO_LEADER =
+            "no leader: this node is starting, is cut off, or the cluster has no quorum."
+                    + " Try another node; 'tern cluster status' shows which nodes respond";
+
     private LeaderlessHttp() {}
 
-    static void respond(HttpServerRequest request, boolean isCatchingUp) {
-        String reason = isCatchingUp ? CATCHING_UP : MonitorAdmin.NO_LEADER;
+    /** @param problems are shown without their details, because a node without a leader cannot check a login */
+    static void respond(HttpServerRequest request, boolean isCatchingUp, List<HealthProblem> problems) {
+        String reason = isCatchingUp ? CATCHING_UP : NO_LEADER;
         boolean isFromShard = request.headers().contains(HttpRoutes.LEGACY_SHARD_HEADER);
         if (!isFromShard && LIVE.equals(request.path())) {
-            Json.respond(request, 200, "application/json", new Health(Status.UP, List.of()));
+            Json.respond(request, 200, "application/json", new Health(Status.UP, List.of(), List.of()));
         } else if (!isFromShard && request.path() != null && HEALTH.contains(request.path())) {
-            Json.respond(request, 503, "application/json", new Health(Status.DOWN, List.of(reason)));
+            Json.respond(
+                    request,
+                    503,
+                    "application/json",
+                    new Health(Status.DOWN, List.of(reason), HealthRules.withoutDetails(problems)));
         } else {
             int status = isFromShard ? HttpRoutes.WRONG_SHARD : 503;
             Problem problem = Problem.of(

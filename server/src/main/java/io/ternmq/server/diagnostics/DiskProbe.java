@@ -3,6 +3,7 @@ package io.ternmq.server.diagnostics;
 import io.ternmq.admin.NodeReport;
 import io.ternmq.log.DataFormat;
 import io.ternmq.log.fault.LogOpenException;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -47,6 +48,26 @@ public final class DiskProbe {
             problem = name + " cannot be written: " + unusable;
         }
         return new NodeReport.Disk(name, "", 0, 0, reserveBytes, 0, 0, problem);
+    }
+
+    /** Measures only the space, which costs no write. The latencies in the result are 0. */
+    static NodeReport.Disk measureSpace(Path directory, String type, long reserveBytes) {
+        String name = directory.toAbsolutePath().normalize().toString();
+        File file = directory.toFile(); // a FileStore would parse the table of mounts each time
+        long totalBytes = file.getTotalSpace();
+        String problem = totalBytes == 0
+                ? "disk: " + name + " cannot be checked, because it is missing or its file system has failed"
+                : Files.isWritable(directory) ? null : "disk: " + name + " cannot be written";
+        return new NodeReport.Disk(name, type, file.getUsableSpace(), totalBytes, reserveBytes, 0, 0, problem);
+    }
+
+    /** Returns the type of a directory's file system; empty if it is not known. */
+    static String type(Path directory) {
+        try {
+            return Files.getFileStore(directory).type();
+        } catch (IOException unknown) {
+            return "";
+        }
     }
 
     /** Overwrites allocated space, as the log does, and returns the sorted latencies. */

@@ -78,6 +78,7 @@ public final class NodeRuntime implements AutoCloseable {
                 upgradeCheck,
                 nanoClock);
         this.inspector = NodeInspector.ofServer(settings, clock, nanoClock);
+        services.node().problems().watch(inspector::problems);
         this.rpcLoops = loops.loops().stream()
                 .map(loop -> new CallerLoop(loop, () -> {}))
                 .toList();

@@ -1,5 +1,6 @@
 package io.ternmq.server.wiring;
 
+import io.ternmq.alert.LeaderlessAlerts;
 import io.ternmq.alert.NodeAlerts;
 import io.ternmq.backup.ShardBackups;
 import io.ternmq.broker.schedule.ShardScheduleStore;
@@ -20,10 +21,13 @@ import io.ternmq.node.FindOtherGroups;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.PerShard;
+import io.ternmq.node.ShardHandle;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.admin.local.AdminServices;
 import io.ternmq.node.admin.local.AdminSettings;
+import io.ternmq.node.admin.local.NodeProblems;
+import io.ternmq.node.admin.local.OtherNodes;
 import io.ternmq.node.admin.local.ShardMqtt;
 import io.ternmq.node.discovery.ListenerDirectory;
 import io.ternmq.node.discovery.NodeStorage;
@@ -39,6 +43,7 @@ import io.ternmq.server.settings.LiveSettingAdmin;
 import io.ternmq.server.settings.LiveSettings;
 import io.ternmq.server.settings.NodePlan;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +63,8 @@ public final class NodeServices implements AutoCloseable {
     private final PerShard<ShardBackups> backups;
     private final PerShard<ScheduleService> schedules = new PerShard<>(
             shard -> ShardScheduleStore.service(shard.broker(), shard.identity().produceOptions(), null));
+
+    private volatile @Nullable LeaderlessAlerts leaderlessAlerts;
 
     /** @param upgradeCheck null without a cluster */
     NodeServices(
@@ -116,6 +123,30 @@ public final class NodeServices implements AutoCloseable {
         return listeners;
     }
 
+    public NodeProblems problems() {
+        return admin.problems();
+    }
+
+    /** Begins to log the problems of a single server. */
+    public void watchProblems() {
+        admin.checkPeriodically(problems()::conditions);
+    }
+
+    /** Begins to log the problems of a cluster node, and to notify the alert channels while there is no leader. */
+    public void watchProblems(OtherNodes others) {
+        problems().joinCluster(others);
+        var alerts = new LeaderlessAlerts(node, others.ownAddress());
+        leaderlessAlerts = alerts;
+        admin.checkPeriodically(() -> {
+            // While the metadata shard has a leader, its alerts ask the other nodes, so a follower need not.
+            boolean isLeaderless = node.router().metadata().state() == ShardHandle.State.LEADERLESS;
+            alerts.evaluate(
+                    isLeaderless || others.hasOpenProblems()
+                            ? problems().ofCluster().conditions()
+                            : problems().conditions());
+        });
+    }
+
     NodeAdmin admin() {
         return admin;
     }
@@ -156,6 +187,7 @@ public final class NodeServices implements AutoCloseable {
 
     @Override
     public void close() {
+        Optional.ofNullable(leaderlessAlerts).ifPresent(LeaderlessAlerts::close);
         admin.close();
         node.close();
     }

@@ -17,6 +17,7 @@ import io.ternmq.node.admin.history.History;
 import io.ternmq.node.admin.local.AdminServices;
 import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.node.admin.local.LocalAdmin;
+import io.ternmq.node.admin.local.NodeProblems;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
@@ -51,6 +52,7 @@ final class AdminDispatcher implements AutoCloseable {
     private final AdminSettings settings;
     private final AdminServices services;
     private final PerShard<History> history;
+    private final NodeProblems problems;
     private final String process = Long.toHexString(ThreadLocalRandom.current().nextLong());
 
     /**
@@ -68,11 +70,17 @@ final class AdminDispatcher implements AutoCloseable {
     private final PerShard<Server> servers = new PerShard<>(Server::new);
 
     /** Registers the admin requests that other nodes may send. */
-    AdminDispatcher(Node node, AdminSettings settings, AdminServices services, PerShard<History> history) {
+    AdminDispatcher(
+            Node node,
+            AdminSettings settings,
+            AdminServices services,
+            PerShard<History> history,
+            NodeProblems problems) {
         this.node = node;
         this.settings = settings;
         this.services = services;
         this.history = history;
+        this.problems = problems;
         node.serve(servers, AdminRequest.class, AuditRequest.class, MetadataRequest.class, IssueFencingToken.class);
     }
 
@@ -114,8 +122,8 @@ final class AdminDispatcher implements AutoCloseable {
             return shard.adminExecutor()
                     .<@Nullable Object>callAs(
                             principal,
-                            service ->
-                                    call.applyTo(new LocalAdmin(shard, service, settings, services, history, process)));
+                            service -> call.applyTo(
+                                    new LocalAdmin(shard, service, settings, services, history, problems, process)));
         }
 
         /** Runs another node's request, which may block, and responds on the client's event loop. */

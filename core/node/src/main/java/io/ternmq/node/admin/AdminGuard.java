@@ -38,7 +38,7 @@ public final class AdminGuard {
         String outcome = "failed";
         try {
             AdminDispatcher.authorize(caller.principal(), call.operation());
-            Object result = call.applyTo(target);
+            Object result = ProblemAccess.filter(caller.principal(), call, call.applyTo(target));
             outcome = "done";
             return result;
         } catch (RuntimeException failure) {

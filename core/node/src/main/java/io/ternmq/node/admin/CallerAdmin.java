@@ -5,10 +5,12 @@ import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Capability;
 import io.ternmq.admin.ForwardingAdmin;
+import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
+import io.ternmq.node.admin.local.NodeProblems;
 import io.ternmq.node.admin.merge.AllShards;
 import io.ternmq.node.admin.merge.MetadataPush;
 import io.ternmq.node.admin.merge.ShardCalls;
@@ -30,10 +32,17 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
     private final AdminCaller caller;
     private final ShardCalls calls;
     private final MetadataPush push;
+    private final AdminAreas merged;
     private final AdminAreas all;
     private final boolean hasMqtt;
 
-    CallerAdmin(Node node, AdminDispatcher dispatcher, AdminCaller caller, int portsApart, boolean hasMqtt) {
+    CallerAdmin(
+            Node node,
+            AdminDispatcher dispatcher,
+            NodeProblems problems,
+            AdminCaller caller,
+            int portsApart,
+            boolean hasMqtt) {
         this.router = node.router();
         this.dispatcher = dispatcher;
         this.caller = caller;
@@ -41,12 +50,14 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
         this.push = new MetadataCoordinator(router, dispatcher);
         List<ShardHandle> shards = router.shards();
         this.calls = new ShardCalls(shards, (shard, call) -> dispatcher.start(shard, caller, call), push);
-        this.all = shards.size() == 1 ? calls.metadata() : new AllShards(calls, node::timeMs, portsApart);
+        this.merged = new AllShards(calls, problems, node::timeMs, portsApart);
+        this.all = shards.size() == 1 ? calls.metadata() : merged;
     }
 
     @Override
     protected @Nullable Object invoke(AdminCall call) {
-        return invoke(call, all, null);
+        // Even one shard can have several nodes, and each of them has problems of its own.
+        return invoke(call, call.operation().area().getReturnType() == MonitorAdmin.class ? merged : all, null);
     }
 
     /** @param broker names the target in the audit entry; null if the target is every shard */

@@ -7,7 +7,6 @@ import io.ternmq.admin.ServerAdmin;
 import io.ternmq.protocol.codec.RecordCodec;
 import io.ternmq.protocol.remoting.AdminCallRequest;
 import io.ternmq.protocol.remoting.AdminCallResponse;
-import io.ternmq.protocol.upgrade.Feature;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
@@ -68,11 +67,7 @@ public final class ClientAdminCall {
         try {
             if (!request.operation().isEmpty()) {
                 Object value = decode().applyTo(request.broker().isEmpty() ? admin : admin.shard(request.broker()));
-                result = RecordCodec.encode(
-                        request.featureLevel()
-                                        < Feature.STORED_LEVEL.firstLevel().number()
-                                ? OldClientResults.of(value)
-                                : value);
+                result = RecordCodec.encode(OldClientResults.of(value, request.featureLevel()));
             }
         } catch (RuntimeException failure) {
             AdminException rejected = AdminThreads.translate(failure);

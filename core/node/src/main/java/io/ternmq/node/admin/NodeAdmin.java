@@ -8,16 +8,20 @@ import io.ternmq.node.ShardHandle;
 import io.ternmq.node.admin.history.History;
 import io.ternmq.node.admin.local.AdminServices;
 import io.ternmq.node.admin.local.AdminSettings;
+import io.ternmq.node.admin.local.NodeProblems;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Runs admin requests for all protocols, on whichever shards they concern. One per node. Thread-safe. */
 public final class NodeAdmin implements AdminEntry, AutoCloseable {
 
+    private static final long PROBLEM_CHECK_MS = 10_000;
+
     private final Node node;
     private final AdminSettings settings;
     private final boolean hasMqtt;
     private final PerShard<History> history;
+    private final NodeProblems problems;
     private final AdminDispatcher dispatcher;
     private final AdminThreads threads = new AdminThreads("tern-admin");
 
@@ -28,7 +32,8 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
         this.history = new PerShard<>(shard -> new History(
                 shard.broker()::timeMs,
                 settings.shardDirectory().apply(shard.number()).resolve("history")));
-        this.dispatcher = new AdminDispatcher(node, settings, services, history);
+        this.problems = new NodeProblems(node, settings);
+        this.dispatcher = new AdminDispatcher(node, settings, services, history, problems);
         scheduleLoginReport();
         if (settings.recordsHistory()) {
             node.onLead(this::recordHistory);
@@ -39,6 +44,24 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
     public void recordHistory(LocalShard shard) {
         shard.adminExecutor()
                 .schedulePeriodic(History.EVERY_MS, service -> history.of(shard).sample(shard.broker(), service));
+    }
+
+    public NodeProblems problems() {
+        return problems;
+    }
+
+    /**
+     * Runs a check of the problems every ten seconds, on an admin thread, until the node is closed. Reading the list is
+     * what logs their begin and end.
+     */
+    public void checkPeriodically(Runnable check) {
+        node.internalCaller().callerLoop().later(PROBLEM_CHECK_MS, () -> {
+            var unused = threads.submit(() -> {
+                        check.run();
+                        return true;
+                    })
+                    .whenComplete((done, failure) -> checkPeriodically(check));
+        });
     }
 
     AdminDispatcher dispatcher() {
@@ -57,7 +80,7 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
 
     @Override
     public ServerAdmin as(AdminCaller caller) {
-        return new CallerAdmin(node, dispatcher, caller, settings.portsApart(), hasMqtt);
+        return new CallerAdmin(node, dispatcher, problems, caller, settings.portsApart(), hasMqtt);
     }
 
     @Override

@@ -6,18 +6,23 @@ import io.ternmq.admin.AlertRule;
 import io.ternmq.admin.DefinitionAdmin;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Right;
+import io.ternmq.protocol.upgrade.Feature;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Adapts admin results for a client of version 0.1, which rejects a whole result over one unknown enum constant. */
+/** Adapts admin results for a client of an older version, which rejects a whole result over one unknown enum constant. */
 final class OldClientResults {
     private OldClientResults() {}
 
-    static @Nullable Object of(@Nullable Object result) {
-        if (result instanceof AccountView user) {
+    /** @param level the newest feature level that the client knows */
+    static @Nullable Object of(@Nullable Object result, int level) {
+        if (knows(level, Feature.HEALTH_RULES)) {
+            return result;
+        }
+        if (result instanceof AccountView user && !knows(level, Feature.STORED_LEVEL)) {
             return new AccountView(
                     user.name(),
                     user.role(),
@@ -36,18 +41,26 @@ final class OldClientResults {
                     all.groups(),
                     all.schedules(),
                     all.alertChannels(),
-                    all.alertRules().stream().filter(rule -> !isNewRule(rule)).toList());
+                    all.alertRules().stream()
+                            .filter(rule -> !isNewRule(rule, level))
+                            .toList());
         }
         return result instanceof List<?> items
                 ? items.stream()
-                        .filter(item -> !isNewRule(item))
-                        .map(OldClientResults::of)
+                        .filter(item -> !isNewRule(item, level))
+                        .map(item -> of(item, level))
                         .toList()
                 : result;
     }
 
-    private static boolean isNewRule(Object item) {
-        return item instanceof AlertRule rule && rule.watch() == AlertMetric.TRANSACTION_AGE;
+    private static boolean knows(int level, Feature feature) {
+        return level >= feature.firstLevel().number();
+    }
+
+    private static boolean isNewRule(Object item, int level) {
+        return item instanceof AlertRule rule
+                && (rule.watch() == AlertMetric.HEALTH
+                        || (rule.watch() == AlertMetric.TRANSACTION_AGE && !knows(level, Feature.STORED_LEVEL)));
     }
 
     private static Stream<Grant> knownPart(Grant grant) {

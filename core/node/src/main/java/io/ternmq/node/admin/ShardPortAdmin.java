@@ -52,6 +52,9 @@ public final class ShardPortAdmin {
             "schedules",
             "audit");
 
+    /** The empty name asks for the server's shards and capabilities. */
+    private static final Set<String> OPEN_OPERATIONS = Set.of("", "monitor.health");
+
     private final NodeAdmin admin;
     private final AdminDispatcher dispatcher;
     private final AdminThreads threads;
@@ -107,7 +110,7 @@ public final class ShardPortAdmin {
         }
         String area = call.operation().split("\\.", 2)[0];
         boolean mayBeAnyone = principal.name().isEmpty() && admin.isRemotelyReachable();
-        if (mayBeAnyone && !call.operation().isEmpty() && !OPEN_AREAS.contains(area)) {
+        if (mayBeAnyone && !OPEN_OPERATIONS.contains(call.operation()) && !OPEN_AREAS.contains(area)) {
             throw new RejectedException(
                     ErrorCode.NOT_PERMITTED,
                     area + ": not on this port, since the server has no users and other machines can reach it"

@@ -1,5 +1,6 @@
 package io.ternmq.protocol.limit;
 
+import io.ternmq.admin.problem.Limits;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
@@ -26,12 +27,24 @@ public final class MemoryAccount implements AutoCloseable {
     private volatile long indexRowCount;
     private volatile int createdPartitionCount;
     private final EpochClock clock;
+    private final Limits limits;
     private final AtomicLongArray charged = new AtomicLongArray(MemoryUse.values().length);
     private final AtomicLongArray nextLogMs = new AtomicLongArray(MemoryUse.values().length);
 
     MemoryAccount(MemoryBudget budget, EpochClock clock) {
         this.budget = budget;
         this.clock = clock;
+        this.limits = new Limits(clock::time);
+        for (MemoryUse use : MemoryUse.values()) {
+            if (use != MemoryUse.BORROWED) {
+                limits.get(use.limit()).measure(() -> budget.use(use));
+            }
+        }
+    }
+
+    /** Returns the limits of the shard or node that has this account, including those that are not about memory. */
+    public Limits limits() {
+        return limits;
     }
 
     /** Returns the budget shared by all shards of the process. */
@@ -98,14 +111,19 @@ public final class MemoryAccount implements AutoCloseable {
         return charged.get(use.ordinal());
     }
 
-    /**
-     * Logs a rejection, at most every ten seconds per memory category. Returns the error message for the client, which
-     * names the budget setting.
-     */
+    /** Reports the rejection of a client whose name is not known. */
     public String reportRejection(MemoryUse use) {
-        long usedBytes =
-                budget.usedBytes(use) + (use == MemoryUse.CONNECTIONS ? budget.usedBytes(MemoryUse.BORROWED) : 0);
-        String reason = "memory budget exhausted: " + usedBytes / KIB + " KiB for " + use.description() + "; raise "
+        return reportRejection(use, "");
+    }
+
+    /**
+     * Counts a rejection, and logs it at most every ten seconds per memory category. Returns the error message for the
+     * client, which names the budget setting.
+     */
+    public String reportRejection(MemoryUse use, String client) {
+        limits.get(use.limit()).hit(client);
+        String reason = "memory budget exhausted: " + budget.use(use).used() / KIB + " KiB of "
+                + use.limit().description() + "; raise "
                 + MemoryBudget.SETTING + " (now " + budget.sizeBytes() / KIB
                 + " KiB), which follows the heap, TERN_HEAP";
         long nowMs = clock.time();

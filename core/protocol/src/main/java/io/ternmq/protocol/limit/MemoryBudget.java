@@ -1,5 +1,6 @@
 package io.ternmq.protocol.limit;
 
+import io.ternmq.admin.problem.Limit;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.agrona.concurrent.EpochClock;
@@ -135,6 +136,19 @@ public final class MemoryBudget {
             bytes += account.ownBytes(use);
         }
         return bytes;
+    }
+
+    /** Returns a category's use, and how far it can grow while the other categories stay as they are. */
+    Limit.Use use(MemoryUse use) {
+        long usedBytes = usedBytes(use);
+        long freeBytes = Math.max(0, Math.max(guaranteedBytes(use) - usedBytes, balance(use, false)));
+        if (use == MemoryUse.CONNECTIONS) {
+            usedBytes += usedBytes(MemoryUse.BORROWED);
+            if (usedBytes(MemoryUse.BORROWED) > 0) { // only MQTT's connections can borrow
+                freeBytes = Math.max(freeBytes, balance(MemoryUse.BORROWED, false));
+            }
+        }
+        return new Limit.Use(usedBytes, usedBytes + freeBytes);
     }
 
     /** Returns the bytes reserved exclusively for this memory category. */

@@ -47,7 +47,10 @@ public enum Feature {
     /** A checkpoint has slices for the state of idempotent producers, and every replica keeps that state compactly. */
     PRODUCER_SLICES(FeatureLevel.V0_4),
     /** A committed offset includes its leader epoch, which then needs no row of its own. */
-    OFFSET_EPOCHS(FeatureLevel.V0_4);
+    OFFSET_EPOCHS(FeatureLevel.V0_4),
+
+    /** An alert rule can watch the list of problems. */
+    HEALTH_RULES(FeatureLevel.V0_4);
 
     private final FeatureLevel firstLevel;
 

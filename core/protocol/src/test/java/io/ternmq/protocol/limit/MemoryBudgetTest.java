@@ -71,7 +71,7 @@ class MemoryBudgetTest {
         assertThat(account.tryCharge(MemoryUse.REQUESTS, 7_000)).isTrue();
         assertThat(account.tryCharge(MemoryUse.REQUESTS, 1)).isFalse();
         assertThat(account.tryCharge(MemoryUse.DELIVERIES, 5_000)).isTrue();
-        assertThat(account.reportRejection(MemoryUse.CONNECTIONS)).contains("76 KiB for connections");
+        assertThat(account.reportRejection(MemoryUse.CONNECTIONS)).contains("76 KiB of memory for connections");
     }
 
     @Test

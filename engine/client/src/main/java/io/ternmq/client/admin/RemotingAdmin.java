@@ -1,12 +1,12 @@
 package io.ternmq.client.admin;
 
 import io.netty.buffer.ByteBufUtil;
-import io.ternmq.Health;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
 import io.ternmq.TopicDescription;
 import io.ternmq.UnavailableException;
 import io.ternmq.UnsupportedException;
+import io.ternmq.admin.MonitorAdmin.Health;
 import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.client.json.JsonObject;
@@ -67,7 +67,7 @@ public final class RemotingAdmin implements ProtocolAdmin {
             long timeoutMs) {
         this.nameServers = nameServers;
         this.brokers = new Brokers(nameServers, connections, timeoutMs);
-        this.health = new ServerHealth(brokers, connections, timeoutMs);
+        this.health = new ServerHealth(nameServers, brokers, connections, timeoutMs);
         this.connections = connections;
         this.routes = routes;
         this.offsetClient = offsetClient;
@@ -285,8 +285,8 @@ public final class RemotingAdmin implements ProtocolAdmin {
                 : CompletableFuture.completedFuture(false));
     }
 
-    public CompletableFuture<Health> health() {
-        return health.check();
+    public CompletableFuture<Health> health(long nowMs) {
+        return health.check(nowMs);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.admin;
 
-import io.ternmq.Health;
+import io.ternmq.admin.MonitorAdmin.Health;
+import io.ternmq.admin.problem.ProblemList;
 import io.ternmq.engine.Engine;
 import io.ternmq.jdbc.consume.JdbcConsumers;
 import io.ternmq.jdbc.retention.TopicExpiry;
@@ -21,7 +22,7 @@ import java.util.function.Supplier;
  * The engine's components that administration uses.
  *
  * @param session for administration alone, so that a scan delays neither sends nor heartbeats
- * @param health fails if the database is unreachable or read-only
+ * @param health checks the database, and reads the list of problems
  */
 public record AdminParts(
         Engine engine,
@@ -37,4 +38,5 @@ public record AdminParts(
         DelayedMessages delayed,
         ScheduleService schedules,
         TopicExpiry expiry,
-        Supplier<CompletableFuture<Health>> health) {}
+        Supplier<CompletableFuture<Health>> health,
+        ProblemList problems) {}

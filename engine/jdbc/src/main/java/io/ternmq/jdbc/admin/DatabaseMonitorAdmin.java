@@ -3,15 +3,21 @@ package io.ternmq.jdbc.admin;
 import io.ternmq.TernMQException;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.HistoryMetric;
+import io.ternmq.admin.Merges;
 import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.Reading;
 import io.ternmq.admin.StorageUse;
 import io.ternmq.admin.TopicAdmin.Purpose;
-import io.ternmq.admin.common.Issues;
 import io.ternmq.admin.common.MetricFamilies;
 import io.ternmq.admin.common.QueueSeries;
+import io.ternmq.admin.problem.AttentionView;
+import io.ternmq.admin.problem.GroupRules;
+import io.ternmq.admin.problem.HealthRules;
+import io.ternmq.admin.problem.ProblemList;
+import io.ternmq.admin.problem.ServiceRules;
 import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
 import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
 import io.ternmq.jdbc.consume.LiveMember;
@@ -48,23 +54,32 @@ final class DatabaseMonitorAdmin implements MonitorAdmin {
     @Override
     public Health health() {
         try {
-            io.ternmq.Health health = context.await(context.parts().health().get());
-            return new Health(Status.valueOf(health.status().name()), health.reasons());
-        } catch (TernMQException down) {
-            return new Health(Status.DOWN, List.of(String.valueOf(down.getMessage())));
+            return context.await(context.parts().health().get());
+        } catch (TernMQException silent) {
+            return HealthRules.unavailable(
+                    String.valueOf(silent.getMessage()),
+                    context.parts().engine().clock().millis());
         }
     }
 
     @Override
-    public List<Attention> attention() {
+    public List<HealthProblem> problems() {
         Health health = health();
-        boolean isDown = health.status() == Status.DOWN;
-        List<Attention> ofDatabase = health.reasons().stream()
-                .map(reason -> Attention.ofServer(isDown ? Severity.BAD : Severity.WARN, reason))
-                .toList();
-        return isDown
-                ? ofDatabase
-                : Issues.list(ofDatabase, lagsByGroup(), admin.offsets(), admin.deadLetters(), admin.transactions());
+        if (health.status() == Status.DOWN) {
+            return health.problems();
+        }
+        ProblemList problems = context.parts().problems();
+        problems.report(
+                "sample",
+                Merges.concat(
+                        GroupRules.check(lagsByGroup(), admin),
+                        ServiceRules.schedules(admin.schedules().list())));
+        return HealthRules.merge(problems.current());
+    }
+
+    @Override
+    public List<Attention> attention() {
+        return AttentionView.of(problems());
     }
 
     private Map<String, Reading.GroupLag> lagsByGroup() {
@@ -211,9 +226,14 @@ final class DatabaseMonitorAdmin implements MonitorAdmin {
         QueueSeries.catalog(metrics, topics.size(), context.catalog().groups().size());
         metrics.gauge("rocketmq_storage_size_bytes", "Estimated size of the messages")
                 .value(sum(context.rows().bytes(all)), "storage_type", "database");
+        Health health = health();
         metrics.gauge("ternmq_writable", "1 while messages can be written")
-                .value(health().status() == Status.DOWN ? 0 : 1);
-        return List.of(new MetricsSnapshot(JdbcTopics.BROKER, process, metrics.list(), List.of()));
+                .value(health.status() == Status.DOWN ? 0 : 1);
+        return List.of(new MetricsSnapshot(
+                JdbcTopics.BROKER,
+                process,
+                Merges.concat(metrics.list(), HealthRules.metrics(health.problems())),
+                List.of()));
     }
 
     private static QueueSeries.Pair pair(TopicLag lag) {

@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.Partition;
+import io.ternmq.admin.HealthProblem;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.Engine.Scheduler;
 import io.ternmq.engine.Futures;
@@ -201,7 +202,7 @@ public final class JdbcConsumers implements AutoCloseable {
      * Describes the groups that have idle processes because a topic has too few partitions. Call on the thread that
      * holds the connection.
      */
-    public List<String> surplusProcesses(Connection connection) throws SQLException {
+    public List<HealthProblem> surplusProcesses(Connection connection) throws SQLException {
         return processes.surplus(connection);
     }
 

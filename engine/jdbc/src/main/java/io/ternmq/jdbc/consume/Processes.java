@@ -1,7 +1,8 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.InvalidRequestException;
-import io.ternmq.admin.NameEscaping;
+import io.ternmq.admin.HealthProblem;
+import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Dialect;
@@ -268,7 +269,7 @@ final class Processes {
     }
 
     /** Describes each case in which a group has more consuming processes than the topic has partitions. */
-    List<String> surplus(Connection connection) throws SQLException {
+    List<HealthProblem> surplus(Connection connection) throws SQLException {
         Map<String, Map<String, Set<String>>> consuming = new TreeMap<>();
         for (Row row : read(connection, nowMs -> {})) {
             row.members().stream()
@@ -286,21 +287,22 @@ final class Processes {
                 .entrySet()
                 .removeIf(topic -> JdbcNames.isOfGroup(topic.getKey())
                         || topic.getValue().values().stream().allMatch(ids -> ids.size() == 1));
-        List<String> reasons = new ArrayList<>();
+        List<HealthProblem> problems = new ArrayList<>();
         String select = "SELECT partitions FROM tern_topic WHERE name = ?";
         for (Map.Entry<String, Map<String, Set<String>>> topic : consuming.entrySet()) {
             for (int partitions : dialect.query(connection, select, row -> row.getInt(1), topic.getKey())) {
                 topic.getValue().forEach((group, ids) -> {
                     if (ids.size() > partitions) {
-                        reasons.add("idle consumers: " + ids.size() + " processes of group '"
-                                + NameEscaping.unescape(group)
-                                + "' consume topic '" + NameEscaping.unescape(topic.getKey()) + "' (expected: at most "
-                                + partitions + ", its number of partitions; add partitions)");
+                        problems.add(ProblemKind.IDLE_PROCESSES.at(
+                                group + " on " + topic.getKey(),
+                                "idle consumers: " + ids.size() + " processes of group '" + group + "' consume topic '"
+                                        + topic.getKey() + "' (expected: at most " + partitions
+                                        + ", its number of partitions; add partitions)"));
                     }
                 });
             }
         }
-        return reasons;
+        return problems;
     }
 
     void leave(Connection connection) throws SQLException {

@@ -12,7 +12,6 @@ import io.ternmq.Lag;
 import io.ternmq.Partition;
 import io.ternmq.ResetEffect;
 import io.ternmq.Schedules;
-import io.ternmq.TernMQException;
 import io.ternmq.TopicDescription;
 import io.ternmq.TopicMessages;
 import io.ternmq.TopicSettings;
@@ -32,7 +31,6 @@ import io.ternmq.engine.ProtocolAdmin;
 import io.ternmq.engine.TransactionOutbox;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.Converters;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -40,19 +38,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The public admin API of every engine. Thread-safe. */
 public final class TranslatedAdmin implements Admin {
-
-    /** Short, because health probes time out quickly. */
-    private static final Duration HEALTH_MAX = Duration.ofSeconds(5);
 
     private static final int PARTITIONS_MAX = 1_024;
     private static final int BLOCKED_KEYS_MAX = 100;
@@ -61,6 +53,7 @@ public final class TranslatedAdmin implements Admin {
     private final @Nullable TransactionOutbox outbox;
     private final Converters converters;
     private final AdminCalls calls;
+    private final ApiHealth health;
     private final @Nullable ProtocolAdmin protocol;
 
     public TranslatedAdmin(Engine engine, Converters converters, @Nullable TransactionOutbox outbox) {
@@ -68,6 +61,7 @@ public final class TranslatedAdmin implements Admin {
         this.engine = engine;
         this.converters = converters;
         this.calls = new AdminCalls(engine::serverAdmin);
+        this.health = new ApiHealth(engine, outbox);
         this.protocol = engine.protocolAdmin().orElse(null);
     }
 
@@ -255,33 +249,12 @@ public final class TranslatedAdmin implements Admin {
 
     @Override
     public Health health() {
-        if (outbox == null) {
-            return engineHealth();
-        }
-        CompletableFuture<List<String>> ofOutbox = CompletableFuture.supplyAsync(outbox::problems, check -> {
-                    Thread thread = new Thread(check, "ternmq-outbox-health");
-                    thread.setDaemon(true);
-                    thread.start();
-                })
-                .completeOnTimeout(
-                        List.of("outbox: no response within " + HEALTH_MAX.toSeconds() + " s"),
-                        HEALTH_MAX.toMillis(),
-                        TimeUnit.MILLISECONDS);
-        Health own = engineHealth();
-        List<String> problems = Awaiting.get(ofOutbox);
-        return problems.isEmpty()
-                ? own
-                : new Health(
-                        own.status() == Health.Status.UP ? Health.Status.DEGRADED : own.status(),
-                        Stream.concat(own.reasons().stream(), problems.stream()).toList());
+        return health.health();
     }
 
-    private Health engineHealth() {
-        try {
-            return Awaiting.get(engine.health(), HEALTH_MAX);
-        } catch (TernMQException e) {
-            return Health.down(String.valueOf(e.getMessage()));
-        }
+    @Override
+    public List<Health.Problem> problems() {
+        return health.problems();
     }
 
     @Override

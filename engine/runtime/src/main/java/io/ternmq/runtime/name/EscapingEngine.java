@@ -4,13 +4,13 @@ import static io.ternmq.admin.NameEscaping.escape;
 import static io.ternmq.runtime.name.Spelling.stored;
 
 import io.ternmq.Filter;
-import io.ternmq.Health;
 import io.ternmq.Lag;
 import io.ternmq.Partition;
 import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
 import io.ternmq.TransactionChecker;
 import io.ternmq.admin.EscapingAdmin;
+import io.ternmq.admin.MonitorAdmin.Health;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.engine.Engine;
@@ -412,7 +412,7 @@ public final class EscapingEngine implements Engine {
 
     @Override
     public CompletableFuture<Health> health() {
-        return engine.health();
+        return engine.health().thenApply(EscapingAdmin::unescaped);
     }
 
     @Override

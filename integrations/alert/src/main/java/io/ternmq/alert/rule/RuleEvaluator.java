@@ -3,6 +3,7 @@ package io.ternmq.alert.rule;
 import io.ternmq.admin.AlertMetric;
 import io.ternmq.admin.AlertRule;
 import io.ternmq.admin.BackupAdmin;
+import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.KafkaTransactionAdmin.KafkaTransaction;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.Reading;
@@ -10,6 +11,8 @@ import io.ternmq.admin.Reading.GroupLag;
 import io.ternmq.admin.Reading.Sent;
 import io.ternmq.admin.Reading.State;
 import io.ternmq.admin.ScheduleAdmin;
+import io.ternmq.admin.problem.ProblemKind;
+import io.ternmq.admin.problem.ServiceRules;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayDeque;
@@ -22,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,9 +127,31 @@ public final class RuleEvaluator {
             case DISK -> worst(Reading::disk);
             case DAMAGE -> worst(Reading::damage);
             case RATE_DROP -> rateDrops(rule);
-            case FAILED_SCHEDULE, BACKUP_AGE, TRANSACTION_AGE -> List.of();
+            case FAILED_SCHEDULE, BACKUP_AGE, TRANSACTION_AGE, HEALTH -> List.of();
         };
         return violations(rule, found);
+    }
+
+    /** An alert's subject is the problem's kind, followed by its node and its subject if it has them. */
+    public static List<RuleViolation> evaluateProblems(AlertRule rule, List<HealthProblem> problems) {
+        return violations(
+                rule,
+                problems.stream()
+                        .filter(problem -> ProblemKind.of(problem)
+                                .map(kind -> kind.alertMetric() == AlertMetric.HEALTH)
+                                .orElse(true))
+                        .map(problem -> new RuleViolation(
+                                Stream.of(problem.kind(), problem.node(), problem.subject())
+                                        .filter(part -> !part.isEmpty())
+                                        .collect(Collectors.joining(" ")),
+                                switch (problem.severity()) {
+                                    case NOTICE -> 1;
+                                    case WARNING -> 2;
+                                    case CRITICAL -> 3;
+                                },
+                                problem.text(),
+                                true))
+                        .toList());
     }
 
     public List<RuleViolation> evaluateTransactions(AlertRule rule, List<KafkaTransaction> open) {
@@ -230,7 +256,9 @@ public final class RuleEvaluator {
                 .max(Comparator.comparingLong(reading -> part.apply(reading).value()))
                 .orElseThrow();
         State state = part.apply(worst);
-        String text = readings.size() == 1 ? state.text() : worst.shard() + ": " + state.text();
+        String text = readings.size() == 1 || state.text().startsWith(worst.shard() + ": ")
+                ? state.text()
+                : worst.shard() + ": " + state.text();
         return List.of(new RuleViolation(RuleViolation.SERVER, state.value(), text, true));
     }
 
@@ -266,18 +294,9 @@ public final class RuleEvaluator {
     }
 
     private static List<RuleViolation> failed(List<ScheduleAdmin.Status> schedules) {
-        List<RuleViolation> found = new ArrayList<>();
-        for (ScheduleAdmin.Status view : schedules) {
-            String problem = view.waiting() != null || view.last() == null
-                    ? view.waiting()
-                    : view.last().error();
-            if (problem != null) {
-                String name = view.schedule().name();
-                found.add(new RuleViolation(
-                        name, 1, "schedule " + name + " could not send its message: " + problem, true));
-            }
-        }
-        return found;
+        return ServiceRules.schedules(schedules).stream()
+                .map(problem -> new RuleViolation(problem.subject(), 1, problem.detail(), true))
+                .toList();
     }
 
     private static String formatDuration(long ms) {

@@ -23,6 +23,7 @@ const METRICS = {
   'failed-schedule': [phrase('Schedule failure'), ''],
   'backup-age': [phrase('Age of the last backup'), phrase('seconds')],
   'transaction-age': [phrase('Age of a Kafka transaction'), phrase('seconds')],
+  health: [phrase('Severity of a problem'), ''],
 };
 const KINDS = [['dingtalk', phrase('DingTalk')], ['feishu', phrase('Feishu')], ['wecom', phrase('WeCom')], ['slack', phrase('Slack')], ['email', phrase('Email')], ['webhook', phrase('Webhook')]];
 const SECURITIES = [['starttls', phrase('STARTTLS')], ['tls', phrase('TLS')], ['none', phrase('none')]];

@@ -43,22 +43,11 @@ export default {
   'schedule {name} could not send its message: {reason}': '计划任务 {name} 发送消息失败：{reason}',
   'the data disk is {used} % full: {free} MiB free': '数据盘已用 {used}%，剩余 {free} MiB',
   'the data disk cannot be checked: {reason}': '无法检查数据盘：{reason}',
-  'the server has stopped: {reason}': '服务器已停止：{reason}',
   'the shard is unreachable': '该分片无法连接',
-  'the log is read-only: {reason}': '日志处于只读状态：{reason}',
 
   // health
-  'stopped: {reason}; restart the server to recover': '已停止：{reason}；请重启服务器以恢复',
-  'read-only: {reason}; set log.accept-damage=true to allow writes again': '只读：{reason}；设置 log.accept-damage=true 可恢复写入',
-  'corruption: {n} ranges of the log are unreadable; see the server log for their positions': '数据损坏：日志中有 {n} 处无法读取；具体位置见服务器日志',
   'disk full: {free} MiB free; messages are rejected until {reserve} MiB are free': '磁盘已满：剩余 {free} MiB（至少需要 {reserve} MiB）；释放空间前将拒绝写入',
-  'disk use: the log takes {log} MiB, of which {free} MiB can be freed, and indexes and other files {other} MiB; tern doctor lists the largest topics': '磁盘用量：日志占 {log} MiB，其中 {free} MiB 可释放，索引和其他文件占 {other} MiB；tern doctor 会列出最大的主题',
   'disk nearly full: {free} MiB free; messages are rejected below {reserve}': '磁盘将满：剩余 {free} MiB；低于 {reserve} MiB 时将拒绝写入',
-  'disk: {directory} cannot be checked: {reason}': '磁盘：无法检查 {directory}：{reason}',
-  'cluster: the node {node} has been unreachable for {n} s; restart or replace it': '集群：节点 {node} 已有 {n} 秒无法连接；请重启或替换该节点',
-  'cluster: the node {node} lags by {n} batches; if the lag does not shrink, its disk or network is too slow': '集群：节点 {node} 落后 {n} 个批次；如果差距不缩小，说明其磁盘或网络过慢',
-  'clock: it is {n} ms behind the log\'s time; the system clock was set back': '时钟：比日志时间慢 {n} 毫秒；系统时钟曾被回拨',
-  'no users: any client that can reach a RocketMQ or Kafka port has full access; {command} enables authentication': '没有用户：能连接 RocketMQ 或 Kafka 端口的客户端都拥有全部权限；执行 {command} 可启用身份认证',
 
   // jobs
   'redrive dead letters of {group}': '重投 {group} 的死信',
@@ -132,7 +121,6 @@ export default {
 
   // general patterns, which must come last
   '{shard}: {text}': '{shard}: {text}',
-  '{n} ranges of the log are corrupt or unreadable; see the server log for their positions': '日志中有 {n} 处损坏或无法读取；具体位置见服务器日志',
   '{n} s': '{n} 秒',
   '{n} min': '{n} 分钟',
   '{n} h': '{n} 小时',

@@ -149,6 +149,7 @@ export default {
   'Send rate drop': '写入速率下降',
   'Schedule failure': '计划任务发送失败',
   'Age of a Kafka transaction': 'Kafka 事务的持续时间',
+  'Severity of a problem': '问题的严重程度',
   'DingTalk': '钉钉',
   'Feishu': '飞书',
   'WeCom': '企业微信',

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /** REST resource for active alerts, alert rules, notification channels and silences. */
 public final class AlertResource {
-    /** A reading has no transactions, and a leader of version 0.1 could not decode their metric. */
+    /** A reading has neither transactions nor problems, and an older leader could not decode their metrics. */
     public static final Set<AlertMetric> SAMPLED_METRICS =
-            Set.copyOf(EnumSet.complementOf(EnumSet.of(AlertMetric.TRANSACTION_AGE)));
+            Set.copyOf(EnumSet.complementOf(EnumSet.of(AlertMetric.TRANSACTION_AGE, AlertMetric.HEALTH)));
 
     private static final String ALERTS = HttpCall.BASE + "/alerts";
     private static final String RULE = ALERTS + "/rules/{rule}";

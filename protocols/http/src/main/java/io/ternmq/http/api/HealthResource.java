@@ -1,5 +1,6 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.MonitorAdmin.Health;
 import io.ternmq.admin.MonitorAdmin.Status;
@@ -9,7 +10,7 @@ import io.ternmq.http.call.RequiredRole;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** REST resource for liveness, readiness, health, and the issues that need attention. */
+/** REST resource for liveness, readiness, health, and the list of problems. */
 public final class HealthResource {
     private final BooleanSupplier isReady;
 
@@ -27,9 +28,7 @@ public final class HealthResource {
                                 + "does not make it unready, since consumers are still served.",
                         isReady),
                 probe("/health", "Same as /health/ready.", isReady),
-                Operation.get(
-                                HttpCall.BASE + "/health",
-                                "Returns the server's health, with all reasons if it is unhealthy.")
+                Operation.get(HttpCall.BASE + "/health", "Returns the server's status and its list of problems.")
                         .responds(
                                 Health.class,
                                 call -> call.execute(
@@ -37,8 +36,14 @@ public final class HealthResource {
                                         health -> call.json(health.status() == Status.DOWN ? 503 : 200, health)))
                         .perShard(),
                 Operation.get(
+                                HttpCall.BASE + "/problems",
+                                "Checks the groups, and lists all problems, most severe first.")
+                        .returnsList(
+                                HealthProblem.class,
+                                (call, admin) -> admin.monitor().problems()),
+                Operation.get(
                                 HttpCall.BASE + "/attention",
-                                "Lists up to 20 issues that need attention, most severe first.")
+                                "Lists the first 20 problems in an older form, without notices.")
                         .returnsList(
                                 MonitorAdmin.Attention.class,
                                 (call, admin) -> admin.monitor().attention())
@@ -49,7 +54,7 @@ public final class HealthResource {
     private static Operation probe(String path, String summary, BooleanSupplier check) {
         return Operation.get(path, summary).requires(RequiredRole.NOTHING).responds(Health.class, call -> {
             boolean isUp = check.getAsBoolean();
-            call.json(isUp ? 200 : 503, new Health(isUp ? Status.UP : Status.DOWN, List.of()));
+            call.json(isUp ? 200 : 503, new Health(isUp ? Status.UP : Status.DOWN, List.of(), List.of()));
         });
     }
 }

@@ -2,7 +2,13 @@ package io.ternmq.web.database;
 
 import io.ternmq.TernMQException;
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.HealthProblem;
+import io.ternmq.admin.Merges;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.problem.LimitRules;
+import io.ternmq.admin.problem.ProblemList;
+import io.ternmq.admin.problem.ServiceRules;
 import io.ternmq.alert.Alerts;
 import io.ternmq.engine.DaemonThreads;
 import io.ternmq.engine.Engine;
@@ -25,11 +31,13 @@ import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.request.RejectedException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +69,8 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
     private final AdminThreads threads = new AdminThreads("tern-admin");
     private final ScheduledThreadPoolExecutor timer =
             new ScheduledThreadPoolExecutor(4, DaemonThreads.named("tern-store"));
+    private final ProblemList problems;
+    private final Supplier<List<HealthProblem>> ownProblems = this::ownProblems;
     private volatile long refreshedMs;
     private volatile boolean notifies;
 
@@ -94,16 +104,24 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
         this.refreshedMs = clock.time();
         var accounts = new DatabaseAccounts(settings, options.access, options.keys, options.hashing, clock);
         History history = options.recordsHistory ? new History(clock, options.directory.resolve("history")) : null;
+        this.memory = options.budget.openForNode(clock);
+        var processMetrics = new ProcessMetrics(options.directory);
         this.services = new DatabaseCallerAdmin.Services(
                 settings,
                 accounts,
-                new Alerts(options.name, settings, accounts.authentication(), clock, () -> false),
+                new Alerts(
+                        options.name,
+                        settings,
+                        accounts.authentication(),
+                        clock,
+                        metric -> metric != AlertMetric.TRANSACTION_AGE),
                 new DatabaseAudit(engine),
-                new ProcessMetrics(options.directory),
+                () -> Merges.concat(processMetrics.get(), LimitRules.metrics(List.of(memory.limits()))),
                 history);
-        this.memory = options.budget.openForNode(clock);
         this.members = new HttpMembers(engine, memory, clock);
         this.messaging = new DatabaseMessaging(engine, leaseTexts, members, settings, accounts.authentication());
+        this.problems = engine.problems();
+        problems.watch(ownProblems);
         if (history != null) {
             every(History.EVERY_MS, () -> history.sampleRates(engine.serverAdmin()));
         }
@@ -137,6 +155,10 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
                 0, // no initial delay: the first run sets the baseline for counting new dead letters
                 pauseMs,
                 TimeUnit.MILLISECONDS);
+    }
+
+    private List<HealthProblem> ownProblems() {
+        return Merges.concat(LimitRules.check(List.of(memory.limits())), ServiceRules.alerts(services.alerts()));
     }
 
     private void refresh() {
@@ -183,6 +205,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
 
     @Override
     public void close() {
+        problems.unwatch(ownProblems);
         timer.shutdown();
         threads.close();
         messaging.close();

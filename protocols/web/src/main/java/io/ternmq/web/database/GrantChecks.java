@@ -90,6 +90,7 @@ final class GrantChecks {
     private static void check(Principal principal, AdminCall call) {
         Object first = call.arguments().isEmpty() ? null : call.arguments().get(0);
         switch (call.operation().name()) {
+            case "monitor.health", "monitor.problems" -> {} // AdminGuard hides what the caller may not see
             case "topics.list", "groups.list", "deadLetters.summaries" -> principal.requireList();
             case "topics.get", "topics.partitions", "topics.settings" -> principal.requireViewTopic(name(call));
             case "groups.get", "groups.lanes", "groups.settings", "members.ofGroup" ->

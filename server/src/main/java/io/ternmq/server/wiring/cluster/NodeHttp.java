@@ -2,6 +2,7 @@ package io.ternmq.server.wiring.cluster;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.ternmq.admin.HealthProblem;
 import io.ternmq.http.HttpGate;
 import io.ternmq.http.HttpServer;
 import io.ternmq.node.ShardHandle;
@@ -13,6 +14,7 @@ import io.ternmq.server.wiring.NodeRuntime;
 import io.ternmq.server.wiring.cluster.HttpModeSwitch.Metadata;
 import io.ternmq.server.wiring.cluster.HttpModeSwitch.Mode;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -162,6 +164,11 @@ public final class NodeHttp implements HttpGate, AutoCloseable {
     /** Returns whether requests are served, here or by the leader. */
     public boolean isAvailable() {
         return mode() != Mode.UNAVAILABLE;
+    }
+
+    @Override
+    public List<HealthProblem> problems() {
+        return runtime.services().problems().lastConditions();
     }
 
     @Override

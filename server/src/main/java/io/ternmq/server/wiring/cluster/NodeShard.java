@@ -397,7 +397,7 @@ public final class NodeShard implements ShardHost, MetadataShardView, AutoClosea
 
     @Override
     public String respondToInspection(String request) {
-        return PeerInspection.respond(runtime.inspector(), request);
+        return PeerInspection.respond(runtime, config.cluster().zone(), request);
     }
 
     @Override

@@ -55,7 +55,7 @@ class DoctorCommandTest {
             assertThat(tern.out())
                     .containsPattern("ok +health +up")
                     .containsPattern("disk +.* free in " + folder.resolve("data"))
-                    .containsPattern("fsync +median")
+                    .containsPattern("fsync .*median")
                     .containsPattern("files +\\d+ of \\d+ open")
                     .containsPattern("heap +[1-9]\\d* MiB of")
                     .containsPattern("certificate +tls.certificate .* expires on")
@@ -65,7 +65,7 @@ class DoctorCommandTest {
                     .containsPattern("ok +storage +the largest topics: .*orders")
                     .containsPattern("ok +storage +the topics with the most timers: reminders 1")
                     .containsPattern("ok +groups")
-                    .containsPattern("warn +backup +none yet");
+                    .containsPattern("warn +backup +no backup has been taken yet");
             tern.succeed("backup " + folder.resolve("backups") + " --credentials " + admin);
             tern.succeed("doctor --credentials " + operator);
             assertThat(tern.out()).containsPattern("ok +backup +the last is from");
@@ -134,7 +134,7 @@ class DoctorCommandTest {
             await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
                 tern.fail("doctor");
                 assertThat(tern.out())
-                        .containsPattern("fail +node +127.0.0.1:" + ports.get(2) + " does not respond.*\\s+-> restart")
+                        .containsPattern("fail +node .*127.0.0.1:" + ports.get(2) + " .*\\s+-> restart")
                         .containsPattern("fsync +127.0.0.1:" + ports.get(1));
             });
         } finally {

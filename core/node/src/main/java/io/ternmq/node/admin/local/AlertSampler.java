@@ -5,15 +5,16 @@ import io.ternmq.admin.Reading;
 import io.ternmq.admin.Reading.GroupLag;
 import io.ternmq.admin.Reading.Sent;
 import io.ternmq.admin.Reading.State;
+import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.Backlog;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.traffic.Meter;
 import io.ternmq.broker.traffic.Traffic;
+import io.ternmq.node.LocalShard;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
-import io.ternmq.shard.ShardStats;
 import io.ternmq.shard.catalog.Topic;
 import java.io.File;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Samples the metrics that alert rules evaluate. Admin threads only. */
-record AlertSampler(String shard, Broker broker, Path dataDirectory) {
+record AlertSampler(LocalShard shard, AdminSettings settings) {
     private static final int PERCENT = 100;
 
     /** @param metrics the metrics that alert rules use; the result may omit any other metric */
@@ -36,9 +37,9 @@ record AlertSampler(String shard, Broker broker, Path dataDirectory) {
                 || metrics.contains(AlertMetric.EXPIRING)
                 || metrics.contains(AlertMetric.NO_CONSUMER);
         return new Reading(
-                shard,
+                shard.identity().brokerName(),
                 wantsLags ? lags(adminService) : Map.of(),
-                deadLetters(broker),
+                deadLetters(shard.broker()),
                 metrics.contains(AlertMetric.RATE_DROP) ? sent() : Map.of(),
                 disk(),
                 corruption());
@@ -90,6 +91,7 @@ record AlertSampler(String shard, Broker broker, Path dataDirectory) {
     }
 
     private Map<String, Sent> sent() {
+        Broker broker = shard.broker();
         Set<String> topics = new HashSet<>();
         broker.traffic().forEachTotal((direction, topic, group, messages, bytes) -> {
             if (direction == Traffic.Direction.SENT) {
@@ -110,6 +112,7 @@ record AlertSampler(String shard, Broker broker, Path dataDirectory) {
     }
 
     private State disk() {
+        Path dataDirectory = settings.shardDirectory().apply(shard.number());
         File disk = dataDirectory.toFile(); // a FileStore would parse the table of mounts each time
         long total = disk.getTotalSpace();
         if (total == 0) {
@@ -120,17 +123,16 @@ record AlertSampler(String shard, Broker broker, Path dataDirectory) {
         return new State(used, "the data disk is " + used + " % full: " + free / (1024 * 1024) + " MiB free");
     }
 
+    /** Expresses the log's problems as the number that a damage rule compares with its threshold. */
     private State corruption() {
-        ShardStats stats = broker.shard().stats();
-        String readOnly = broker.shard().readOnlyReason();
-        if (stats.stoppedReason() != null) {
-            return new State(Long.MAX_VALUE, "the server has stopped: " + stats.stoppedReason());
-        }
-        if (readOnly != null) {
-            return new State(Long.MAX_VALUE, "the log is read-only: " + readOnly);
-        }
-        long count = stats.corruptionCount();
-        return new State(
-                count, count + " ranges of the log are corrupt or unreadable; see the server log for their positions");
+        return new ShardConditions(shard, settings)
+                .ofLog().stream()
+                        .findFirst()
+                        .map(worst -> new State(
+                                ProblemKind.CORRUPTION.matches(worst)
+                                        ? shard.broker().stats().corruptionCount()
+                                        : Long.MAX_VALUE,
+                                worst.text()))
+                        .orElse(new State(0, ""));
     }
 }

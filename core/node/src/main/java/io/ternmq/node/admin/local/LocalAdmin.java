@@ -40,6 +40,7 @@ public record LocalAdmin(
         AdminSettings config,
         AdminServices services,
         PerShard<History> history,
+        NodeProblems problems,
         String process)
         implements AdminAreas {
 
@@ -151,7 +152,7 @@ public record LocalAdmin(
 
     @Override
     public MonitorAdmin monitor() {
-        return new ShardMonitor(shard, service, config, services, history, process);
+        return new ShardMonitor(this);
     }
 
     @Override
@@ -162,6 +163,10 @@ public record LocalAdmin(
     @Override
     public BackupAdmin backups() {
         return services.backups().apply(shard);
+    }
+
+    LocalAdmin withService(AdminService other) {
+        return new LocalAdmin(shard, other, config, services, history, problems, process);
     }
 
     private void requireMetadataShard(String subject) {

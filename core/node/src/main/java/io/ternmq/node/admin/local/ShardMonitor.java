@@ -1,25 +1,32 @@
 package io.ternmq.node.admin.local;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.HistoryMetric;
 import io.ternmq.admin.Merges;
 import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.Reading;
 import io.ternmq.admin.StorageUse;
-import io.ternmq.admin.common.Issues;
+import io.ternmq.admin.problem.AttentionView;
+import io.ternmq.admin.problem.GroupRules;
+import io.ternmq.admin.problem.HealthRules;
+import io.ternmq.admin.problem.ProblemKind;
+import io.ternmq.admin.problem.ProblemList;
+import io.ternmq.admin.problem.ServiceRules;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.Backlog;
 import io.ternmq.broker.admin.ServerStats;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.node.LocalShard;
-import io.ternmq.node.PerShard;
 import io.ternmq.node.admin.history.History;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.ShardSpace;
 import io.ternmq.shard.ShardStats;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 
@@ -29,44 +36,62 @@ final class ShardMonitor implements MonitorAdmin {
     private final AdminService service;
     private final AdminSettings settings;
     private final AdminServices services;
-    private final PerShard<History> history;
-    private final String process;
-    private final Path directory;
-    private final ShardHealth health;
+    private final LocalAdmin admin;
 
-    ShardMonitor(
-            LocalShard shard,
-            AdminService service,
-            AdminSettings settings,
-            AdminServices services,
-            PerShard<History> history,
-            String process) {
-        this.shard = shard;
-        this.service = service;
-        this.settings = settings;
-        this.services = services;
-        this.history = history;
-        this.process = process;
-        this.directory = settings.shardDirectory().apply(shard.number());
-        this.health =
-                new ShardHealth(shard.broker(), directory, settings.reserveBytes(), settings.isRemotelyReachable());
+    ShardMonitor(LocalAdmin admin) {
+        this.admin = admin;
+        this.shard = admin.shard();
+        this.service = admin.service();
+        this.settings = admin.config();
+        this.services = admin.services();
     }
 
+    /** Covers this shard and its leader's node. Only nodes before version 0.4 and callers who name a shard ask. */
     @Override
     public Health health() {
-        return health.withWarnings();
+        return HealthRules.health(
+                withConditions(admin.problems().sampleOf(shard).current()));
     }
 
     @Override
     public List<Attention> attention() {
-        List<Attention> ofServer = new ArrayList<>();
-        health.health().reasons().forEach(reason -> ofServer.add(Attention.ofServer(Severity.BAD, reason)));
-        String openAccessWarning = health.openAccessWarning();
-        if (openAccessWarning != null) {
-            ofServer.add(Attention.ofServer(Severity.WARN, openAccessWarning));
+        return AttentionView.of(HealthRules.merge(withConditions(problems())));
+    }
+
+    private List<HealthProblem> withConditions(List<HealthProblem> sampled) {
+        String name = shard.identity().brokerName();
+        List<HealthProblem> conditions = admin.problems().conditions().stream()
+                .filter(problem ->
+                        problem.subject().equals(name) || shard.node().router().byBrokerName(problem.subject()) == null)
+                .toList();
+        return Merges.concat(conditions, sampled);
+    }
+
+    /** Returns only the sampled problems of this shard, whoever asks. The caller adds the nodes' conditions. */
+    @Override
+    public List<HealthProblem> problems() {
+        ProblemList sample = admin.problems().sampleOf(shard);
+        try {
+            sample.report(
+                    "sample", shard.adminExecutor().callAs(Principal.OWNER, owner -> sample(admin.withService(owner))));
+            sample.clear(ProblemKind.TASK_FAILED, shard.identity().brokerName());
+        } catch (RejectedException | AdminException failure) {
+            if (shard.broker().stats().stoppedReason() == null) { // a stopped shard is a problem of its own
+                String name = shard.identity().brokerName();
+                sample.raise(ProblemKind.TASK_FAILED.at(
+                        name, "the groups of " + name + " cannot be checked: " + failure.getMessage()));
+            }
         }
-        var lags = AlertSampler.byGroup(service, service.backlog().recent().lags());
-        return Issues.list(ofServer, lags, service.offsets(), service.deadLetters(), service.transactions());
+        return sample.current();
+    }
+
+    private List<HealthProblem> sample(LocalAdmin owner) {
+        var lags = AlertSampler.byGroup(
+                owner.service(), owner.service().backlog().recent().lags());
+        List<HealthProblem> ofGroups = GroupRules.check(lags, owner);
+        return shard.number() == 0
+                ? Merges.concat(ofGroups, ServiceRules.check(owner, Instant.ofEpochMilli(shard.timeMs())))
+                : ofGroups;
     }
 
     @Override
@@ -100,18 +125,18 @@ final class ShardMonitor implements MonitorAdmin {
 
     @Override
     public List<Point> history(HistoryMetric metric, String topic, String group, Duration span) {
-        return history.of(shard).points(metric, new History.Subject(topic, group), span);
+        return admin.history().of(shard).points(metric, new History.Subject(topic, group), span);
     }
 
     @Override
     public List<MetricsSnapshot> metrics() {
         return List.of(new MetricsSnapshot(
                 shard.identity().brokerName(),
-                process,
+                admin.process(),
                 Merges.concat(
                         new BrokerSeries(shard.broker()).read(service.forMonitoring()),
                         Merges.concat(services.backups().apply(shard).metrics(), mqttMetrics())),
-                settings.processMetrics().get()));
+                Merges.concat(settings.processMetrics().get(), admin.problems().limitMetrics())));
     }
 
     private List<MetricsSnapshot.Family> mqttMetrics() {
@@ -121,6 +146,6 @@ final class ShardMonitor implements MonitorAdmin {
 
     @Override
     public Reading reading(Set<AlertMetric> metrics) {
-        return new AlertSampler(shard.identity().brokerName(), shard.broker(), directory).read(service, metrics);
+        return new AlertSampler(shard, settings).read(service, metrics);
     }
 }

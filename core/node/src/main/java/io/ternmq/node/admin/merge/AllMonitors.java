@@ -1,15 +1,23 @@
 package io.ternmq.node.admin.merge;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.HistoryMetric;
+import io.ternmq.admin.Merges;
 import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.Reading;
 import io.ternmq.admin.StorageUse;
+import io.ternmq.admin.problem.AttentionView;
+import io.ternmq.admin.problem.HealthRules;
+import io.ternmq.admin.problem.ProblemKind;
+import io.ternmq.node.ShardHandle;
+import io.ternmq.node.admin.local.NodeProblems;
+import io.ternmq.node.admin.local.OtherNodes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -19,57 +27,56 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
+import java.util.function.LongSupplier;
 
-/**
- * The health and metrics of all shards. A reported problem is prefixed with the names of the affected shards, unless
- * it affects all shards.
- */
-record AllMonitors(ShardCalls calls) implements MonitorAdmin {
-    private static final String UNREACHABLE = "it has no leader, or its leader is unreachable";
-
+/** The problems and metrics of all nodes and shards. */
+record AllMonitors(ShardCalls calls, NodeProblems node, LongSupplier clockMs) implements MonitorAdmin {
     /** A gap of more than this many sampling steps means that the shard was down. */
     private static final int GAP_STEPS_MAX = 6;
 
     @Override
     public Health health() {
-        List<ShardCalls.Part<Health>> parts =
-                calls.each(admin -> admin.monitor().health());
-        if (parts.stream().allMatch(ShardCalls.Part::isUnreachable)) {
-            return new Health(Status.DOWN, List.of(NO_LEADER));
-        }
-        Map<String, List<String>> brokers = new LinkedHashMap<>();
-        calls.successful(parts).forEach(part -> part.value().reasons().forEach(reason -> add(brokers, reason, part)));
-        parts.stream().filter(ShardCalls.Part::isUnreachable).forEach(part -> add(brokers, UNREACHABLE, part));
-        List<String> reasons = new ArrayList<>();
-        brokers.forEach((reason, names) -> reasons.add(prefixed(names, reason)));
-        return new Health(reasons.isEmpty() ? Status.UP : Status.DEGRADED, reasons);
+        OtherNodes.Gathered known = node.ofCluster();
+        return node.health(Merges.concat(known.conditions(), known.hasOlderNode() ? sample() : known.sampled()));
+    }
+
+    @Override
+    public List<HealthProblem> problems() {
+        List<HealthProblem> sampled = sample();
+        return HealthRules.merge(Merges.concat(node.ofCluster().conditions(), sampled));
     }
 
     @Override
     public List<Attention> attention() {
-        List<ShardCalls.Part<List<Attention>>> parts =
-                calls.each(admin -> admin.monitor().attention());
-        Map<String, Attention> ofGroups = new LinkedHashMap<>();
-        Map<Attention, List<String>> ofServers = new LinkedHashMap<>();
-        for (var part : calls.successful(parts)) {
-            for (Attention issue : part.value()) {
-                if (issue.kind() == Kind.SERVER) {
-                    add(ofServers, issue, part);
-                } else {
-                    ofGroups.merge(issue.kind() + " " + issue.group(), issue, Attention::merge);
+        return AttentionView.of(problems());
+    }
+
+    /** Skips the shards without a leader, because the node reports them, and a call would wait for an election. */
+    private List<HealthProblem> sample() {
+        List<ShardHandle> led = calls.shards().stream()
+                .filter(shard -> shard.state() != ShardHandle.State.LEADERLESS)
+                .toList();
+        List<HealthProblem> sampled = new ArrayList<>();
+        for (var part : calls.each(led, (shard, admin) -> admin.monitor().problems())) {
+            try {
+                if (!part.isSuccess() && !part.failure().isUnsupported()) {
+                    throw part.failure();
+                }
+                sampled.addAll(
+                        part.isSuccess()
+                                ? part.value()
+                                : AttentionView.problems(calls.of(part.shard()).monitor(), clockMs.getAsLong()));
+            } catch (AdminException failure) {
+                // An older leader shows nothing to a caller without the role reader.
+                if (failure.kind() != AdminException.Kind.FORBIDDEN) {
+                    String name = part.shard().brokerName();
+                    sampled.add(ProblemKind.TASK_FAILED
+                            .at(name, "the groups of " + name + " cannot be checked: " + failure.detail())
+                            .withSince(Instant.ofEpochMilli(clockMs.getAsLong())));
                 }
             }
         }
-        parts.stream()
-                .filter(ShardCalls.Part::isUnreachable)
-                .forEach(part -> add(ofServers, Attention.ofServer(Severity.BAD, UNREACHABLE), part));
-        List<Attention> all = new ArrayList<>(ofGroups.values());
-        ofServers.forEach((issue, names) ->
-                all.add(Attention.ofServer(issue.severity(), prefixed(names, String.valueOf(issue.detail())))));
-        return all.stream()
-                .sorted(Attention.MOST_SEVERE_FIRST)
-                .limit(ISSUES_MAX)
-                .toList();
+        return sampled;
     }
 
     @Override
@@ -109,21 +116,22 @@ record AllMonitors(ShardCalls calls) implements MonitorAdmin {
 
     @Override
     public List<MetricsSnapshot> metrics() {
-        return calls.items(admin -> admin.monitor().metrics()).toList();
+        List<MetricsSnapshot> shards =
+                new ArrayList<>(calls.items(admin -> admin.monitor().metrics()).toList());
+        MetricsSnapshot first = shards.get(0); // the problems are those of the whole cluster, so one shard carries them
+        shards.set(
+                0,
+                new MetricsSnapshot(
+                        first.broker(),
+                        first.process(),
+                        Merges.concat(first.families(), HealthRules.metrics(health().problems())),
+                        first.processFamilies()));
+        return shards;
     }
 
     @Override
     public Reading reading(Set<AlertMetric> metrics) {
         return calls.metadata().monitor().reading(metrics);
-    }
-
-    private static <K> void add(Map<K, List<String>> brokers, K problem, ShardCalls.Part<?> part) {
-        brokers.computeIfAbsent(problem, absent -> new ArrayList<>())
-                .add(part.shard().brokerName());
-    }
-
-    private String prefixed(List<String> brokers, String problem) {
-        return brokers.size() == calls.shards().size() ? problem : String.join(", ", brokers) + ": " + problem;
     }
 
     /**

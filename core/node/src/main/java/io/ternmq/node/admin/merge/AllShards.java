@@ -23,6 +23,7 @@ import io.ternmq.admin.TimerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TransactionAdmin;
 import io.ternmq.node.admin.local.AuditReader;
+import io.ternmq.node.admin.local.NodeProblems;
 import java.util.function.LongSupplier;
 
 /**
@@ -31,7 +32,8 @@ import java.util.function.LongSupplier;
  *
  * @param portsApart the distance between the ports of consecutive shards
  */
-public record AllShards(ShardCalls calls, LongSupplier clockMs, int portsApart) implements AdminAreas {
+public record AllShards(ShardCalls calls, NodeProblems problems, LongSupplier clockMs, int portsApart)
+        implements AdminAreas {
 
     @Override
     public TopicAdmin topics() {
@@ -125,7 +127,7 @@ public record AllShards(ShardCalls calls, LongSupplier clockMs, int portsApart) 
 
     @Override
     public MonitorAdmin monitor() {
-        return new AllMonitors(calls);
+        return new AllMonitors(calls, problems, clockMs);
     }
 
     @Override

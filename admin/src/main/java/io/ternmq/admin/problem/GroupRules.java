@@ -1,0 +1,180 @@
+package io.ternmq.admin.problem;
+
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.DeadLetterAdmin;
+import io.ternmq.admin.HealthProblem;
+import io.ternmq.admin.HealthProblem.AffectedMessages;
+import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.Reading.GroupLag;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the problems of applications in one shard: lag, blocked keys, dead letters and pending transactions. */
+public final class GroupRules {
+    /** How many groups a shard reports for their lag, and how many for their dead letters. The worst come first. */
+    static final int GROUPS_MAX = 200;
+
+    /** How many groups are searched for a blocked key or for a dead letter's error, which both read messages. */
+    private static final int SEARCHED_GROUPS_MAX = 20;
+
+    private static final long NO_CONSUMER_MS_MIN = 60_000;
+    private static final long LAG_MS_MIN = 300_000;
+    private static final int CHECKS_MIN = 3;
+    private static final int PENDING_MAX = 100;
+    private static final int KEYS_MAX = 20;
+    private static final String FAILURE = "FAILURE";
+
+    private GroupRules() {}
+
+    /** @param lags the lag of each group */
+    public static List<HealthProblem> check(Map<String, GroupLag> lags, AdminAreas shard) {
+        List<HealthProblem> problems = new ArrayList<>(lagging(lags, shard.offsets()));
+        problems.addAll(deadLetters(shard.deadLetters()));
+        long pending = shard.transactions().list(PENDING_MAX).stream()
+                .filter(transaction -> transaction.checks() >= CHECKS_MIN)
+                .count();
+        if (pending > 0) {
+            problems.add(problem(
+                    ProblemKind.UNDECIDED_TRANSACTIONS, new AffectedMessages(null, null, pending, 0, null, null)));
+        }
+        return problems;
+    }
+
+    private static List<HealthProblem> lagging(Map<String, GroupLag> lags, OffsetAdmin offsets) {
+        List<Map.Entry<String, GroupLag>> oldestFirst = lags.entrySet().stream()
+                .sorted(Comparator.comparingLong(each -> -each.getValue().waitingMs()))
+                .toList();
+        List<HealthProblem> problems = new ArrayList<>();
+        int searched = 0;
+        for (Map.Entry<String, GroupLag> each : oldestFirst) {
+            String group = each.getKey();
+            GroupLag lag = each.getValue();
+            boolean isSearched = lag.members() > 0 && lag.messages() > 1 && searched++ < SEARCHED_GROUPS_MAX;
+            Optional<HealthProblem> blocked = isSearched ? blockedKey(offsets, group, lag) : Optional.empty();
+            if (blocked.isPresent()) {
+                problems.add(blocked.get()); // it explains the lag, so the lag is not reported too
+            } else if (problems.size() < GROUPS_MAX) {
+                behind(group, lag).ifPresent(problems::add);
+            }
+        }
+        oldestFirst.stream()
+                .filter(each -> each.getValue().retentionPercent() > AlertMetric.EXPIRING.defaultThreshold())
+                .limit(GROUPS_MAX)
+                .forEach(each -> problems.add(problem(
+                        ProblemKind.MESSAGES_EXPIRING,
+                        waiting(each.getKey(), each.getValue().expiringTopic(), each.getValue()))));
+        return problems;
+    }
+
+    private static Optional<HealthProblem> behind(String group, GroupLag lag) {
+        boolean hasConsumers = lag.members() > 0;
+        return lag.waitingMs() < (hasConsumers ? LAG_MS_MIN : NO_CONSUMER_MS_MIN)
+                ? Optional.empty()
+                : Optional.of(problem(
+                        hasConsumers ? ProblemKind.GROUP_LAG : ProblemKind.NO_CONSUMER,
+                        waiting(group, lag.topic(), lag)));
+    }
+
+    private static AffectedMessages waiting(String group, @Nullable String topic, GroupLag lag) {
+        return new AffectedMessages(group, topic, lag.messages(), lag.waitingMs() / 1_000, null, null);
+    }
+
+    /** Finds the group's failing key with the most messages behind it. */
+    private static Optional<HealthProblem> blockedKey(OffsetAdmin offsets, String group, GroupLag lag) {
+        try {
+            return offsets.blockedKeys(group, KEYS_MAX).stream()
+                    .filter(key -> key.attempts() > 1 || key.failure() != null)
+                    .findFirst()
+                    .map(key -> problem(
+                            ProblemKind.BLOCKED_KEY,
+                            new AffectedMessages(
+                                    group,
+                                    key.topic(),
+                                    key.waiting(),
+                                    lag.waitingMs() / 1_000,
+                                    key.orderingKey(),
+                                    key.failure())));
+        } catch (AdminException e) {
+            if (e.kind() != AdminException.Kind.NOT_FOUND) {
+                throw e;
+            }
+            return Optional.empty(); // the group was deleted after its lag had been measured
+        }
+    }
+
+    private static List<HealthProblem> deadLetters(DeadLetterAdmin deadLetters) {
+        List<HealthProblem> problems = new ArrayList<>();
+        deadLetters.summaries().stream()
+                .filter(group -> group.left() > 0)
+                .sorted(Comparator.comparingLong(DeadLetterAdmin.Summary::left).reversed())
+                .limit(GROUPS_MAX)
+                .forEach(group -> {
+                    String failure =
+                            problems.size() < SEARCHED_GROUPS_MAX ? newestFailure(deadLetters, group.group()) : null;
+                    problems.add(problem(
+                            ProblemKind.DEAD_LETTERS,
+                            new AffectedMessages(group.group(), null, group.left(), 0, null, failure)));
+                });
+        return problems;
+    }
+
+    /** Returns the error of the newest dead letter; null if the consumer gave none. */
+    private static @Nullable String newestFailure(DeadLetterAdmin deadLetters, String group) {
+        return deadLetters.list(group, true, MessageQuery.Filter.ALL, Page.Request.first(1), 0).items().stream()
+                .findFirst()
+                .map(dead -> dead.message().properties().get(FAILURE))
+                .orElse(null);
+    }
+
+    /** Adds up what two shards report for one group. Returns the first report if there is nothing to add. */
+    static HealthProblem sum(HealthProblem one, HealthProblem other) {
+        AffectedMessages first = one.waiting();
+        AffectedMessages second = other.waiting();
+        Optional<ProblemKind> kind = ProblemKind.of(one);
+        // The count of a blocked key is of that key alone.
+        if (first == null || second == null || first.blockedKey() != null || kind.isEmpty()) {
+            return one;
+        }
+        AffectedMessages older = first.seconds() >= second.seconds() ? first : second;
+        return problem(
+                kind.get(),
+                new AffectedMessages(
+                        older.group(),
+                        older.topic(),
+                        first.messages() + second.messages(),
+                        older.seconds(),
+                        null,
+                        first.failure() == null ? second.failure() : first.failure()));
+    }
+
+    static HealthProblem problem(ProblemKind kind, AffectedMessages waiting) {
+        String group = Objects.requireNonNullElse(waiting.group(), "");
+        String lag = group + " lags by " + count(waiting, "message") + ", the oldest of them in " + waiting.topic()
+                + " for " + waiting.seconds() + " s";
+        String detail = switch (kind) {
+            case NO_CONSUMER -> lag + ", and has no consumer";
+            case BLOCKED_KEY ->
+                group + " has " + count(waiting, "message") + " of " + waiting.topic()
+                        + " waiting behind one that fails";
+            case MESSAGES_EXPIRING ->
+                "messages in " + waiting.topic() + " will soon expire, and " + group + " has not consumed them";
+            case DEAD_LETTERS -> group + " has " + count(waiting, "dead letter");
+            case UNDECIDED_TRANSACTIONS -> "several checks have left " + count(waiting, "transaction") + " pending";
+            default -> lag;
+        };
+        return kind.at(group, detail, waiting);
+    }
+
+    private static String count(AffectedMessages waiting, String noun) {
+        return waiting.messages() + " " + noun + (waiting.messages() == 1 ? "" : "s");
+    }
+}

@@ -1,0 +1,100 @@
+package io.ternmq.admin.problem;
+
+import io.ternmq.admin.HealthProblem;
+import io.ternmq.admin.MetricsSnapshot;
+import io.ternmq.admin.common.MetricFamilies;
+import io.ternmq.admin.problem.Limit.State;
+import io.ternmq.admin.problem.Limit.Use;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Turns the limits of a node and its shards into problems and metrics. */
+public final class LimitRules {
+    /** The share of a limit from which it is reported, although nothing has been rejected yet. */
+    private static final double NEAR_SHARE = 0.9;
+
+    private static final int NAMED_CLIENTS_MAX = 3;
+
+    private LimitRules() {}
+
+    public static List<HealthProblem> check(Collection<Limits> limits) {
+        return states(limits).stream().flatMap(state -> problem(state).stream()).toList();
+    }
+
+    private static Optional<HealthProblem> problem(State state) {
+        LimitKind kind = state.kind();
+        Use use = state.use();
+        String detail = kind.description()
+                + (use == null ? "" : ", " + kind.format(use.used()) + " of " + kind.format(use.max()) + " in use")
+                + (use == null || use.largestUsers().isEmpty() ? "" : ", mostly by " + names(use.largestUsers()));
+        HealthProblem problem;
+        if (state.recentHits() > 0) {
+            String times = state.recentHits() == 1 ? "once" : state.recentHits() + " times";
+            problem =
+                    kind.effect().problem().at(kind.code(), "limit reached " + times + clients(state) + ": " + detail);
+        } else if (use != null && use.share() >= NEAR_SHARE && kind.effect() != LimitKind.Effect.PAUSES_CLIENT) {
+            boolean isShared = kind.effect() == LimitKind.Effect.SHARED;
+            problem = (isShared ? ProblemKind.LIMIT_NEAR : ProblemKind.CLIENT_LIMITED)
+                    .at(kind.code(), "limit nearly reached: " + detail);
+        } else {
+            return Optional.empty();
+        }
+        return Optional.of(problem.withRemedy(kind.remedy()));
+    }
+
+    private static String clients(State state) {
+        List<String> frequent = state.recentClients().entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed().thenComparing(Map.Entry::getKey))
+                .map(Map.Entry::getKey)
+                .toList();
+        return frequent.isEmpty() ? "" : " by " + names(frequent);
+    }
+
+    private static String names(List<String> all) {
+        return String.join(", ", all.subList(0, Math.min(all.size(), NAMED_CLIENTS_MAX)));
+    }
+
+    public static List<MetricsSnapshot.Family> metrics(Collection<Limits> limits) {
+        Collection<State> states = states(limits);
+        var metrics = new MetricFamilies();
+        metrics.counter("ternmq_limit_hits", "Times that a limit has rejected, dropped or paused");
+        states.forEach(
+                state -> metrics.value(state.hits(), "limit", state.kind().code()));
+        metrics.gauge("ternmq_limit_used", "The current use of a limit");
+        states.forEach(state -> Optional.ofNullable(state.use())
+                .ifPresent(
+                        use -> metrics.value(use.used(), "limit", state.kind().code())));
+        metrics.gauge("ternmq_limit_max", "The current size of a limit");
+        states.forEach(state -> Optional.ofNullable(state.use())
+                .ifPresent(use -> metrics.value(use.max(), "limit", state.kind().code())));
+        return metrics.list();
+    }
+
+    /** Adds up the hits of each kind of limit. The use is that of the shard which is closest to its limit. */
+    private static Collection<State> states(Collection<Limits> limits) {
+        Map<LimitKind, State> byKind = new EnumMap<>(LimitKind.class);
+        limits.stream()
+                .distinct()
+                .flatMap(each -> each.all().stream())
+                .map(Limit::state)
+                .forEach(state -> byKind.merge(state.kind(), state, LimitRules::sum));
+        return byKind.values();
+    }
+
+    private static State sum(State one, State other) {
+        Use first = one.use();
+        Use second = other.use();
+        Map<String, Long> clients = new HashMap<>(one.recentClients());
+        other.recentClients().forEach((client, count) -> clients.merge(client, count, Long::sum));
+        return new State(
+                one.kind(),
+                first == null || (second != null && second.share() > first.share()) ? second : first,
+                one.hits() + other.hits(),
+                one.recentHits() + other.recentHits(),
+                clients);
+    }
+}

@@ -1,0 +1,94 @@
+package io.ternmq.admin.problem;
+
+import io.ternmq.admin.HealthProblem;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Collects the problems of one node, shard or database queue, and notices when each begins and ends. Thread-safe.
+ *
+ * <p>A condition that can be measured is {@linkplain #watch watched}. A condition that only an event reveals is
+ * {@linkplain #raise raised} and cleared.
+ */
+public final class ProblemList {
+    private final LongSupplier clockMs;
+    private final Listener listener;
+    private final List<Supplier<List<HealthProblem>>> sources = new CopyOnWriteArrayList<>();
+    private final Map<String, List<HealthProblem>> reported = new ConcurrentHashMap<>();
+    private Map<String, HealthProblem> known = Map.of();
+
+    /** Is called by the thread that reads the list, once for each begin and end. */
+    public interface Listener {
+        void onBegin(HealthProblem problem);
+
+        void onEnd(HealthProblem problem);
+    }
+
+    public ProblemList(LongSupplier clockMs, Listener listener) {
+        this.clockMs = clockMs;
+        this.listener = listener;
+    }
+
+    /**
+     * Adds a source, which returns its current problems whenever the list is read. It must not wait for a shard or the
+     * network, because the list is needed most when those hang. Of two problems with the same key, the first counts.
+     */
+    public void watch(Supplier<List<HealthProblem>> source) {
+        sources.add(source);
+    }
+
+    public void unwatch(Supplier<List<HealthProblem>> source) {
+        sources.remove(source);
+    }
+
+    /** Replaces the problems that a source has reported, for a source that is too slow to be watched. */
+    public void report(String source, List<HealthProblem> problems) {
+        reported.put(source, List.copyOf(problems));
+    }
+
+    /** Lists a problem until it is cleared. Does not block. The subject must be from a small, fixed set. */
+    public void raise(HealthProblem problem) {
+        report(problem.kind() + ' ' + problem.subject(), List.of(problem));
+    }
+
+    public void clear(ProblemKind kind, String subject) {
+        reported.remove(kind.code() + ' ' + subject);
+    }
+
+    /** Asks all sources, and returns the current problems in no particular order. */
+    public synchronized List<HealthProblem> current() {
+        List<HealthProblem> found = new ArrayList<>();
+        sources.forEach(source -> found.addAll(ask(source)));
+        reported.values().forEach(found::addAll);
+
+        Instant now = Instant.ofEpochMilli(clockMs.getAsLong());
+        Map<String, HealthProblem> before = known;
+        Map<String, HealthProblem> after = new LinkedHashMap<>();
+        for (HealthProblem problem : found) {
+            HealthProblem earlier = before.get(problem.key());
+            Instant since =
+                    earlier != null ? earlier.since() : problem.since().equals(Instant.EPOCH) ? now : problem.since();
+            after.putIfAbsent(problem.key(), problem.withSince(since));
+        }
+        known = after;
+        before.values().stream().filter(old -> !after.containsKey(old.key())).forEach(listener::onEnd);
+        after.values().stream().filter(each -> !before.containsKey(each.key())).forEach(listener::onBegin);
+        return List.copyOf(after.values());
+    }
+
+    /** One broken source must neither hide the other problems, nor pass for healthy. */
+    private static List<HealthProblem> ask(Supplier<List<HealthProblem>> source) {
+        try {
+            return source.get();
+        } catch (RuntimeException failure) {
+            return List.of(ProblemKind.TASK_FAILED.at("health check", "a health check failed: " + failure));
+        }
+    }
+}

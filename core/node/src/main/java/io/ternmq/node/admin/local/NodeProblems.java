@@ -1,0 +1,160 @@
+package io.ternmq.node.admin.local;
+
+import io.ternmq.admin.HealthProblem;
+import io.ternmq.admin.Merges;
+import io.ternmq.admin.MetricsSnapshot;
+import io.ternmq.admin.MonitorAdmin;
+import io.ternmq.admin.problem.HealthRules;
+import io.ternmq.admin.problem.LimitRules;
+import io.ternmq.admin.problem.Limits;
+import io.ternmq.admin.problem.ProblemKind;
+import io.ternmq.admin.problem.ProblemList;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.Node;
+import io.ternmq.node.PerShard;
+import io.ternmq.node.ShardHandle;
+import io.ternmq.protocol.limit.ProblemLog;
+import io.ternmq.protocol.request.RejectedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A node's list of problems. It needs neither a leader nor a working shard. Thread-safe.
+ *
+ * <p>The list has two parts. <em>Conditions</em>, such as a full disk, are read whenever the list is. The problems of
+ * groups and services are <em>sampled</em> from time to time, because finding them takes requests to a shard.
+ */
+public final class NodeProblems {
+    private final Node node;
+    private final AdminSettings settings;
+    private final ProblemList ofLedShards;
+    private final PerShard<ProblemList> samples;
+    private volatile List<HealthProblem> lastConditions = List.of();
+    private volatile OtherNodes others = OtherNodes.NONE;
+
+    public NodeProblems(Node node, AdminSettings settings) {
+        this.node = node;
+        this.settings = settings;
+        this.ofLedShards = new ProblemList(node.clock()::time, new ProblemLog());
+        this.samples = new PerShard<>(shard -> new ProblemList(node.clock()::time, new ProblemLog()));
+        ofLedShards.watch(() -> ledShards()
+                .flatMap(shard -> new ShardConditions(shard, settings).ofCluster().stream())
+                .toList());
+        ofLedShards.watch(this::openAccess);
+        node.problems().watch(this::leaderlessShards);
+        node.problems()
+                .watch(() -> ledShards()
+                        .flatMap(shard -> new ShardConditions(shard, settings).ofDisk().stream())
+                        .toList());
+        node.problems().watch(this::missingKey);
+        node.problems().watch(() -> LimitRules.check(limits()));
+    }
+
+    /** Call once, while a cluster node starts. */
+    public void joinCluster(OtherNodes nodes) {
+        others = nodes;
+    }
+
+    /** Returns the conditions of this node, and of the shards that it leads. */
+    public List<HealthProblem> conditions() {
+        List<HealthProblem> conditions = Merges.concat(
+                node.problems().current().stream()
+                        .map(problem -> problem.onNode(others.ownAddress()))
+                        .toList(),
+                ofLedShards.current());
+        lastConditions = conditions;
+        return conditions;
+    }
+
+    /** Returns the conditions as they were last read. Does not block. */
+    public List<HealthProblem> lastConditions() {
+        return lastConditions;
+    }
+
+    /** Returns what the latest samples have found in the shards that this node leads. */
+    public List<HealthProblem> sampled() {
+        List<HealthProblem> problems = new ArrayList<>();
+        for (LocalShard shard : ledShards().toList()) {
+            try {
+                problems.addAll(samples.of(shard).current());
+            } catch (RejectedException resigned) {
+                // The next leader reports this shard.
+            }
+        }
+        return problems;
+    }
+
+    ProblemList sampleOf(LocalShard shard) {
+        return samples.of(shard);
+    }
+
+    /** Returns the problems of this node, and of all others that respond. */
+    public OtherNodes.Gathered ofCluster() {
+        List<HealthProblem> own = conditions();
+        OtherNodes.Gathered gathered = others.gather(own);
+        // Every node reports a shard without a leader. Only a node that sees more than this one adds anything.
+        Set<String> leaderless = own.stream()
+                .filter(ProblemKind.NO_LEADER::matches)
+                .map(HealthProblem::subject)
+                .collect(Collectors.toSet());
+        List<HealthProblem> theirs = gathered.conditions().stream()
+                .filter(problem -> !(ProblemKind.NO_LEADER.matches(problem) && leaderless.contains(problem.subject())))
+                .toList();
+        List<HealthProblem> conditions = Merges.concat(own, theirs);
+        lastConditions = conditions;
+        return new OtherNodes.Gathered(
+                conditions, Merges.concat(sampled(), gathered.sampled()), gathered.hasOlderNode());
+    }
+
+    /** Returns what the problems mean for the clients of this node. */
+    public MonitorAdmin.Health health(List<HealthProblem> problems) {
+        return HealthRules.health(problems, others.ownAddress(), node.router().count());
+    }
+
+    List<MetricsSnapshot.Family> limitMetrics() {
+        return LimitRules.metrics(limits());
+    }
+
+    private List<Limits> limits() {
+        return Stream.concat(
+                        Stream.of(node.memory().limits()),
+                        ledShards().map(shard -> shard.memory().limits()))
+                .toList();
+    }
+
+    private Stream<LocalShard> ledShards() {
+        return node.router().shards().stream().map(ShardHandle::local).filter(Objects::nonNull);
+    }
+
+    private List<HealthProblem> leaderlessShards() {
+        boolean isOnlyShard = node.router().count() == 1;
+        return node.router().shards().stream()
+                .filter(shard -> shard.state() == ShardHandle.State.LEADERLESS && !shard.isLeaderOutdated())
+                .map(shard -> ProblemKind.NO_LEADER.at(
+                        shard.brokerName(),
+                        (isOnlyShard ? "" : shard.brokerName() + ": ")
+                                + "no leader: this node is starting, is cut off, or the cluster has no quorum"))
+                .toList();
+    }
+
+    /** Only the metadata shard's leader is sure to know whether there are users. */
+    private List<HealthProblem> openAccess() {
+        return settings.isRemotelyReachable()
+                        && node.router().metadata().local() != null
+                        && !node.authentication().isRequired()
+                ? List.of(ProblemKind.OPEN_ACCESS.at(
+                        "", "no users: any client that can reach a RocketMQ or Kafka port has full access"))
+                : List.of();
+    }
+
+    private List<HealthProblem> missingKey() {
+        String problem = ledShards().findAny().isEmpty()
+                ? null // the metadata shard's leader checks the keys of the followers
+                : node.authentication().keyProblem();
+        return problem == null ? List.of() : List.of(ProblemKind.KEY_MISMATCH.at("", problem));
+    }
+}

@@ -1,0 +1,91 @@
+package io.ternmq.node.admin.local;
+
+import io.ternmq.admin.HealthProblem;
+import io.ternmq.admin.problem.ClusterRules;
+import io.ternmq.admin.problem.NodeRules;
+import io.ternmq.admin.problem.ProblemKind;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.Follower;
+import io.ternmq.node.LocalShard;
+import io.ternmq.shard.ShardSpace;
+import io.ternmq.shard.ShardStats;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads the problems that a shard's leader knows. Does not wait for the shard's thread, which may hang. */
+record ShardConditions(LocalShard shard, AdminSettings settings) {
+    private static final long MIB = 1024 * 1024;
+
+    /** Returns the problems of the shard's log. */
+    List<HealthProblem> ofLog() {
+        Broker broker = shard.broker();
+        ShardStats stats = broker.stats();
+        if (stats.stoppedReason() != null) {
+            return List.of(problem(ProblemKind.SHARD_STOPPED, "stopped: " + stats.stoppedReason()));
+        }
+        List<HealthProblem> problems = new ArrayList<>();
+        String readOnly = broker.readOnlyReason();
+        if (readOnly != null) {
+            problems.add(problem(ProblemKind.READ_ONLY, "read-only: " + readOnly));
+        }
+        if (stats.corruptionCount() > 0) {
+            problems.add(problem(
+                    ProblemKind.CORRUPTION,
+                    "corruption: " + stats.corruptionCount() + " ranges of the log are unreadable"));
+        }
+        return problems;
+    }
+
+    /** Returns the problems that are not those of this node's machine. */
+    List<HealthProblem> ofCluster() {
+        Broker broker = shard.broker();
+        List<HealthProblem> problems = new ArrayList<>(ofLog());
+        long aheadMs = broker.timeAheadMs();
+        if (aheadMs > ClusterRules.SKEW_MS_MAX) {
+            problems.add(problem(
+                    ProblemKind.CLOCK_BEHIND,
+                    "clock: it is " + aheadMs + " ms behind the log's time, because the system clock was set back"));
+        }
+        for (Follower node : broker.followers()) {
+            ClusterRules.follower(
+                            nodeAddress(node.address()),
+                            node.silentMs(),
+                            node.behind(),
+                            node.behindMs(),
+                            shard.clock().time())
+                    .ifPresent(problems::add);
+        }
+        String keyProblem = broker.authentication().keyProblemOfOtherNodes();
+        if (keyProblem != null && shard.number() == 0) {
+            problems.add(ProblemKind.KEY_MISMATCH.at("other nodes", keyProblem));
+        }
+        return problems;
+    }
+
+    /** Names no topic, because a topic's name is not for everyone who may read the health. */
+    Optional<HealthProblem> ofDisk() {
+        Broker broker = shard.broker();
+        ShardSpace space = broker.space();
+        if (!space.isFull() && space.freeBytes() - space.reservedBytes() >= settings.reserveBytes()) {
+            return Optional.empty();
+        }
+        long logBytes = broker.stats().logBytes() + space.graceBytes();
+        long usedBytes = broker.diskUse().totalBytes() - space.freeBytes();
+        String use = " (the log takes " + logBytes / MIB + " MiB, of which " + space.reclaimableBytes() / MIB
+                + " MiB can be freed, and indexes and other files " + Math.max(0, usedBytes - logBytes) / MIB + " MiB)";
+        return Optional.of(NodeRules.space(space.isFull(), space.freeBytes(), space.reservedBytes(), use));
+    }
+
+    private HealthProblem problem(ProblemKind kind, String detail) {
+        String name = shard.identity().brokerName();
+        return kind.at(name, shard.node().router().count() == 1 ? detail : name + ": " + detail);
+    }
+
+    /** A node has one port for each shard, and is known by that of the metadata shard. */
+    private String nodeAddress(String inShard) {
+        int colon = inShard.lastIndexOf(':') + 1;
+        return inShard.substring(0, colon)
+                + (Integer.parseInt(inShard.substring(colon)) - shard.number() * settings.portsApart());
+    }
+}
