@@ -3,7 +3,6 @@ package io.ternmq.kafka;
 import io.ternmq.kafka.access.AccessApis;
 import io.ternmq.kafka.admin.AdminApis;
 import io.ternmq.kafka.admin.ClusterApis;
-import io.ternmq.kafka.admin.GroupConfigs;
 import io.ternmq.kafka.api.AddOffsetsToTxnApi;
 import io.ternmq.kafka.api.AddPartitionsToTxnApi;
 import io.ternmq.kafka.api.ApiVersionsApi;
@@ -60,7 +59,7 @@ final class KafkaApis {
                 new FetchHandler(messaging, topics, backend.isCluster() ? settings.leaderOverlapMs() : 0));
         table.add(ListOffsetsApi.API, new ListOffsetsHandler(messaging, topics));
         table.add(OffsetForLeaderEpochApi.API, new OffsetForLeaderEpochHandler(messaging, topics));
-        AdminApis.addTo(table, backend.admin(), topics, brokers, settings.newTopicPartitions(), new GroupConfigs());
+        AdminApis.addTo(table, backend.admin(), topics, brokers, settings.newTopicPartitions());
         AccessApis.addTo(table, backend.admin(), messaging.node().authentication());
         SaslHandler.addTo(table, messaging.node().authentication());
         GroupApis.addTo(table, messaging, backend.admin(), brokers, shareMembers::isActive);

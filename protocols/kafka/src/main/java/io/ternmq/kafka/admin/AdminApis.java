@@ -1,5 +1,7 @@
 package io.ternmq.kafka.admin;
 
+import io.ternmq.kafka.api.ListConfigResourcesApi;
+import java.util.List;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.kafka.api.AlterConfigsApi;
 import io.ternmq.kafka.api.CreatePartitionsApi;
@@ -21,27 +23,25 @@ import java.util.stream.Stream;
 public final class AdminApis {
     private AdminApis() {}
 
-    /** @param otherResources the kinds of resources with settings, besides topics and brokers */
     public static void addTo(
             ApiTable table,
             AdminEntry admin,
             KafkaTopics topics,
             KafkaBrokers brokers,
-            int newTopicPartitions,
-            ConfigResource... otherResources) {
+            int newTopicPartitions) {
         var runner = new PartRunner(admin);
         var brokerConfigs = new BrokerConfigs(admin, brokers, newTopicPartitions);
-        var topicConfigs = new TopicConfigs(brokerConfigs, () -> featureLevel(topics, admin));
+        var topicConfigs = new TopicConfigs(brokerConfigs, topics, () -> featureLevel(topics, admin));
         var configs = new ConfigsHandler(
                 runner,
-                Stream.concat(Stream.of(topicConfigs, brokerConfigs), Stream.of(otherResources))
-                        .toList());
+                List.of(topicConfigs, brokerConfigs, new GroupConfigs(admin)));
         var changes = new TopicsHandler(runner, topics);
         table.add(CreateTopicsApi.API, new CreateTopicsHandler(runner, topics, topicConfigs, newTopicPartitions));
         table.add(DeleteTopicsApi.API, changes::delete);
         table.add(CreatePartitionsApi.API, changes::createPartitions);
         table.add(DeleteRecordsApi.API, new DeleteRecordsHandler(runner, topics));
         table.add(DescribeConfigsApi.API, configs::describe);
+        table.add(ListConfigResourcesApi.API, configs::list);
         table.add(AlterConfigsApi.API, configs::replace);
         table.add(IncrementalAlterConfigsApi.API, configs::alter);
         table.add(DescribeClusterApi.API, new DescribeClusterHandler(brokers));

@@ -1,5 +1,11 @@
 package io.ternmq.kafka.admin;
 
+import java.util.function.Function;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.HashMap;
+import io.ternmq.kafka.connection.KafkaConnection;
+import java.util.stream.Stream;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.text.DurationText;
 import io.ternmq.admin.text.SizeText;
@@ -18,6 +24,26 @@ import java.util.function.UnaryOperator;
 final class BrokerConfigs implements ConfigResource {
     private static final byte TYPE = 4;
 
+    /** Kafka's names for the defaults of topic settings, where the default does not depend on the server's settings. */
+    private static final Map<String, TopicSetting> TOPIC_DEFAULTS = Map.of(
+            "compression.type", TopicSetting.COMPRESSION_TYPE,
+            "log.cleaner.delete.retention.ms", TopicSetting.DELETE_RETENTION_MS,
+            "log.cleaner.max.compaction.lag.ms", TopicSetting.MAX_COMPACTION_LAG_MS,
+            "log.cleaner.min.cleanable.ratio", TopicSetting.MIN_CLEANABLE_DIRTY_RATIO,
+            "log.cleaner.min.compaction.lag.ms", TopicSetting.MIN_COMPACTION_LAG_MS,
+            "log.message.timestamp.after.max.ms", TopicSetting.MESSAGE_TIMESTAMP_AFTER_MAX_MS,
+            "log.message.timestamp.before.max.ms", TopicSetting.MESSAGE_TIMESTAMP_BEFORE_MAX_MS,
+            "log.message.timestamp.type", TopicSetting.MESSAGE_TIMESTAMP_TYPE,
+            "log.retention.bytes", TopicSetting.RETENTION_BYTES,
+            "unclean.leader.election.enable", TopicSetting.UNCLEAN_LEADER_ELECTION_ENABLE);
+
+    /** Kafka's settings in milliseconds, with the server's settings that have the same meaning. */
+    private static final Map<String, String> DURATIONS = Map.of(
+            "group.initial.rebalance.delay.ms", "kafka.initial-rebalance-delay",
+            "log.retention.ms", "log.retention-time",
+            "transaction.max.timeout.ms", "kafka.transaction-timeout-max",
+            "transactional.id.expiration.ms", "kafka.transactional-id-retention");
+
     private final AdminEntry entry;
     private final KafkaBrokers brokers;
     private final int newTopicPartitions;
@@ -33,32 +59,49 @@ final class BrokerConfigs implements ConfigResource {
         return TYPE;
     }
 
+    @Override
+    public Stream<String> names(AdminCaller caller, KafkaConnection client) {
+        return brokers.all(client).stream().map(broker -> Integer.toString(broker.id()));
+    }
+
     /** The empty name stands for the values that Kafka's tools have set for all brokers. */
     @Override
     public List<Entry> describe(ServerAdmin admin, AdminCaller caller, String name) {
-        return name.isEmpty()
-                ? List.of()
-                : List.of(
-                        fixed("auto.create.topics.enable", setting("topic.auto-create")),
-                        fixed("default.replication.factor", replicationFactor()),
-                        fixed("delete.topic.enable", true),
-                        // kafka-ui takes a broker without it for Kafka 1.0, and disables the editing of ACLs.
-                        fixed("inter.broker.protocol.version", "3.9"),
-                        fixed("log.cleanup.policy", TopicConfigs.DELETE),
-                        fixed("log.message.timestamp.type", TopicSetting.MESSAGE_TIMESTAMP_TYPE.value(Map.of())),
-                        fixed("log.retention.ms", retentionMs()),
-                        fixed("min.insync.replicas", quorum()),
-                        fixed("num.partitions", newTopicPartitions),
-                        fixed(
-                                "offsets.retention.minutes",
-                                DurationText.parseStored(setting("kafka.offsets-retention"))
-                                        .map(Duration::toMinutes)
-                                        .orElse(-1L)),
-                        fixed("socket.request.max.bytes", KafkaLimits.REQUEST_BYTES_MAX));
+        if (name.isEmpty()) {
+            return List.of();
+        }
+        Map<String, String> settings = settings();
+        Map<String, Object> values = new TreeMap<>();
+        TOPIC_DEFAULTS.forEach((key, setting) -> values.put(key, setting.value(Map.of())));
+        DURATIONS.forEach((key, setting) -> values.put(key, time(settings, setting, Duration::toMillis)));
+        values.put("auto.create.topics.enable", value(settings, "topic.auto-create"));
+        values.put("connections.max.idle.ms", KafkaLimits.IDLE_MS);
+        values.put("default.replication.factor", replicationFactor());
+        values.put("delete.topic.enable", true);
+        // kafka-ui takes a broker without it for Kafka 1.0, and disables the editing of ACLs.
+        values.put("inter.broker.protocol.version", "3.9");
+        values.put("log.cleaner.enable", true);
+        values.put("log.cleanup.policy", TopicConfigs.DELETE);
+        values.put("log.retention.hours", time(settings, "log.retention-time", Duration::toHours));
+        values.put("max.connections", value(settings, "connection.count-max"));
+        values.put("message.max.bytes", messageBytesMax());
+        values.put("min.insync.replicas", quorum());
+        values.put("num.partitions", newTopicPartitions);
+        values.put("offsets.retention.minutes", time(settings, "kafka.offsets-retention", Duration::toMinutes));
+        values.put("socket.request.max.bytes", KafkaLimits.REQUEST_BYTES_MAX);
+        return values.entrySet().stream()
+                .map(value -> new Entry(value.getKey(), value.getValue().toString(), Source.STATIC_BROKER, true))
+                .toList();
     }
 
-    private static Entry fixed(String name, Object value) {
-        return new Entry(name, value.toString(), Source.STATIC_BROKER, true);
+    /** Returns -1 for an unlimited time. */
+    private static long time(Map<String, String> settings, String key, Function<Duration, Long> unit) {
+        return DurationText.parseStored(value(settings, key)).map(unit).orElse(-1L);
+    }
+
+    /** Returns the size of the largest record that the server accepts. */
+    long messageBytesMax() {
+        return TopicSetting.MAX_MESSAGE_BYTES.number(Map.of());
     }
 
     int replicationFactor() {
@@ -72,26 +115,26 @@ final class BrokerConfigs implements ConfigResource {
 
     /** Returns the retention time of topics that have none of their own; -1 if it is unlimited. */
     long retentionMs() {
-        return DurationText.parseStored(setting("log.retention-time"))
-                .map(Duration::toMillis)
-                .orElse(-1L);
+        return time(settings(), "log.retention-time", Duration::toMillis);
     }
 
     /** Returns how long version 0.1 is certain to keep a compacted record. A size limit can remove it at any age. */
     long uncompactedMs() {
-        if (SizeText.parse(setting("log.retention-size")).orElse(0L) > 0) {
+        if (SizeText.parse(value(settings(), "log.retention-size")).orElse(0L) > 0) {
             return 0;
         }
         long ms = retentionMs();
         return ms < 0 ? Long.MAX_VALUE : ms;
     }
 
-    private String setting(String key) {
-        return entry.as(AdminCaller.OWNER).settings().list().stream()
-                .filter(setting -> setting.key().equals(key))
-                .findAny()
-                .orElseThrow()
-                .value();
+    private Map<String, String> settings() {
+        Map<String, String> values = new HashMap<>();
+        entry.as(AdminCaller.OWNER).settings().list().forEach(setting -> values.put(setting.key(), setting.value()));
+        return values;
+    }
+
+    private static String value(Map<String, String> settings, String key) {
+        return Objects.requireNonNull(settings.get(key), key);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.ternmq.kafka.admin;
 
+import io.ternmq.kafka.connection.KafkaConnection;
+import java.util.stream.Stream;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.node.admin.AdminCaller;
 import java.util.List;
@@ -10,9 +12,16 @@ import java.util.function.UnaryOperator;
  * A kind of resource whose settings Kafka's clients describe and alter. Called on admin threads. The methods check the
  * caller's rights, and throw {@link AdminRejection} or {@link io.ternmq.admin.AdminException}.
  */
-public interface ConfigResource {
+interface ConfigResource {
     /** Returns the resource type in Kafka's protocol. */
     byte type();
+
+    /**
+     * Returns the names of the resources whose settings the caller may describe.
+     *
+     * @param client only for what does not change, because this is not its thread
+     */
+    Stream<String> names(AdminCaller caller, KafkaConnection client);
 
     List<Entry> describe(ServerAdmin admin, AdminCaller caller, String name);
 

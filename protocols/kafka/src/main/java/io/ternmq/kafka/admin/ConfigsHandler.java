@@ -1,5 +1,9 @@
 package io.ternmq.kafka.admin;
 
+import io.ternmq.node.admin.AdminCaller;
+import io.ternmq.kafka.connection.KafkaConnection;
+import java.util.HashSet;
+import io.ternmq.kafka.api.ListConfigResourcesApi;
 import io.ternmq.kafka.api.AlterConfigsApi;
 import io.ternmq.kafka.api.DescribeConfigsApi;
 import io.ternmq.kafka.api.IncrementalAlterConfigsApi;
@@ -15,7 +19,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Describes and alters the settings of each kind of {@link ConfigResource}. */
+/** Lists, describes and alters the settings of each kind of {@link ConfigResource}. */
 final class ConfigsHandler {
     private static final byte UNKNOWN_TYPE = 0;
 
@@ -31,6 +35,36 @@ final class ConfigsHandler {
     }
 
     private record Edit(byte type, String name, UnaryOperator<Map<String, String>> change) {}
+
+    void list(ListConfigResourcesApi.Request request, KafkaExchange<ListConfigResourcesApi.Response> exchange) {
+        Set<Byte> types = exchange.version() == 0
+                ? Set.of(ListConfigResourcesApi.CLIENT_METRICS)
+                : Set.copyOf(request.resourceTypes());
+        runner.run(
+                exchange.connection(),
+                List.of(types),
+                (admin, caller, wanted) -> list(wanted, caller, exchange.connection()),
+                KafkaError.INVALID_REQUEST,
+                (wanted, rejection) -> new ListConfigResourcesApi.Response(0, rejection.error(), List.of()),
+                results -> exchange.respond(results.get(0)));
+    }
+
+    private ListConfigResourcesApi.Response list(Set<Byte> types, AdminCaller caller, KafkaConnection client) {
+        // Kafka also has loggers and subscriptions of client telemetry, of which there are none here.
+        Set<Byte> known = new HashSet<>(Set.of(ListConfigResourcesApi.BROKER_LOGGER, ListConfigResourcesApi.CLIENT_METRICS));
+        resources.forEach(resource -> known.add(resource.type()));
+        if (!known.containsAll(types)) {
+            throw new AdminRejection(KafkaError.UNSUPPORTED_VERSION, "resource types: " + types);
+        }
+        return new ListConfigResourcesApi.Response(
+                0,
+                KafkaError.NONE,
+                resources.stream()
+                        .filter(resource -> types.isEmpty() || types.contains(resource.type()))
+                        .flatMap(resource -> resource.names(caller, client)
+                                .map(name -> new ListConfigResourcesApi.Resource(name, resource.type())))
+                        .toList());
+    }
 
     void describe(DescribeConfigsApi.Request request, KafkaExchange<DescribeConfigsApi.Response> exchange) {
         // The parts run one after the other. Most entries are defaults, which all topics share.

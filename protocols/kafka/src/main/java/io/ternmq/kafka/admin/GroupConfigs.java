@@ -1,5 +1,8 @@
 package io.ternmq.kafka.admin;
 
+import io.ternmq.node.admin.AdminEntry;
+import io.ternmq.kafka.connection.KafkaConnection;
+import java.util.stream.Stream;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.GroupAdmin;
@@ -17,7 +20,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** The settings of share groups. Altering them creates the group. */
-public final class GroupConfigs implements ConfigResource {
+final class GroupConfigs implements ConfigResource {
     private static final byte TYPE = 32;
     private static final String DELIVERY_LIMIT = "share.delivery.count.limit";
     private static final int DELIVERY_LIMIT_DEFAULT = 17;
@@ -31,9 +34,25 @@ public final class GroupConfigs implements ConfigResource {
             DELIVERY_LIMIT,
             Integer.toString(DELIVERY_LIMIT_DEFAULT)));
 
+    private final AdminEntry entry;
+
+    GroupConfigs(AdminEntry entry) {
+        this.entry = entry;
+    }
+
     @Override
     public byte type() {
         return TYPE;
+    }
+
+    /** As in Kafka, a group is listed once any of its settings has been set. */
+    @Override
+    public Stream<String> names(AdminCaller caller, KafkaConnection client) {
+        return entry.as(AdminCaller.OWNER).groups().allSettings().stream()
+                .filter(group -> !Names.isSystemGroup(group.name()) && !values(group).isEmpty())
+                .map(GroupAdmin.Settings::name)
+                .filter(group -> caller.principal().mayDescribeConfigs(Grant.Kind.GROUP, group))
+                .map(NameEscaping::unescapeGroup);
     }
 
     @Override
@@ -93,15 +112,17 @@ public final class GroupConfigs implements ConfigResource {
 
     /** Returns the values that were set; none if the group does not exist. */
     private static Map<String, String> values(ServerAdmin admin, String group) {
-        GroupAdmin.Settings settings;
         try {
-            settings = admin.groups().settings(group);
+            return values(admin.groups().settings(group));
         } catch (AdminException rejection) {
             if (rejection.kind() == AdminException.Kind.NOT_FOUND) {
                 return Map.of();
             }
             throw rejection;
         }
+    }
+
+    private static Map<String, String> values(GroupAdmin.Settings settings) {
         Map<String, String> values = new HashMap<>(settings.attributes());
         values.keySet().retainAll(ShareGroupAttributes.ALL);
         if (settings.retriesMax() != DELIVERY_LIMIT_DEFAULT - 1) {

@@ -1,5 +1,8 @@
 package io.ternmq.kafka.admin;
 
+import io.ternmq.kafka.metadata.KafkaTopics;
+import io.ternmq.kafka.connection.KafkaConnection;
+import java.util.stream.Stream;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.ServerAdmin;
@@ -38,6 +41,7 @@ final class TopicConfigs implements ConfigResource {
     private static final byte TYPE = 2;
 
     private final BrokerConfigs broker;
+    private final KafkaTopics topics;
     private final Supplier<FeatureLevel> level;
 
     /**
@@ -47,8 +51,9 @@ final class TopicConfigs implements ConfigResource {
      */
     record Wanted(Map<String, String> attributes, List<String> ignored) {}
 
-    TopicConfigs(BrokerConfigs broker, Supplier<FeatureLevel> level) {
+    TopicConfigs(BrokerConfigs broker, KafkaTopics topics, Supplier<FeatureLevel> level) {
         this.broker = broker;
+        this.topics = topics;
         this.level = level;
     }
 
@@ -59,6 +64,13 @@ final class TopicConfigs implements ConfigResource {
 
     short replicationFactor() {
         return (short) broker.replicationFactor();
+    }
+
+    @Override
+    public Stream<String> names(AdminCaller caller, KafkaConnection client) {
+        return topics.directory().all().stream()
+                .filter(topic -> caller.principal().mayDescribeConfigs(Grant.Kind.TOPIC, topic.name()))
+                .map(KafkaTopics::kafkaName);
     }
 
     @Override

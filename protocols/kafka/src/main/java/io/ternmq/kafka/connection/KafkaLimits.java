@@ -26,7 +26,7 @@ public record KafkaLimits(int connectionsMax, long stallMs, Rate sends) {
     static final int PIPELINED_BYTES_MAX = 8 << 20;
 
     /** Longer than the nine minutes after which Kafka's clients close an idle connection themselves. */
-    static final long IDLE_MS = 600_000;
+    public static final long IDLE_MS = 600_000;
 
     /** The longest pause of a connection that exceeds its send rate. */
     static final long SEND_PAUSE_MS_MAX = 10_000;

@@ -1,5 +1,6 @@
 package io.ternmq.kafka.fetch;
 
+import java.util.function.Function;
 import io.ternmq.kafka.api.FetchApi.PartitionData;
 import io.ternmq.kafka.api.FetchApi.Request;
 import io.ternmq.kafka.api.FetchApi.Response;
@@ -46,12 +47,13 @@ final class PendingFetch {
     private static final int READ_AHEAD_BYTES_MIN = 64 << 10;
 
     /** The first version of Fetch that names topics by their ids. */
-    private static final int TOPIC_ID_VERSION = 13;
+    static final int TOPIC_ID_VERSION = 13;
 
     private final Messaging messaging;
     private final KafkaTopics topics;
     private final Request request;
     private final KafkaExchange<Response> exchange;
+    private final Function<List<TopicData>, Response> response;
     private final KafkaConnection client;
     private final long deadlineMs;
     private final List<TopicData> responses = new ArrayList<>();
@@ -79,12 +81,15 @@ final class PendingFetch {
         }
     }
 
+    /** @param response makes the response from the results of all partitions */
     PendingFetch(
             Messaging messaging,
             KafkaTopics topics,
             long leaderOverlapMs,
             Request request,
-            KafkaExchange<Response> exchange) {
+            KafkaExchange<Response> exchange,
+ Function<List<TopicData>, Response> response) {
+        this.response = response;
         this.messaging = messaging;
         this.topics = topics;
         this.leaderOverlapMs = leaderOverlapMs;
@@ -97,10 +102,11 @@ final class PendingFetch {
         this.deadlineMs = messaging.node().timeMs() + Math.min(request.maxWaitMs(), Profile.KAFKA.waitMsMax());
     }
 
-    void start() {
+    /** @param partitionsByTopic those of the request, or of its session */
+    void start(List<WantedTopic> partitionsByTopic) {
         boolean hasErrors = false;
         boolean isById = exchange.version() >= TOPIC_ID_VERSION;
-        for (WantedTopic wanted : request.topics()) {
+        for (WantedTopic wanted : partitionsByTopic) {
             TopicPartitions topic = isById ? topics.directory().find(wanted.topicId()) : topics.find(wanted.topic());
             List<PartitionData> partitions = new ArrayList<>();
             responses.add(new TopicData(wanted.topic(), wanted.topicId(), partitions));
@@ -302,6 +308,6 @@ final class PendingFetch {
     }
 
     private void respond() {
-        exchange.respond(new Response(0, KafkaError.NONE, 0, responses));
+        exchange.respond(response.apply(responses));
     }
 }

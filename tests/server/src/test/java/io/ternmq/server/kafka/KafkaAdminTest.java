@@ -1,5 +1,7 @@
 package io.ternmq.server.kafka;
 
+import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -326,11 +328,37 @@ class KafkaAdminTest {
 
         assertThat(config.get("num.partitions").value()).isEqualTo("10");
         assertThat(config.get("auto.create.topics.enable").value()).isEqualTo("true");
+        assertThat(config.get("message.max.bytes").value()).isEqualTo("4194304");
+        assertThat(config.get("transaction.max.timeout.ms").value()).isEqualTo("3600000");
+        assertThat(config.get("group.initial.rebalance.delay.ms").value()).isEqualTo("0");
+        assertThat(config.get("log.retention.hours").value()).isEqualTo("5");
+        assertThat(config.get("max.connections").value()).isEqualTo("4096");
         var change = new AlterConfigOp(new ConfigEntry("num.partitions", "2"), AlterConfigOp.OpType.SET);
         assertFails(
                 admin.incrementalAlterConfigs(Map.of(broker, List.of(change))).all(),
                 InvalidConfigurationException.class,
                 "tern settings");
+    }
+
+    @Test
+    void theResourcesWithSettingsAreListedByType() throws Exception {
+        var topic = new ConfigResource(ConfigResource.Type.TOPIC, "listed.v1");
+        var group = new ConfigResource(ConfigResource.Type.GROUP, "listed/workers");
+        var broker = new ConfigResource(
+                ConfigResource.Type.BROKER,
+                admin.describeCluster().controller().get().idString());
+        Uuid unused = create(topic.name(), 1);
+        var change = new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(group, List.of(change))).all().get();
+
+        assertThat(admin.listConfigResources().all().get()).contains(topic, group, broker);
+        assertThat(admin.listConfigResources(
+                                Set.of(ConfigResource.Type.GROUP, ConfigResource.Type.CLIENT_METRICS),
+                                new ListConfigResourcesOptions())
+                        .all()
+                        .get())
+                .contains(group)
+                .allMatch(resource -> resource.type() == ConfigResource.Type.GROUP);
     }
 
     private static Uuid create(String topic, int partitions) throws Exception {
