@@ -46,6 +46,9 @@ public final class Coordinator implements AutoCloseable {
     private static final long TICK_MS = 200;
     private static final long THREAD_IDLE_MS = 10_000;
 
+    /** The members whose part of a large assignment one batch of the shard stores. */
+    private static final int HANDED_OUT_MAX = 16;
+
     private final LocalShard shard;
     private final Broker broker;
     private final ConsumerRules rules;
@@ -161,23 +164,18 @@ public final class Coordinator implements AutoCloseable {
         }
     }
 
-    /** Computes the assignment if it is outdated, or starts to. Shard thread only. */
-    private void assign(String name, IncrementalGroup group, long nowMs) {
-        AssignmentTask task = group.dueAssignment();
-        if (task != null && task.isSmall()) {
-            group.assign(task.compute(), nowMs);
-        } else if (task != null && assigning.add(name)) {
-            var result = new FutureTask<>(task::compute);
-            Step<Boolean> finish = (stored, reply, timeMs) -> {
-                if (stored.machine() == group) { // it may have been deleted or loaded again meanwhile
-                    group.assign(resultOf(result), timeMs);
-                }
-            };
-            assignorThread.execute(() -> {
-                result.run();
-                submit(new Transition<>(name, finish, null).endingAssignment());
-            });
-        }
+    /** Computes the assignment on the assignor's thread, and then submits it as a step. */
+    private void startAssignment(String name, IncrementalGroup group, AssignmentTask task) {
+        var result = new FutureTask<>(task::compute);
+        Step<Boolean> finish = (stored, reply, timeMs) -> {
+            if (stored.machine() == group) { // it may have been deleted or loaded again meanwhile
+                group.assign(resultOf(result));
+            }
+        };
+        assignorThread.execute(() -> {
+            result.run();
+            submit(new Transition<>(name, finish, null).ofAssignment());
+        });
     }
 
     private static AssignmentTask.Result resultOf(FutureTask<AssignmentTask.Result> finished) {
@@ -262,7 +260,12 @@ public final class Coordinator implements AutoCloseable {
         private final List<Response<?>> caused = new ArrayList<>();
         private boolean isStored;
         private boolean isDecided;
+
+        /** Whether this step holds the group's place in {@link #assigning} until it is decided. */
         private boolean isAssignment;
+
+        /** Whether it holds that place for the step after it. */
+        private boolean hasNextStep;
 
         Transition(String name, Step<T> step, @Nullable Pending<T> request) {
             this.name = name;
@@ -270,7 +273,7 @@ public final class Coordinator implements AutoCloseable {
             this.request = request;
         }
 
-        Transition<T> endingAssignment() {
+        Transition<T> ofAssignment() {
             isAssignment = true;
             return this;
         }
@@ -288,15 +291,13 @@ public final class Coordinator implements AutoCloseable {
             }
             try {
                 apply(group, decision.nowMs());
-                if (group.machine() instanceof IncrementalGroup incremental) {
-                    assign(name, incremental, decision.nowMs());
-                }
+                int handedOutMax = handOut(group, decision.nowMs());
                 if (!group.machine().members().isEmpty()) {
                     GroupExpiry.suspend(decision, name);
                 } else if (group.isUsed()) {
                     expiry.noteUse(decision, name);
                 }
-                group.store(decision);
+                group.store(decision, handedOutMax);
             } catch (RuntimeException failure) {
                 // The machine may be ahead of the log, so the next request loads the group again.
                 discard(String.valueOf(failure.getMessage()));
@@ -309,8 +310,37 @@ public final class Coordinator implements AutoCloseable {
             } else {
                 deadlines.put(name, group.machine().deadlineMs());
                 scheduleTick();
+                continueAssignment(group);
             }
             return true;
+        }
+
+        /** Computes a small assignment, and responds to waiting members. Returns how many this step may serve. */
+        private int handOut(StoredGroup stored, long nowMs) {
+            int countMax = isAssignment ? HANDED_OUT_MAX : 0;
+            if (stored.machine() instanceof IncrementalGroup group) {
+                AssignmentTask task = group.dueAssignment();
+                if (task != null && task.isSmall()) {
+                    group.assign(task.compute());
+                    countMax = GroupLimits.MEMBERS_MAX;
+                }
+                if (countMax > 0) {
+                    group.resumeWaiters(countMax, nowMs);
+                }
+            }
+            return countMax;
+        }
+
+        /** Starts what a large assignment needs next, unless some of that is under way. */
+        private void continueAssignment(StoredGroup stored) {
+            if (stored.isHandingOut()) {
+                hasNextStep = assigning.add(name);
+            } else if (stored.machine() instanceof IncrementalGroup group) {
+                AssignmentTask task = group.dueAssignment();
+                if (task != null && assigning.add(name)) {
+                    startAssignment(name, group, task);
+                }
+            }
         }
 
         private void apply(StoredGroup group, long nowMs) {
@@ -350,12 +380,18 @@ public final class Coordinator implements AutoCloseable {
         @Override
         public void onCommitted(Boolean result) {
             caused.forEach(Response::send);
+            if (hasNextStep) { // only now, so that other clients' commands are committed in between
+                submit(new Transition<Boolean>(name, (stored, reply, nowMs) -> {}, null).ofAssignment());
+            }
         }
 
         @Override
         public void onRejected(ErrorCode errorCode, String detail) {
             if (request != null) {
                 request.complete(GroupReply.failed(errorOf(errorCode), detail));
+            }
+            if (hasNextStep) {
+                assigning.remove(name);
             }
             if (isStored) {
                 discard(detail); // its batch was not committed

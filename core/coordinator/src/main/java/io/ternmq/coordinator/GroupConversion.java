@@ -75,6 +75,7 @@ final class GroupConversion {
     static GroupMachine toClassicIfDue(GroupMachine machine, long nowMs) {
         if (!(machine instanceof IncrementalGroup group)
                 || group.isAssignmentDue()
+                || group.hasReadyWaiters()
                 || group.members().stream().anyMatch(member -> member.classic() == null)
                 || group.state().phase() != GroupState.Phase.STABLE) {
             return machine;

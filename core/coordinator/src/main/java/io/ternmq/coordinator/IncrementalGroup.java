@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * gets each partition of its target once no other member owns it. {@link ClassicAdapter} serves classic members.
  *
  * <p>A change only makes the assignment outdated. The caller computes the {@link #dueAssignment}, on any thread and once
- * for all changes so far, and passes the result to {@link #assign}. Until then, joins and heartbeats wait for a response.
+ * for all changes so far, and passes the result to {@link #assign}. Until it calls {@link #resumeWaiters},
+ * joins and heartbeats wait for a response.
  */
 final class IncrementalGroup implements GroupMachine {
     static final int SESSION_TIMEOUT_MS = 45_000;
@@ -81,13 +83,22 @@ final class IncrementalGroup implements GroupMachine {
         /** Set once a classic member has been told to join again. */
         long joinDeadlineMs = NO_DEADLINE;
 
-        /** No assignment has included the member yet. It is not stored, so it is gone if that assignment does not fit. */
+        /** The member waits for its first response. It is not stored yet, so it is gone if its assignment does not fit. */
         boolean isNew;
+
+        /** The size of the member's subscription. Each join sums it up for the whole group. */
+        long subscriptionChars;
 
         Session(IncrementalMember member, long nowMs) {
             this.member = member;
+            this.subscriptionChars = member.wish().chars();
             this.seenMs = nowMs;
             this.revokingSinceMs = nowMs;
+        }
+
+        void setWish(Wish wish) {
+            member = member.with(wish);
+            subscriptionChars = wish.chars();
         }
 
         String id() {
@@ -169,7 +180,7 @@ final class IncrementalGroup implements GroupMachine {
                 isJoin || known == null ? new Session(joining(request.member(), known, origin, nowMs), nowMs) : known;
         if (!wish.equals(before)) {
             requireRoom(wish.chars() - before.chars());
-            session.member = session.member.with(wish);
+            session.setWish(wish);
         }
         session.seenMs = nowMs;
         put(known, session, before);
@@ -207,12 +218,13 @@ final class IncrementalGroup implements GroupMachine {
             Runnable onReconciled,
             Consumer<GroupException> onFailure,
             long nowMs) {
+        dropWaiter(session.id());
         if (!isAssignmentDue()) {
+            session.isNew = false;
             reconcile(session, owned, () -> freeTarget(session), nowMs);
             onReconciled.run();
             return;
         }
-        dropWaiter(session.id());
         waiters.put(session.id(), new Waiter(session, dueVersion, owned, onReconciled, onFailure));
     }
 
@@ -285,8 +297,9 @@ final class IncrementalGroup implements GroupMachine {
     }
 
     private void requireRoom(long moreChars) {
-        long chars =
-                candidates().stream().mapToLong(member -> member.wish().chars()).sum();
+        long chars = sessions.values().stream()
+                .mapToLong(session -> session.subscriptionChars)
+                .sum();
         GroupLimits.requireAtMost("bytes of all subscriptions", chars + moreChars, GroupLimits.METADATA_BYTES_MAX);
     }
 
@@ -316,7 +329,7 @@ final class IncrementalGroup implements GroupMachine {
         if (session != null && before.regex().equals(regex) && !before.matches().equals(matches)) {
             Wish wish = before.withMatches(matches);
             requireRoom(wish.chars() - before.chars());
-            session.member = session.member.with(wish);
+            session.setWish(wish);
             outdateAssignment();
         }
     }
@@ -342,35 +355,39 @@ final class IncrementalGroup implements GroupMachine {
     }
 
     /**
-     * Sets the targets, and responds to the requests that have waited for them. Begins a new epoch if the members or
-     * their targets have changed. Does nothing if a later result was quicker.
+     * Sets the targets, for {@link #resumeWaiters} to hand out. Begins a new epoch if the members or their targets have
+     * changed. Does nothing if a later result was quicker.
      */
-    void assign(AssignmentTask.Result result, long nowMs) {
+    void assign(AssignmentTask.Result result) {
         if (result.version() <= assignedVersion) {
             return;
         }
         boolean hasChanged = membersVersion > assignedVersion;
         for (Session session : sessions.values()) {
             IncrementalMember member = session.member;
-            Set<AssignedPartition> computed = result.targets().get(AssignmentTask.placeOf(member));
-            Set<AssignedPartition> target = computed == null ? Set.of() : computed;
-            session.isNew &= computed == null;
+            Set<AssignedPartition> target = result.targets().getOrDefault(AssignmentTask.placeOf(member), Set.of());
             if (!member.target().equals(target)) {
-                session.member = new IncrementalMember(
-                        member.identity(), member.wish(), member.ownership(), target, member.classic());
+                session.member = member.withTarget(target);
                 hasChanged = true;
             }
         }
         assignedVersion = result.version();
         assignor = result.assignor().label();
         epoch += hasChanged ? 1 : 0;
-        resumeWaiters(nowMs);
     }
 
-    private void resumeWaiters(long nowMs) {
-        List<Waiter> ready = waiters.values().stream()
-                .filter(waiter -> waiter.version <= assignedVersion)
-                .toList();
+    /** Returns whether any request has the assignment that it waits for, and no response yet. */
+    boolean hasReadyWaiters() {
+        return readyWaiters().findAny().isPresent();
+    }
+
+    private Stream<Waiter> readyWaiters() {
+        return waiters.values().stream().filter(waiter -> waiter.version <= assignedVersion);
+    }
+
+    /** Responds to at most so many of the requests that have the assignment which they wait for. */
+    void resumeWaiters(int countMax, long nowMs) {
+        List<Waiter> ready = readyWaiters().limit(countMax).toList();
         // Collected once for all waiters. No two of them have a partition in both their targets.
         Set<AssignedPartition> owned = sessions.values().stream()
                 .flatMap(session -> session.member.ownership().all())
@@ -379,6 +396,7 @@ final class IncrementalGroup implements GroupMachine {
             Session session = waiter.session;
             waiters.remove(session.id());
             if (sessions.get(session.id()) == session) {
+                session.isNew = false;
                 reconcile(session, waiter.owned, () -> freeTarget(session, owned), nowMs);
                 waiter.onReconciled.run();
             } else {

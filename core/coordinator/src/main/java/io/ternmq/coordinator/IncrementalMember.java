@@ -53,16 +53,9 @@ public record IncrementalMember(
         }
 
         long chars() {
-            return chars(topics) + chars(matches);
-        }
-
-        /** A plain loop, because each join sums up the subscriptions of its whole group. */
-        private static long chars(List<String> names) {
-            long chars = names.size();
-            for (String name : names) {
-                chars += name.length();
-            }
-            return chars;
+            return Stream.concat(topics.stream(), matches.stream())
+                    .mapToLong(topic -> topic.length() + 1L)
+                    .sum();
         }
     }
 
@@ -87,6 +80,10 @@ public record IncrementalMember(
 
     IncrementalMember with(Ownership newOwnership) {
         return new IncrementalMember(identity, wish, newOwnership, target, classic);
+    }
+
+    IncrementalMember withTarget(Set<AssignedPartition> newTarget) {
+        return new IncrementalMember(identity, wish, ownership, newTarget, classic);
     }
 
     @Override

@@ -43,6 +43,7 @@ final class StoredGroup {
     private boolean exists;
     private boolean mayMixProtocols;
     private boolean isRequested;
+    private boolean hasUnstoredTargets;
 
     StoredGroup(String name, Decision decision, AssignableTopics topics, Charge memory, long initialDelayMs) {
         this.topics = topics;
@@ -176,15 +177,32 @@ final class StoredGroup {
         }
     }
 
-    /** Appends the rows that have changed. If this throws, the instance must be discarded. */
-    void store(Decision decision) {
+    /** Returns whether requests are ready for their responses, or targets have yet to be stored. */
+    boolean isHandingOut() {
+        return hasUnstoredTargets || (machine instanceof IncrementalGroup group && group.hasReadyWaiters());
+    }
+
+    /**
+     * Appends the rows that have changed. If this throws, the instance must be discarded.
+     *
+     * @param targetsMax how many members to store that have nothing new but their target. The others can wait, because
+     *     a new leader computes the targets again, and only ownership keeps a partition from having two consumers.
+     */
+    void store(Decision decision, int targetsMax) {
+        int targetCount = 0;
         machine = GroupConversion.toClassicIfDue(machine, decision.nowMs());
         var rows = new RowChanges(decision);
         Map<String, MemberState> current = new HashMap<>();
         for (MemberState member : machine.members()) {
             String id = member.identity().id();
+            MemberState before = stored.get(id);
+            boolean isChanged = !member.equals(before);
+            if (isChanged && before != null && differsOnlyInTarget(member, before) && ++targetCount > targetsMax) {
+                current.put(id, before);
+                continue;
+            }
             current.put(id, member);
-            if (!member.equals(stored.get(id))) {
+            if (isChanged) {
                 rowBytes += rows.put(CoordinatedMembers.MEMBERS.key(name, id), MemberRows.encode(member));
             }
         }
@@ -209,8 +227,15 @@ final class StoredGroup {
         rows.append(current.size() <= stored.size());
         memory.resize(bytes);
         stored = current;
+        hasUnstoredTargets = targetCount > targetsMax;
         isRequested = false;
         storedState = state;
+    }
+
+    private static boolean differsOnlyInTarget(MemberState member, MemberState before) {
+        return member instanceof IncrementalMember now
+                && before instanceof IncrementalMember earlier
+                && now.withTarget(earlier.target()).equals(earlier);
     }
 
     /** Fails the requests that wait, and releases the memory. */

@@ -174,7 +174,8 @@ class GroupConversionTest {
     private void finishAssignment() {
         if (group instanceof IncrementalGroup incremental && incremental.isAssignmentDue()) {
             incremental.assign(
-                    Objects.requireNonNull(incremental.dueAssignment()).compute(), nowMs);
+                    Objects.requireNonNull(incremental.dueAssignment()).compute());
+            incremental.resumeWaiters(GroupLimits.MEMBERS_MAX, nowMs);
         }
     }
 

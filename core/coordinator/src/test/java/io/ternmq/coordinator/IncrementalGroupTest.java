@@ -141,14 +141,16 @@ class IncrementalGroupTest {
 
     private void stepAssignment() {
         if (running != null) {
-            group.assign(running.compute(), nowMs);
+            group.assign(running.compute());
         }
+        group.resumeWaiters(1, nowMs);
         running = group.dueAssignment();
     }
 
     private void finishAssignments() {
-        stepAssignment();
-        stepAssignment();
+        do {
+            stepAssignment();
+        } while (running != null || group.hasReadyWaiters());
     }
 
     private void settle(List<Member> members) {
@@ -243,7 +245,11 @@ class IncrementalGroupTest {
         assertThat(responseCount).isZero();
         assertThat(group.members()).as("stored").isEmpty();
 
-        group.assign(task.compute(), nowMs);
+        group.assign(task.compute());
+        group.resumeWaiters(16, nowMs);
+        assertThat(responseCount).isEqualTo(16);
+        assertThat(group.members()).as("stored").hasSize(16);
+        group.resumeWaiters(1_000, nowMs);
 
         assertThat(members).allSatisfy(member -> assertThat(member.owned).hasSize(10));
         assertThat(group.state().epoch()).isOne();

@@ -1,7 +1,5 @@
 package io.ternmq.kafka.admin;
 
-import io.ternmq.kafka.api.ListConfigResourcesApi;
-import java.util.List;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.kafka.api.AlterConfigsApi;
 import io.ternmq.kafka.api.CreatePartitionsApi;
@@ -11,30 +9,25 @@ import io.ternmq.kafka.api.DeleteTopicsApi;
 import io.ternmq.kafka.api.DescribeClusterApi;
 import io.ternmq.kafka.api.DescribeConfigsApi;
 import io.ternmq.kafka.api.IncrementalAlterConfigsApi;
+import io.ternmq.kafka.api.ListConfigResourcesApi;
 import io.ternmq.kafka.connection.ApiTable;
 import io.ternmq.kafka.metadata.KafkaBrokers;
 import io.ternmq.kafka.metadata.KafkaTopics;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.AdminEntry;
 import io.ternmq.protocol.upgrade.FeatureLevel;
-import java.util.stream.Stream;
+import java.util.List;
 
 /** Connects the administration APIs to their handlers. */
 public final class AdminApis {
     private AdminApis() {}
 
     public static void addTo(
-            ApiTable table,
-            AdminEntry admin,
-            KafkaTopics topics,
-            KafkaBrokers brokers,
-            int newTopicPartitions) {
+            ApiTable table, AdminEntry admin, KafkaTopics topics, KafkaBrokers brokers, int newTopicPartitions) {
         var runner = new PartRunner(admin);
         var brokerConfigs = new BrokerConfigs(admin, brokers, newTopicPartitions);
         var topicConfigs = new TopicConfigs(brokerConfigs, topics, () -> featureLevel(topics, admin));
-        var configs = new ConfigsHandler(
-                runner,
-                List.of(topicConfigs, brokerConfigs, new GroupConfigs(admin)));
+        var configs = new ConfigsHandler(runner, List.of(topicConfigs, brokerConfigs, new GroupConfigs(admin)));
         var changes = new TopicsHandler(runner, topics);
         table.add(CreateTopicsApi.API, new CreateTopicsHandler(runner, topics, topicConfigs, newTopicPartitions));
         table.add(DeleteTopicsApi.API, changes::delete);

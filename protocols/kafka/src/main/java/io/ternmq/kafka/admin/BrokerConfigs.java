@@ -1,24 +1,24 @@
 package io.ternmq.kafka.admin;
 
-import java.util.function.Function;
-import java.util.Objects;
-import java.util.TreeMap;
-import java.util.HashMap;
-import io.ternmq.kafka.connection.KafkaConnection;
-import java.util.stream.Stream;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.text.DurationText;
 import io.ternmq.admin.text.SizeText;
 import io.ternmq.kafka.codec.KafkaError;
+import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.kafka.connection.KafkaLimits;
 import io.ternmq.kafka.metadata.KafkaBrokers;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.AdminEntry;
 import io.ternmq.protocol.attribute.TopicSetting;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** The server's settings that Kafka's tools look for, under Kafka's names. Every client may read them. */
 final class BrokerConfigs implements ConfigResource {

@@ -1,12 +1,12 @@
 package io.ternmq.kafka.admin;
 
-import io.ternmq.kafka.connection.KafkaConnection;
-import java.util.stream.Stream;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.node.admin.AdminCaller;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * A kind of resource whose settings Kafka's clients describe and alter. Called on admin threads. The methods check the

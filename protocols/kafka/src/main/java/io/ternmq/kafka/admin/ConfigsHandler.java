@@ -1,15 +1,15 @@
 package io.ternmq.kafka.admin;
 
-import io.ternmq.node.admin.AdminCaller;
-import io.ternmq.kafka.connection.KafkaConnection;
-import java.util.HashSet;
-import io.ternmq.kafka.api.ListConfigResourcesApi;
 import io.ternmq.kafka.api.AlterConfigsApi;
 import io.ternmq.kafka.api.DescribeConfigsApi;
 import io.ternmq.kafka.api.IncrementalAlterConfigsApi;
+import io.ternmq.kafka.api.ListConfigResourcesApi;
 import io.ternmq.kafka.codec.KafkaError;
+import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.kafka.connection.KafkaExchange;
+import io.ternmq.node.admin.AdminCaller;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +51,8 @@ final class ConfigsHandler {
 
     private ListConfigResourcesApi.Response list(Set<Byte> types, AdminCaller caller, KafkaConnection client) {
         // Kafka also has loggers and subscriptions of client telemetry, of which there are none here.
-        Set<Byte> known = new HashSet<>(Set.of(ListConfigResourcesApi.BROKER_LOGGER, ListConfigResourcesApi.CLIENT_METRICS));
+        Set<Byte> known =
+                new HashSet<>(Set.of(ListConfigResourcesApi.BROKER_LOGGER, ListConfigResourcesApi.CLIENT_METRICS));
         resources.forEach(resource -> known.add(resource.type()));
         if (!known.containsAll(types)) {
             throw new AdminRejection(KafkaError.UNSUPPORTED_VERSION, "resource types: " + types);

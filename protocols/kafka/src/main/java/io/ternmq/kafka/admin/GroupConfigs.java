@@ -1,15 +1,14 @@
 package io.ternmq.kafka.admin;
 
-import io.ternmq.node.admin.AdminEntry;
-import io.ternmq.kafka.connection.KafkaConnection;
-import java.util.stream.Stream;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.kafka.codec.KafkaError;
+import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.node.admin.AdminCaller;
+import io.ternmq.node.admin.AdminEntry;
 import io.ternmq.protocol.attribute.ShareGroupAttributes;
 import io.ternmq.protocol.naming.Names;
 import java.util.HashMap;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The settings of share groups. Altering them creates the group. */
 final class GroupConfigs implements ConfigResource {
@@ -49,7 +49,8 @@ final class GroupConfigs implements ConfigResource {
     @Override
     public Stream<String> names(AdminCaller caller, KafkaConnection client) {
         return entry.as(AdminCaller.OWNER).groups().allSettings().stream()
-                .filter(group -> !Names.isSystemGroup(group.name()) && !values(group).isEmpty())
+                .filter(group ->
+                        !Names.isSystemGroup(group.name()) && !values(group).isEmpty())
                 .map(GroupAdmin.Settings::name)
                 .filter(group -> caller.principal().mayDescribeConfigs(Grant.Kind.GROUP, group))
                 .map(NameEscaping::unescapeGroup);

@@ -1,14 +1,13 @@
 package io.ternmq.kafka.admin;
 
-import io.ternmq.kafka.metadata.KafkaTopics;
-import io.ternmq.kafka.connection.KafkaConnection;
-import java.util.stream.Stream;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.kafka.codec.KafkaError;
+import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.kafka.legacy.LegacyTopicSettings;
+import io.ternmq.kafka.metadata.KafkaTopics;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.attribute.CompactionSettings;
@@ -28,6 +27,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Shows and changes a topic's attributes as Kafka's topic settings. */

@@ -18,5 +18,7 @@ public interface ListConfigResourcesApi {
 
     record Response(int throttleTimeMs, KafkaError errorCode, List<Resource> configResources) {}
 
-    record Resource(String resourceName, @Since(1) @Absent(CLIENT_METRICS) byte resourceType) {}
+    record Resource(
+            String resourceName,
+            @Since(1) @Absent(CLIENT_METRICS) byte resourceType) {}
 }

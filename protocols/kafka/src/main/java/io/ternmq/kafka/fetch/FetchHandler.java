@@ -1,6 +1,5 @@
 package io.ternmq.kafka.fetch;
 
-import org.jspecify.annotations.Nullable;
 import io.ternmq.kafka.api.FetchApi.Request;
 import io.ternmq.kafka.api.FetchApi.Response;
 import io.ternmq.kafka.api.FetchApi.TopicData;
@@ -12,6 +11,7 @@ import io.ternmq.kafka.metadata.KafkaTopics;
 import io.ternmq.node.messaging.Messaging;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads partitions by offset. A connection can have one {@link FetchSession}. A client whose session is gone, or who gets
@@ -69,7 +69,9 @@ public final class FetchHandler implements ApiHandler<Request, Response> {
             fetch(request, session.wanted(), exchange, all -> success(session.id(), session.note(all)));
         } else {
             exchange.respond(
-                    session.isEmpty() ? success(NO_SESSION, List.of()) : failure(KafkaError.FETCH_SESSION_ID_NOT_FOUND));
+                    session.isEmpty()
+                            ? success(NO_SESSION, List.of())
+                            : failure(KafkaError.FETCH_SESSION_ID_NOT_FOUND));
         }
     }
 

@@ -123,7 +123,8 @@ final class FetchSession {
             var key = new TopicKey(topic.topic(), topic.topicId());
             Map<Integer, Partition> partitions = topics.get(key);
             if (partitions != null) {
-                topic.partitions().forEach(number -> heapBytes -= partitions.remove(number) == null ? 0 : PARTITION_BYTES);
+                topic.partitions()
+                        .forEach(number -> heapBytes -= partitions.remove(number) == null ? 0 : PARTITION_BYTES);
                 if (partitions.isEmpty()) {
                     topics.remove(key);
                     heapBytes -= key.heapBytes();
@@ -146,10 +147,12 @@ final class FetchSession {
     List<TopicData> note(List<TopicData> results) {
         List<TopicData> news = new ArrayList<>();
         for (TopicData topic : results) {
-            Map<Integer, Partition> partitions = topics.getOrDefault(new TopicKey(topic.topic(), topic.topicId()), Map.of());
+            Map<Integer, Partition> partitions =
+                    topics.getOrDefault(new TopicKey(topic.topic(), topic.topicId()), Map.of());
             List<PartitionData> changed = new ArrayList<>();
             for (PartitionData data : topic.partitions()) {
-                if (Objects.requireNonNull(partitions.get(data.partitionIndex())).note(data)) {
+                if (Objects.requireNonNull(partitions.get(data.partitionIndex()))
+                        .note(data)) {
                     changed.add(data);
                 }
             }

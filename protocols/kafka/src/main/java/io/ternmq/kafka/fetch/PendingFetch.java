@@ -1,6 +1,5 @@
 package io.ternmq.kafka.fetch;
 
-import java.util.function.Function;
 import io.ternmq.kafka.api.FetchApi.PartitionData;
 import io.ternmq.kafka.api.FetchApi.Request;
 import io.ternmq.kafka.api.FetchApi.Response;
@@ -27,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -88,7 +88,7 @@ final class PendingFetch {
             long leaderOverlapMs,
             Request request,
             KafkaExchange<Response> exchange,
- Function<List<TopicData>, Response> response) {
+            Function<List<TopicData>, Response> response) {
         this.response = response;
         this.messaging = messaging;
         this.topics = topics;

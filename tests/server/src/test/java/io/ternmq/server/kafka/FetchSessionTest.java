@@ -1,6 +1,5 @@
 package io.ternmq.server.kafka;
 
-import org.apache.kafka.clients.consumer.Consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,6 +14,7 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
@@ -51,7 +51,8 @@ class FetchSessionTest {
         return new WireClient(server.kafkaPorts().get(0));
     }
 
-    private static FetchApi.Request request(int id, int epoch, IntStream partitions, long offset, Integer... forgotten) {
+    private static FetchApi.Request request(
+            int id, int epoch, IntStream partitions, long offset, Integer... forgotten) {
         var wanted = partitions
                 .mapToObj(partition -> new FetchApi.WantedPartition(partition, -1, offset, -1, -1, 1 << 20))
                 .toList();
@@ -101,13 +102,23 @@ class FetchSessionTest {
             producer.send(new ProducerRecord<>("orders", 1, null, new byte[1])).get();
 
             assertThat(partitionsOf(fetch(client, id, 2))).containsExactly(1);
-            assertThat(partitionsOf(fetch(client, id, 3))).as("until the position moves").containsExactly(1);
+            assertThat(partitionsOf(fetch(client, id, 3)))
+                    .as("until the position moves")
+                    .containsExactly(1);
             assertThat(partitionsOf(fetch(client, id, 4, IntStream.of(1), 1))).isEmpty();
-            assertThat(partitionsOf(fetch(client, id, 5, IntStream.of(2), 9))).as("out of range").containsExactly(2);
-            assertThat(partitionsOf(fetch(client, id, 6, IntStream.of(2), 0))).as("recovered").containsExactly(2);
-            assertThat(partitionsOf(fetch(client, id, 7, IntStream.of(7), 0))).as("unknown").containsExactly(7);
-            assertThat(partitionsOf(fetch(client, id, 8, IntStream.empty(), 0, 7))).isEmpty();
-            assertThat(fetch(client, id, 9, IntStream.empty(), 0, 0, 1, 2).sessionId()).isZero();
+            assertThat(partitionsOf(fetch(client, id, 5, IntStream.of(2), 9)))
+                    .as("out of range")
+                    .containsExactly(2);
+            assertThat(partitionsOf(fetch(client, id, 6, IntStream.of(2), 0)))
+                    .as("recovered")
+                    .containsExactly(2);
+            assertThat(partitionsOf(fetch(client, id, 7, IntStream.of(7), 0)))
+                    .as("unknown")
+                    .containsExactly(7);
+            assertThat(partitionsOf(fetch(client, id, 8, IntStream.empty(), 0, 7)))
+                    .isEmpty();
+            assertThat(fetch(client, id, 9, IntStream.empty(), 0, 0, 1, 2).sessionId())
+                    .isZero();
         }
     }
 
@@ -119,7 +130,8 @@ class FetchSessionTest {
 
             assertThat(fetch(other, id, 1).errorCode()).isEqualTo(KafkaError.FETCH_SESSION_ID_NOT_FOUND);
             assertThat(fetch(client, id, 2).errorCode()).isEqualTo(KafkaError.INVALID_FETCH_SESSION_EPOCH);
-            assertThat(client.call(FetchApi.API, 13, request(id, 1, IntStream.empty(), 0)).errorCode())
+            assertThat(client.call(FetchApi.API, 13, request(id, 1, IntStream.empty(), 0))
+                            .errorCode())
                     .isEqualTo(KafkaError.FETCH_SESSION_TOPIC_ID_ERROR);
             assertThat(fetch(client, id, 1).sessionId()).isEqualTo(id);
             assertThat(fetch(client, id, -1).sessionId()).isZero();
@@ -132,7 +144,8 @@ class FetchSessionTest {
         List<WireClient> holders = new ArrayList<>();
         try (var client = connect()) {
             assertThat(open(client, 2 * LARGE)).isZero();
-            assertThat(fetch(client, open(client, 1), 1, IntStream.range(0, 2 * LARGE), 0).errorCode())
+            assertThat(fetch(client, open(client, 1), 1, IntStream.range(0, 2 * LARGE), 0)
+                            .errorCode())
                     .isEqualTo(KafkaError.FETCH_SESSION_ID_NOT_FOUND);
             for (int i = 0; i < 4; i++) {
                 WireClient holder = connect();
@@ -159,7 +172,8 @@ class FetchSessionTest {
                     .mapToObj(partition -> new TopicPartition("wide", partition))
                     .toList());
             producer.send(new ProducerRecord<>("wide", 199, null, new byte[1])).get();
-            await().atMost(PATIENCE).until(() -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
+            await().atMost(PATIENCE)
+                    .until(() -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
             double bytes = total(consumer, "incoming-byte-total");
             double responses = total(consumer, "response-total");
 
@@ -167,7 +181,8 @@ class FetchSessionTest {
                     .until(() -> consumer.poll(Duration.ofMillis(100)).isEmpty()
                             && total(consumer, "response-total") >= responses + 50);
 
-            assertThat((total(consumer, "incoming-byte-total") - bytes) / (total(consumer, "response-total") - responses))
+            assertThat((total(consumer, "incoming-byte-total") - bytes)
+                            / (total(consumer, "response-total") - responses))
                     .as("a full response has over 7,000 bytes")
                     .isLessThan(1_000);
         }

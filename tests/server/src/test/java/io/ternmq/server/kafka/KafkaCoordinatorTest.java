@@ -164,7 +164,7 @@ class KafkaCoordinatorTest {
         assertThat(partitionsOf(first)).hasSize(1_000);
 
         List<WireClient> others = new ArrayList<>();
-        for (int i = 0; i < 9; i++) {
+        for (int i = 0; i < 39; i++) {
             others.add(new WireClient(server.server().kafkaPort()));
             others.get(i).write(WireClient.frame(ConsumerGroupHeartbeatApi.API, 1, 0, renewal("other" + i, 0)));
         }
@@ -179,7 +179,7 @@ class KafkaCoordinatorTest {
         }
 
         assertThat(partitionsOf(client.call(ConsumerGroupHeartbeatApi.API, 1, renewal("first", first.memberEpoch()))))
-                .hasSize(100);
+                .hasSize(25);
     }
 
     private static ConsumerGroupHeartbeatApi.Request renewal(String memberId, int epoch) {
