@@ -33,6 +33,7 @@ public final class ConsolePages implements Pages {
             "app.js",
             "console.css",
             "core/api.js",
+            "core/editing.js",
             "core/load.js",
             "core/message.js",
             "core/names.js",

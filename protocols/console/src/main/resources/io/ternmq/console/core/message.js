@@ -1,4 +1,5 @@
 // Helpers for the body and properties of a message.
+import { nameText, pairsFrom } from './editing.js';
 import { t } from './text.js';
 
 /** System properties; all others are user properties. */
@@ -7,9 +8,19 @@ const NOTED = new Set(`KEYS TAGS UNIQ_KEY WAIT DELAY RETRY_TOPIC REAL_TOPIC REAL
   MSG_REGION TRACE_ON CLUSTER INNER_NUM INNER_MULTI_DISPATCH __SHARDINGKEY TIMER_DELIVER_MS TIMER_DELAY_SEC TIMER_DELAY_MS TIMER_OUT_MS
   TIMER_DEL_UNIQKEY TIMER_ROLL_TIMES TIMER_ENQUEUE_MS TIMER_DEQUEUE_MS 1ST_POP_TIME REPLY_TO_CLIENT MSG_TYPE PUSH_REPLY_TIME POP_CK
   __PREPARED_BY __LANE _SYS_MSG_PRIORITY_ CORRELATION_ID TTL ARRIVE_TIME __BORNHOST TRACE_CONTEXT FAILURE FAILURE_MS BORN_HOST
-  BORN_TIMESTAMP MIN_OFFSET MAX_OFFSET CONSUME_START_TIME __REDRIVEN_FROM`.split(/\s+/));
+  BORN_TIMESTAMP MIN_OFFSET MAX_OFFSET CONSUME_START_TIME __REDRIVEN_FROM __LITE_TOPIC __CRC32# POP_CK_OFFSET
+  ORIGIN_GROUP TRAN_PREPARED_QUEUE_OFFSET INNER_BASE INNER_MULTI_QUEUE_OFFSET TIMER_ROLL_LABEL TIMER_DELAY_LEVEL`.split(/\s+/));
 
-const isNoted = (name) => NOTED.has(name) || name.startsWith('__') || name.startsWith('TERN_');
+const isNoted = (name) => NOTED.has(name) || /^(__TERN_|TERN_|__RMQ\.)/.test(name);
+
+/** The system properties that belong to a message rather than to one delivery, and have no field in the editor. */
+const CARRIED = ['__LANE', '__LITE_TOPIC', '__TERN_BY_KEY', 'TRACE_CONTEXT'];
+
+/** @param body the body of the copy */
+export function carriedProperties({ properties }, body) {
+  const names = body === '' ? [...CARRIED, '__TERN_EMPTY'] : CARRIED;
+  return Object.fromEntries(names.filter((name) => name in properties).map((name) => [name, properties[name]]));
+}
 
 /** Returns [user properties, system properties], each as pairs. */
 export function propertiesOf(message) {
@@ -32,7 +43,9 @@ const hasControls = (text) => /\p{Cc}/u.test(text);
 
 /** Headers as lines to edit: name=text, name=0xHEX, or only the name for a null value. */
 export function headerLines(headers) {
-  return headers.map(({ name, encoding, value }) => {
+  return headers.map((header) => {
+    const { encoding, value } = header;
+    const name = nameText(header.name);
     if (value === undefined) return name;
     if (encoding === 'base64') return name + '=' + digitsOf(value);
     return name + '=' + (value.startsWith('0x') || hasControls(value) ? digitsOfText(value) : value);
@@ -40,20 +53,20 @@ export function headerLines(headers) {
 }
 
 export function headersFrom(lines) {
-  return lines.split('\n').filter((line) => line.trim()).map((line) => {
-    const at = line.indexOf('=');
-    if (at < 0) return { name: line };
-    const [name, value] = [line.slice(0, at), line.slice(at + 1)];
+  return pairsFrom(lines).map(([name, value]) => {
+    if (value === undefined) return { name };
     return value.startsWith('0x') ? { name, encoding: 'base64', value: base64Of(value) } : { name, value };
   });
 }
 
-/** The key for display; a binary one in hexadecimal. An ordered message may have only its ordering key. */
-export function keyOf(message) {
-  if (message.binary?.key !== undefined) return digitsOf(message.binary.key);
-  const key = message.key ?? message.properties.__SHARDINGKEY;
+/** The message's own key as it is edited; in hexadecimal if it is no printable text. */
+export function editedKey({ key, binary }) {
+  if (binary?.key !== undefined) return digitsOf(binary.key);
   return key && hasControls(key) ? digitsOfText(key) : key;
 }
+
+/** The key for display. An ordered message may have only its ordering key. */
+export const keyOf = (message) => editedKey({ binary: message.binary, key: message.key ?? message.properties.__SHARDINGKEY });
 
 /** The headers for display, as pairs; null if the properties show them all. */
 export function headersOf(message) {

@@ -34,7 +34,8 @@ function threshold({ watch, above }) {
 }
 
 const status = ({ enabled }) => (enabled ? tag(t('enabled'), 'good') : tag(t('disabled'), 'warn'));
-const listOf = (text) => text.split(/[\s,;，；]+/).filter(Boolean);
+/** A field that was not edited still holds the server's list, whose items may contain separators. */
+const listOf = (value) => (Array.isArray(value) ? value : value.split(/[\s,;，；]+/).filter(Boolean));
 const kindName = (kind) => t((KINDS.find(([value]) => value === kind) || [kind, kind])[1]);
 
 export const Alerts = defineComponent(() => {
@@ -128,8 +129,9 @@ function editRule(rule, done) {
       { name: 'enabled', type: 'checkbox', label: t('Enabled'), value: rule ? rule.enabled : true },
     ],
     action: rule ? t('Save') : t('Create'),
-    async submit(values) {
-      const name = rule ? rule.name : values.name;
+    async submit(all, edited) {
+      const name = rule ? rule.name : all.name;
+      const values = rule ? { ...await get(path`alerts/rules/${name}`), ...edited } : all;
       await put(path`alerts/rules/${name}`, {
         watch: values.watch, above: values.above === '' ? undefined : Number(values.above), lasting: values.lasting || undefined, repeat: values.repeat || undefined,
         of: listOf(values.of), except: listOf(values.except), channels: listOf(values.channels), enabled: values.enabled,
@@ -175,12 +177,13 @@ function editChannel(channel, done) {
       { name: 'enabled', type: 'checkbox', label: t('Enabled'), value: channel ? channel.enabled : true },
     ],
     action: channel ? t('Save') : t('Create'),
-    async submit(values) {
-      const name = channel ? channel.name : values.name;
+    async submit(all, edited) {
+      const name = channel ? channel.name : all.name;
+      const values = { ...all, ...(channel && await get(path`alerts/channels/${name}`)), ...edited };
       const own = isMail(values)
         ? { host: values.host, port: Number(values.port), security: values.security, user: values.user || undefined, from: values.from, to: listOf(values.to) }
-        : { url: values.url, keyword: values.keyword || undefined };
-      await put(path`alerts/channels/${name}`, { kind: values.kind, secret: values.secret || undefined, enabled: values.enabled, ...own }, { isNew: !channel });
+        : { url: values.url };
+      await put(path`alerts/channels/${name}`, { kind: values.kind, secret: values.secret || undefined, keyword: values.keyword || undefined, enabled: values.enabled, ...own }, { isNew: !channel });
       say(t('Saved {name}', { name }));
       done();
     },

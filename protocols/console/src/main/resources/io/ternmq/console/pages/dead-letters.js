@@ -1,6 +1,7 @@
 // Dead letters: browse, retry, redrive and purge.
 import { defineComponent, h, reactive, watch } from '../lib/vue.js';
 import { del, get, path, post } from '../core/api.js';
+import { propertyChanges } from '../core/editing.js';
 import { useLoaded } from '../core/load.js';
 import { failureOf, keyOf } from '../core/message.js';
 import { change, route, to } from '../core/route.js';
@@ -11,7 +12,7 @@ import { ask, say } from '../parts/dialog.js';
 import { exportMessages } from '../parts/export.js';
 import { filterField } from '../parts/filter.js';
 import { jobCards, useJobs } from '../parts/jobs.js';
-import { messageFields, propertiesFrom } from '../parts/send.js';
+import { messageFields } from '../parts/send.js';
 import { pager, table } from '../parts/table.js';
 import { messageView } from './messages.js';
 
@@ -187,18 +188,22 @@ async function edit(way, dead, done) {
     say(t('The body is too large to edit here.'));
     return;
   }
+  const [body, , , properties] = messageFields(message);
   ask({
     title: t(way.edit),
     text: await reach(way, [dead]),
     isWide: true,
     fields: [
       ...(way === RETRY ? [] : [{ name: 'topic', label: t('Topic'), value: dead.originTopic, isRequired: true }]),
-      ...messageFields(message).filter(({ name }) => name !== 'key' && name !== 'tag'),
+      body,
+      properties,
     ],
     action: t(way.verb),
-    async submit(values) {
+    async submit(values, edited) {
       const encoding = message.encoding === 'base64' ? 'base64' : 'text';
-      await post(path`groups/${dead.group}/dead-letters/${message.offsetId}/${way.route}`, { topic: values.topic, body: values.body, encoding, properties: propertiesFrom(values.properties) });
+      await post(path`groups/${dead.group}/dead-letters/${message.offsetId}/${way.route}`, {
+        topic: values.topic, body: edited.body, encoding, properties: propertyChanges(properties.value, values.properties),
+      });
       say(t('Sent to {topic}', { topic: values.topic || dead.group }));
       done();
     },

@@ -270,8 +270,8 @@ function changeGroup(group, reload) {
       ] : []),
     ],
     action: t('Save'),
-    async submit(values) {
-      await put(path`groups/${group.name}`, { ...(hasDelivery && policy(values)), consumeEnabled: values.consumeEnabled, broadcastEnabled: values.broadcastEnabled, ordered: values.ordered });
+    async submit(values, edited) {
+      await put(path`groups/${group.name}`, { ...edited, ...policy(edited) });
       say(t('Saved {name}', { name: group.name }));
       reload();
     },

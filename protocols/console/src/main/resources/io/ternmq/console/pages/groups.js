@@ -84,10 +84,10 @@ export function policyFields(group) {
   ];
 }
 
-export function policy(values) {
+export function policy({ retriesMax = '', retryDelays = '' }) {
   return {
-    retriesMax: values.retriesMax === '' ? undefined : Number(values.retriesMax),
-    retryDelays: values.retryDelays.trim() ? values.retryDelays.trim().split(/[\s,]+/) : undefined,
+    retriesMax: retriesMax === '' ? undefined : Number(retriesMax),
+    retryDelays: retryDelays.trim() ? retryDelays.trim().split(/[\s,]+/) : undefined,
   };
 }
 

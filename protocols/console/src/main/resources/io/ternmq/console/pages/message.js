@@ -9,7 +9,7 @@ import { may } from '../core/session.js';
 import { duration, phrase, t } from '../core/text.js';
 import { button, card, clock, empty, head, link, mono, problemBox, tag, waiting } from '../parts/basics.js';
 import { sendTo } from '../parts/send.js';
-import { messageView } from './messages.js';
+import { loadWhole, messageView } from './messages.js';
 
 /** The label and style of each delivery state. */
 const STATES = {
@@ -42,7 +42,7 @@ export const Message = defineComponent(() => {
             : data.groups.map((group) => groupCard(group)),
         ]),
         h('section', { class: 'card detail', 'aria-label': t('Message') }, messageView(data.message, topic, {
-          actions: [may('send', 'topic', topic) && button(t('Edit and resend'), () => sendTo(topic, data.message), { isSmall: true })],
+          actions: [may('send', 'topic', topic) && button(t('Edit and resend'), async () => sendTo(topic, data.message.truncated ? await loadWhole(topic, data.message) : data.message), { isSmall: true })],
         })),
       ]) : !trace.problem && waiting(),
     ];

@@ -1,13 +1,14 @@
 // Schedules, which send messages on a cron expression or at a fixed interval.
 import { defineComponent, h } from '../lib/vue.js';
 import { del, get, path, post, put } from '../core/api.js';
+import { propertiesFrom } from '../core/editing.js';
 import { useLoaded } from '../core/load.js';
 import { change, route, to } from '../core/route.js';
 import { fullTime, number, phrase, t, time } from '../core/text.js';
 import { button, card, clock, empty, facts, head, link, mono, problemBox, tag } from '../parts/basics.js';
 import { ask, say } from '../parts/dialog.js';
 import { filterField } from '../parts/filter.js';
-import { keysFrom, messageFields, propertiesFrom } from '../parts/send.js';
+import { keysFrom, messageFields } from '../parts/send.js';
 import { pager, table } from '../parts/table.js';
 
 const FORMS = [['unix', phrase('Unix: minute hour day month weekday')], ['spring', phrase('Spring: with seconds')], ['quartz', phrase('Quartz: with seconds, ? for day or weekday')]];
@@ -110,18 +111,22 @@ function edit(schedule, done) {
       { name: 'every', label: t('Interval'), value: schedule ? schedule.every : '', placeholder: '10m', isShown: (values) => !isCron(values) },
       { name: 'missed', type: 'select', label: t('Runs missed during an outage'), value: schedule ? schedule.missed : 'latest', options: MISSED.map(([value, text]) => [value, t(text)]) },
       { name: 'topic', label: t('Topic'), isRequired: true, value: schedule ? schedule.topic : '', placeholder: 'reports' },
-      ...messageFields(schedule),
+      ...messageFields(schedule, Object.entries(schedule?.properties ?? {})),
+      { name: 'orderingKey', label: t('Ordering key'), value: schedule?.orderingKey },
     ],
     more: (values) => isCron(values) && h(NextRuns, { cron: values.cron, form: values.form, timeZone: values.timeZone }),
     action: schedule ? t('Save') : t('Create'),
-    async submit(values) {
-      const name = schedule ? schedule.name : values.name;
+    async submit(all, edited) {
+      const name = schedule ? schedule.name : all.name;
+      // The request replaces the schedule, so it starts from the latest one.
+      const latest = schedule && await get(path`schedules/${name}`);
+      const values = latest ? { ...all, ...latest, kind: latest.every ? 'every' : 'cron', key: latest.key ?? '', ...edited } : all;
       await put(path`schedules/${name}`, {
-        ...(isCron(values) ? { cron: values.cron, form: values.form, timeZone: values.timeZone } : { every: values.every }),
-        missed: values.missed, topic: values.topic, body: values.body, encoding: schedule && schedule.encoding === 'base64' ? 'base64' : 'text',
-        ...keysFrom(values.key, schedule), tag: values.tag || undefined, properties: propertiesFrom(values.properties),
-        paused: schedule ? schedule.paused : undefined,
-        orderingKey: schedule ? schedule.orderingKey : undefined,
+        ...(isCron(values) ? { cron: values.cron, form: values.form, timeZone: values.timeZone } : { every: values.every, start: values.start }),
+        missed: values.missed, paused: values.paused, topic: values.topic,
+        body: values.body, encoding: ('body' in edited ? schedule : latest)?.encoding ?? 'text',
+        ...keysFrom(values.key, latest), tag: values.tag || undefined, orderingKey: values.orderingKey || undefined,
+        properties: latest && !('properties' in edited) ? latest.properties : propertiesFrom(all.properties),
       }, { isNew: !schedule });
       say(schedule ? t('Saved {name}', { name }) : t('Created {name}', { name }));
       change({ at: name });

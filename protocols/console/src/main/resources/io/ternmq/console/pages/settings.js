@@ -69,7 +69,8 @@ function edit(one, done) {
     text: t('The value applies to all nodes without a restart, and overrides their configuration until it is reset.') + retentionWarning(one),
     fields: [{ name: 'value', label: t('Value'), value: one.value, hint: settingDoc(one), isRequired: true }],
     action: t('Save'),
-    async submit({ value }) {
+    async submit(values, { value }) {
+      if (value === undefined) return; // saving would turn the configured value into an override
       await put(path`settings/${one.key}`, { value });
       say(t('Saved {name}', { name: one.key }));
       done();

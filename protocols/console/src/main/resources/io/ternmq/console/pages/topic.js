@@ -138,9 +138,10 @@ function changeRetention(topic, reload) {
       { name: SIZE, label: t('Size limit per partition'), value: topic.attributes[SIZE], placeholder: '10g', hint: t('Beyond it, the oldest messages are deleted, consumed or not. Empty for no limit.') },
     ],
     action: t('Save'),
-    async submit(values) {
+    async submit(values, edited) {
       const time = { default: '', time: values[TIME].trim() }[values.keep] ?? values.keep;
-      await put(path`topics/${topic.name}`, { attributes: { [TIME]: time, [SIZE]: values[SIZE].trim() } });
+      const attributes = { [TIME]: 'keep' in edited || TIME in edited ? time : undefined, [SIZE]: edited[SIZE]?.trim() };
+      await put(path`topics/${topic.name}`, { attributes });
       say(t('Saved {name}', { name: topic.name }));
       reload();
     },
@@ -173,9 +174,8 @@ function changeTopic(topic, reload) {
       { name: 'writable', needs: 'settings', label: t('Writable'), type: 'checkbox', value: topic.writable },
     ],
     action: t('Save'),
-    async submit(values) {
-      const { partitions, ...others } = values;
-      await put(path`topics/${topic.name}`, { ...others, totalPartitions: Number(partitions) === topic.totalPartitions ? undefined : Number(partitions) });
+    async submit(values, { partitions, ...others }) {
+      await put(path`topics/${topic.name}`, { ...others, totalPartitions: partitions === undefined ? undefined : Number(partitions) });
       say(t('Saved {name}', { name: topic.name }));
       reload();
     },

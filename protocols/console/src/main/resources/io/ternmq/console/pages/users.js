@@ -86,12 +86,13 @@ function edit(user, done, isFirst) {
     ],
     more: () => !isFirst && grantForm(grants),
     action: user ? t('Save') : t('Create'),
-    async submit(values) {
+    async submit(values, edited) {
+      const keepsGrants = isFirst || JSON.stringify(grants) === JSON.stringify(user?.grants);
       const name = user ? user.name : values.name.trim();
       await put(path`users/${name}`, {
-        role: isFirst ? 'admin' : values.role, password: values.password || undefined, secret: values.secret || undefined,
-        grants: isFirst ? undefined : checkedGrants(grants),
-        enabled: user ? values.enabled : undefined,
+        role: isFirst ? 'admin' : (user ? edited : values).role, password: values.password || undefined, secret: values.secret || undefined,
+        grants: keepsGrants ? undefined : checkedGrants(grants),
+        enabled: edited.enabled,
       }, { isNew: !user });
       say(user ? t('Saved {name}', { name }) : t('Created {name}', { name }));
       done();

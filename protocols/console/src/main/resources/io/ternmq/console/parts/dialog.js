@@ -1,5 +1,6 @@
 // Modal dialogs for confirmations and forms, one at a time.
 import { defineComponent, h, nextTick, reactive, ref, shallowRef, watch } from '../lib/vue.js';
+import { withEdit, withLineFeeds } from '../core/editing.js';
 import { has } from '../core/session.js';
 import { t } from '../core/text.js';
 import { button, problemBox } from './basics.js';
@@ -17,7 +18,8 @@ let asked = 0;
  * @param more(values) renders extra content below the fields
  * @param action the label of the submit button
  * @param isDanger whether the action is destructive
- * @param submit receives the values; an error that it throws is shown. It may open the next dialog
+ * @param submit receives all values, and those that the user has changed. An error that it throws is shown. It may
+ *   open the next dialog
  */
 export function ask(dialog) {
   open.value = { ...dialog, key: ++asked };
@@ -67,7 +69,8 @@ export const Dialog = defineComponent(() => {
     state.isBusy = true;
     state.problem = null;
     try {
-      await dialog.submit({ ...values });
+      const edited = (dialog.fields || []).filter(({ name, value }) => String(values[name]) !== String(value ?? ''));
+      await dialog.submit({ ...values }, Object.fromEntries(edited.map(({ name }) => [name, values[name]])));
       close(dialog);
     } catch (failure) {
       state.problem = failure;
@@ -123,12 +126,18 @@ export function fieldOf(field, values, problem) {
       h('span', [field.label, field.hint && h('small', field.hint)]),
     ]);
   }
+  const hasLines = field.type === 'textarea' || /[\r\n]/.test(field.value ?? ''); // an input would drop the line breaks
   let control;
   if (field.type === 'select') {
+    const isListed = field.value === undefined || field.options.some(([value]) => value === field.value);
     control = h('select', { ...shared, value: values[field.name], onInput: undefined, onChange: shared.onInput },
-      field.options.map(([value, label]) => h('option', { value, selected: value === values[field.name] }, label)));
-  } else if (field.type === 'textarea') {
-    control = h('textarea', { ...shared, rows: field.rows || 8, spellcheck: 'false', class: 'mono', value: values[field.name] });
+      [...field.options, ...(isListed ? [] : [[field.value, field.value]])]
+        .map(([value, label]) => h('option', { value, selected: value === values[field.name] }, label)));
+  } else if (hasLines) {
+    control = h('textarea', {
+      ...shared, rows: field.rows || (field.type ? 8 : 2), spellcheck: 'false', class: 'mono', value: withLineFeeds(values[field.name] ?? ''),
+      onInput: (event) => (values[field.name] = withEdit(values[field.name], event.target.value)),
+    });
   } else {
     control = h('input', {
       ...shared, type: field.type || 'text', value: values[field.name], min: field.min, max: field.max, step: field.step,

@@ -110,7 +110,7 @@ export default {
   'Key': 'Key',
   'Tag': 'Tag',
   'Properties': '属性',
-  'One name=value per line': '每行一个：名称=值',
+  'One name=value per line. Text in double quotes is read as a JSON string.': '每行一个 name=value。双引号中的文本按 JSON 字符串解析。',
   'Null body': '消息体为 null',
   'The key is in hexadecimal': 'Key 为十六进制',
   'Headers': '消息头',
@@ -456,6 +456,7 @@ export default {
 
   // pages/messages.js
   'Ordering key': '顺序键',
+  'Priority': '优先级',
   'Search by ordering key': '按顺序键搜索',
   'Older messages may have this key too.': '更早的消息可能也有这个 Key。',
   'List all, oldest first': '从最早的开始全部列出',
