@@ -94,6 +94,9 @@ public interface ClusterAdmin {
      * @param has the shards that it replicates; null if there is only one
      * @param leads the shards that it leads; null if there is only one
      * @param zone its setting {@code node.zone}; null if it has none, or is unreachable
+     * @param version its version of TernMQ; null if it is unreachable, or runs 0.3 or older
+     * @param diskBytes the size of its data directory's disk; null like the version
+     * @param diskFreeBytes the free space on that disk; null if it is unknown
      */
     record NodeStatus(
             String address,
@@ -103,7 +106,24 @@ public interface ClusterAdmin {
             @Nullable String problem,
             @Nullable List<String> has,
             @Nullable List<String> leads,
-            @Nullable String zone) {
+            @Nullable String zone,
+            @Nullable String version,
+            @Nullable Long diskBytes,
+            @Nullable Long diskFreeBytes) {
+
+        /** The form of version 0.3. */
+        public NodeStatus(
+                String address,
+                String role,
+                long behind,
+                long logBytes,
+                @Nullable String problem,
+                @Nullable List<String> has,
+                @Nullable List<String> leads,
+                @Nullable String zone) {
+            this(address, role, behind, logBytes, problem, has, leads, zone, null, null, null);
+        }
+
         public NodeStatus merge(NodeStatus other) {
             return new NodeStatus(
                     address,
@@ -113,7 +133,10 @@ public interface ClusterAdmin {
                     problem,
                     Merges.concatNullable(has, other.has),
                     Merges.concatNullable(leads, other.leads),
-                    zone == null ? other.zone : zone);
+                    zone == null ? other.zone : zone,
+                    version == null ? other.version : version,
+                    diskBytes == null ? other.diskBytes : diskBytes,
+                    diskFreeBytes == null ? other.diskFreeBytes : diskFreeBytes);
         }
     }
 }

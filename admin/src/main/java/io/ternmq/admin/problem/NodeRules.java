@@ -44,7 +44,14 @@ public final class NodeRules {
             files(use).ifPresent(problems::add);
             heap(use).ifPresent(problems::add);
         }
-        report.certificates().forEach(each -> certificate(each, report.ended()).ifPresent(problems::add));
+        for (NodeReport.CertificateExpiry each : report.certificates()) {
+            certificate(each, report.ended()).ifPresent(problems::add);
+            if (each.rejectedRenewal() != null) {
+                problems.add(ProblemKind.CERTIFICATE_REJECTED.at(
+                        each.setting(),
+                        "the renewal of " + each.setting() + " was rejected: " + each.rejectedRenewal()));
+            }
+        }
         NodeReport.Listener listener = report.listener();
         if (listener.isRemotelyReachable() && Boolean.FALSE.equals(listener.authenticatesNodes())) {
             problems.add(ProblemKind.OPEN_NODE_PORT.at(
@@ -129,16 +136,10 @@ public final class NodeRules {
         if (notAfter != null && notAfter.isAfter(now.plus(CERTIFICATE_NOTICE))) {
             return Optional.empty();
         }
-        String setting = certificate.setting();
-        boolean isReloaded = setting.equals("tls.certificate") || setting.startsWith("cluster.");
         ProblemKind kind = notAfter == null || notAfter.isBefore(now)
                 ? ProblemKind.CERTIFICATE_INVALID
                 : ProblemKind.CERTIFICATE_EXPIRING;
-        return Optional.of(kind.at(setting, describe(certificate, now))
-                .withRemedy(
-                        isReloaded
-                                ? "replace the file; the server reloads it"
-                                : "replace the file and restart the server"));
+        return Optional.of(kind.at(certificate.setting(), describe(certificate, now)));
     }
 
     public static String describe(NodeReport.CertificateExpiry certificate, Instant now) {

@@ -100,9 +100,17 @@ public enum ProblemKind {
             Weight.DEGRADING,
             "certificate",
             "connections that verify the certificate will fail once it has expired",
-            "replace the file"),
+            "replace the file; the server reloads it"),
     CERTIFICATE_INVALID(
-            Weight.CRITICAL, "certificate", "connections that verify the certificate fail", "replace the file"),
+            Weight.CRITICAL,
+            "certificate",
+            "connections that verify the certificate fail",
+            "replace the file; the server reloads it"),
+    CERTIFICATE_REJECTED(
+            Weight.DEGRADING,
+            "certificate",
+            "the previous certificate stays in use until it expires, or the server restarts",
+            "correct the files; the server reloads them"),
     OPEN_ACCESS(
             Weight.DEGRADING,
             "health",

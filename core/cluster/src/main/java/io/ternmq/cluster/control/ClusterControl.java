@@ -135,14 +135,24 @@ public final class ClusterControl implements AutoCloseable {
                 .filter(status -> status != null && status.serves())
                 .flatMap(status -> status.observers().stream())
                 .filter(observer -> observer.isCopying() && !isNode(observer.node()))
-                .forEach(copying -> nodes.add(
-                        new NodeView(copying.node(), "copies", 0, -1, newest + 1, copying.copiedBytes(), null, null)));
+                .forEach(copying -> nodes.add(new NodeView(
+                        copying.node(),
+                        "copies",
+                        0,
+                        -1,
+                        newest + 1,
+                        copying.copiedBytes(),
+                        null,
+                        null,
+                        NodeStatus.Machine.UNKNOWN,
+                        0)));
         return nodes;
     }
 
     private static NodeView view(NodeAddress nodeAddress, @Nullable NodeStatus status, long newest, String problem) {
         if (status == null) {
-            return new NodeView(nodeAddress, ROLE_UNREACHABLE, 0, -1, 0, 0, problem, null);
+            return new NodeView(
+                    nodeAddress, ROLE_UNREACHABLE, 0, -1, 0, 0, problem, null, NodeStatus.Machine.UNKNOWN, 0);
         }
         AppliedIndex applied = status.applied();
         return new NodeView(
@@ -153,7 +163,9 @@ public final class ClusterControl implements AutoCloseable {
                 newest - applied.index(),
                 status.logBytes(),
                 null,
-                status.zone().isEmpty() ? null : status.zone());
+                status.zone().isEmpty() ? null : status.zone(),
+                status.machine(),
+                status.freeBytes());
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.ternmq.cluster.control;
 
 import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.peer.NodeStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param logBytes the size of its log
  * @param problem why it is unreachable, or null
  * @param zone null if it has none, or is not a reachable replica
+ * @param freeBytes its free disk space; 0 if that is unknown
  */
 public record NodeView(
         NodeAddress address,
@@ -24,4 +26,6 @@ public record NodeView(
         long behind,
         long logBytes,
         @Nullable String problem,
-        @Nullable String zone) {}
+        @Nullable String zone,
+        NodeStatus.Machine machine,
+        long freeBytes) {}

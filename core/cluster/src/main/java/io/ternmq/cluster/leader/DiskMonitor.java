@@ -48,6 +48,10 @@ public final class DiskMonitor {
         return directory.toFile().getUsableSpace();
     }
 
+    public long totalBytes() {
+        return directory.toFile().getTotalSpace();
+    }
+
     /** Returns whether a few more batches fit on the disk. Thread-safe. */
     public boolean hasFreeSpace() {
         return freeBytes() >= ShardFiles.FREE_BYTES_MIN;

@@ -51,7 +51,17 @@ public record NodeStatus(
         Phase phase,
         long relayKey,
         String zone,
-        Gaps gaps) {
+        Gaps gaps,
+        Machine machine) {
+    /**
+     * @param version the version of TernMQ
+     * @param diskBytes the size of the data directory's disk
+     */
+    public record Machine(String version, long diskBytes) {
+        /** Version 0.3 and older report neither. */
+        public static final Machine UNKNOWN = new Machine("", 0);
+    }
+
     /** @param end the end of the last range; 0 if there is none */
     public record Gaps(long bytes, long end) {
         public static final Gaps NONE = new Gaps(0, 0);
@@ -117,6 +127,8 @@ public record NodeStatus(
             out.writeUTF(zone);
             out.writeLong(gaps.bytes);
             out.writeLong(gaps.end);
+            out.writeUTF(machine.version);
+            out.writeLong(machine.diskBytes);
         } catch (IOException e) {
             throw new IllegalStateException("bytes in memory", e);
         }
@@ -168,6 +180,7 @@ public record NodeStatus(
                 phase,
                 relayKey,
                 in.available() > 0 ? in.readUTF() : "",
-                in.available() >= 2 * Long.BYTES ? new Gaps(in.readLong(), in.readLong()) : Gaps.NONE);
+                in.available() >= 2 * Long.BYTES ? new Gaps(in.readLong(), in.readLong()) : Gaps.NONE,
+                in.available() > 0 ? new Machine(in.readUTF(), in.readLong()) : Machine.UNKNOWN);
     }
 }

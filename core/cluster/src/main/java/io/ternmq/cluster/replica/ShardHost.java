@@ -90,6 +90,11 @@ public interface ShardHost {
         return "";
     }
 
+    /** Returns the version of TernMQ that the node runs; empty if it is unknown. Any thread. */
+    default String version() {
+        return "";
+    }
+
     /** Returns the cluster's current layout, given the one with which this node bootstrapped or joined. Any thread. */
     default ClusterLayout layout(ClusterLayout stored) {
         return stored;

@@ -157,6 +157,7 @@ public final class PeerEndpoint {
                 local.host().isStarted() ? NodeStatus.Phase.STARTED : NodeStatus.Phase.STARTING,
                 ProxyProtocol.RELAY_KEY,
                 settings.zone(),
-                log == null ? NodeStatus.Gaps.NONE : NodeStatus.Gaps.of(log.deleted()));
+                log == null ? NodeStatus.Gaps.NONE : NodeStatus.Gaps.of(log.deleted()),
+                new NodeStatus.Machine(local.host().version(), local.disk().totalBytes()));
     }
 }

@@ -40,7 +40,8 @@ class UpgradeTakeoverTest {
                 phase,
                 0,
                 "",
-                NodeStatus.Gaps.NONE);
+                NodeStatus.Gaps.NONE,
+                NodeStatus.Machine.UNKNOWN);
     }
 
     @ParameterizedTest

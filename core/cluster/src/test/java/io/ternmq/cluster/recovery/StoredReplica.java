@@ -147,7 +147,8 @@ final class StoredReplica implements ShardHost {
                         NodeStatus.Phase.STARTED,
                         0,
                         "",
-                        NodeStatus.Gaps.of(log.deleted()));
+                        NodeStatus.Gaps.of(log.deleted()),
+                        NodeStatus.Machine.UNKNOWN);
             }
 
             @Override

@@ -64,7 +64,12 @@ final class LeaderClusterAdmin implements Cluster {
                         node.problem(),
                         null,
                         null,
-                        node.zone()))
+                        node.zone(),
+                        node.machine().version().isEmpty()
+                                ? null
+                                : node.machine().version(),
+                        node.machine().diskBytes() == 0 ? null : node.machine().diskBytes(),
+                        node.freeBytes() == 0 && node.machine().diskBytes() == 0 ? null : node.freeBytes()))
                 .toList());
     }
 

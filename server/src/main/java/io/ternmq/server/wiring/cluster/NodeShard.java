@@ -21,6 +21,7 @@ import io.ternmq.server.settings.ReplicaPlan;
 import io.ternmq.server.settings.SettingException;
 import io.ternmq.server.settings.SettingsByShard;
 import io.ternmq.server.settings.ShardPlan;
+import io.ternmq.server.settings.Version;
 import io.ternmq.server.wiring.ClusterView;
 import io.ternmq.server.wiring.NodeRuntime;
 import io.ternmq.server.wiring.ShardAdapters;
@@ -398,6 +399,11 @@ public final class NodeShard implements ShardHost, MetadataShardView, AutoClosea
     @Override
     public String respondToInspection(String request) {
         return PeerInspection.respond(runtime, config.cluster().zone(), request);
+    }
+
+    @Override
+    public String version() {
+        return Version.current();
     }
 
     @Override

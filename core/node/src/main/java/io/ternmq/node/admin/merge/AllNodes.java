@@ -102,6 +102,9 @@ record AllNodes(ShardCalls calls, int portsApart) implements ClusterAdmin {
                 node.problem(),
                 node.role().equals("copies") ? List.of() : name,
                 node.role().equals("leader") ? name : List.of(),
-                node.zone());
+                node.zone(),
+                node.version(),
+                node.diskBytes(),
+                node.diskFreeBytes());
     }
 }
