@@ -108,20 +108,32 @@ public interface AccountAdmin {
     @Requires(Role.ADMIN)
     AccountView delete(String name);
 
-    /** Returns the tokens of a user, or the setup token and those of all users if null, oldest first. */
-    @Requires(Role.ADMIN)
+    /** Changes the caller's own password, which ends its sessions. */
+    @Audited(
+            value = "password change",
+            parameters = {})
+    @Requires(Role.APPLICATION)
+    default void changePassword(String current, String password) {
+        throw AdminException.unsupported("changing one's own password");
+    }
+
+    /**
+     * Returns the tokens of a user, or all that the caller may manage if null, oldest first. An administrator manages
+     * all tokens and the setup token. Any other user manages its own, if it has logged in with a password.
+     */
+    @Requires(Role.APPLICATION)
     List<TokenView> tokens(@Nullable String user);
 
     /** @param expiresAt null if the token never expires */
     @Audited(
             value = "token create",
             parameters = {"subject", "label", "expiresAt"})
-    @Requires(Role.ADMIN)
+    @Requires(Role.APPLICATION)
     NewToken createToken(String user, String label, @Nullable Instant expiresAt);
 
     /** Returns the deleted token. The id {@link TokenView#SETUP_ID} revokes the setup token for good. */
     @Audited("token delete")
-    @Requires(Role.ADMIN)
+    @Requires(Role.APPLICATION)
     TokenView deleteToken(String id);
 
     /** Ends the HTTP session that the caller uses, if any. */

@@ -107,6 +107,16 @@ public interface DeadLetterAdmin {
             parameters = {"subject", "offsets"})
     List<JobAdmin.StepOutcome> redriveAt(@Name(Name.Of.GROUP) String group, Batch batch);
 
+    /** Like {@link #startRetry} or {@link #startRedrive}. A dead letter outside the scope fails its step. */
+    @Audited("dlq resend")
+    JobAdmin.Job startResend(@Name(Name.Of.GROUP) String group, Scope scope, Redrive options);
+
+    /** Like {@link #retryAt} or {@link #redriveAt}. The outcome of a dead letter outside the scope is a problem. */
+    @Audited(
+            value = "dlq resend",
+            parameters = {"subject", "scope", "offsets"})
+    List<JobAdmin.StepOutcome> resendAt(@Name(Name.Of.GROUP) String group, Scope scope, Batch batch);
+
     /** Deletes all of a group's dead letters and returns the previous counts. */
     @Audited("dlq purge")
     Summary purge(@Name(Name.Of.GROUP) String group);
@@ -145,6 +155,13 @@ public interface DeadLetterAdmin {
             }
         }
     }
+
+    /**
+     * The dead letters that a user's grants allow it to resend.
+     *
+     * @param topics their original topics
+     */
+    record Scope(boolean isRetry, @Name List<String> topics) {}
 
     record Batch(List<Long> offsets) {
         public Batch {

@@ -32,6 +32,7 @@ public interface JobAdmin {
      * @param name its description
      * @param total the number of steps at the start
      * @param failures the reasons of the first failures
+     * @param group the group that it works on; null from a server before version 0.4
      */
     record Job(
             long id,
@@ -41,7 +42,8 @@ public interface JobAdmin {
             long done,
             long failed,
             @Name List<String> failures,
-            Instant started) {
+            Instant started,
+            @Name(Name.Of.GROUP) @Nullable String group) {
         private static final List<State> PRECEDENCE = List.of(State.RUNNING, State.FAILED, State.STOPPED, State.DONE);
 
         public Job merge(Job other) {
@@ -53,7 +55,8 @@ public interface JobAdmin {
                     done + other.done,
                     failed + other.failed,
                     Merges.concat(failures, other.failures),
-                    started);
+                    started,
+                    group);
         }
     }
 

@@ -47,11 +47,9 @@ public interface OffsetAdmin {
     void copy(@Name(Name.Of.GROUP) String group, @Name(Name.Of.GROUP) String source, @Name @Nullable String topic);
 
     /** Returns the group's leased messages, oldest first. */
-    @Requires(Role.APPLICATION)
     List<Given> inFlight(@Name(Name.Of.GROUP) String group, int countMax);
 
     /** Returns the ordering keys whose messages wait for a delivered one, longest backlog first. */
-    @Requires(Role.APPLICATION)
     List<BlockedKeyView> blockedKeys(@Name(Name.Of.GROUP) String group, int countMax);
 
     /** Returns what a group has acknowledged in a partition beyond its committed offset. */
@@ -80,7 +78,6 @@ public interface OffsetAdmin {
     @Audited(
             value = "group skip",
             parameters = {"subject", "topic", "partition", "offset"})
-    @Requires(Role.APPLICATION)
     void skip(@Name(Name.Of.GROUP) String group, @Name String topic, int partition, long offset);
 
     enum Edge {

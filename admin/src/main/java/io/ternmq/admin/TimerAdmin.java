@@ -27,6 +27,10 @@ public interface TimerAdmin {
         throw AdminException.unsupported("listing all delayed messages");
     }
 
+    /** Returns the topic of the message with this handle. May throw if the message is no longer waiting. */
+    @Name
+    String topicOf(String handle);
+
     /** Throws if the message is no longer waiting. */
     @Audited("timer cancel")
     void cancel(String handle);

@@ -82,6 +82,7 @@ final class CommandTree {
         commands.put("user", () -> SecurityCommandFactory.user(context));
         commands.put("grant", () -> SecurityCommandFactory.grant(context));
         commands.put("token", () -> SecurityCommandFactory.token(context));
+        commands.put("context", () -> SecurityCommandFactory.context(context));
         commands.put("settings", () -> OperatorCommandFactory.settings(context));
         commands.put("audit", () -> SecurityCommandFactory.audit(context));
         commands.put("health", () -> OperatorCommandFactory.health(context));

@@ -1,5 +1,6 @@
 package io.ternmq.server;
 
+import io.ternmq.Credentials;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.http.HttpGate;
@@ -17,6 +18,7 @@ import io.ternmq.server.settings.ServerConfig;
 import io.ternmq.server.settings.ServerSetting;
 import io.ternmq.server.settings.SettingException;
 import io.ternmq.server.settings.StorePlan;
+import io.ternmq.server.wiring.AdministratorRecovery;
 import io.ternmq.server.wiring.FirstAdministrator;
 import io.ternmq.server.wiring.ShardServer;
 import io.ternmq.web.database.DatabaseBackend;
@@ -76,6 +78,10 @@ public final class StoreServer implements AutoCloseable {
             ServerAdmin owner = backend.as(AdminCaller.OWNER);
             if (options.access() == AccessMode.REQUIRED) {
                 FirstAdministrator.createIfAbsent(owner.accounts(), DataDirectory.firstAdministrator(directory));
+            }
+            Credentials lost = plan.logins().recovery();
+            if (lost != null) {
+                var unused = AdministratorRecovery.restore(lost, backend).join();
             }
             ShardServer.readDefinitions(plan.definitionsFile(), owner);
             HttpSettings settings = plan.http().settings(live, 0, engine.clock()::millis, true);

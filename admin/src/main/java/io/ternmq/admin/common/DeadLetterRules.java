@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +40,18 @@ public abstract class DeadLetterRules<T> implements DeadLetterAdmin {
      *
      * @param isRetry whether only that group receives them
      * @param skipsMarked whether to skip dead letters that are marked as redriven
+     * @param topics the only original topics whose dead letters may be sent; null for all
      */
-    public record Resend(String group, boolean isRetry, Edit edit, boolean skipsMarked) {
+    public record Resend(
+            String group,
+            boolean isRetry,
+            Edit edit,
+            boolean skipsMarked,
+            @Nullable Set<String> topics) {
+        private Resend(String group, boolean isRetry, Edit edit, boolean skipsMarked) {
+            this(group, isRetry, edit, skipsMarked, null);
+        }
+
         public Resend {
             if (isRetry && edit.topic() != null) {
                 throw AdminException.invalid(
@@ -58,6 +69,13 @@ public abstract class DeadLetterRules<T> implements DeadLetterAdmin {
             String topic = edit.topic() == null ? originTopic : edit.topic();
             if (topic == null) {
                 throw AdminException.invalid("its original topic is unknown");
+            }
+            if (topics != null && !topics.contains(topic)) {
+                throw new AdminException(
+                        AdminException.Kind.FORBIDDEN,
+                        "not-permitted",
+                        "its original topic is not one that you may "
+                                + (isRetry ? "receive from" : "receive from and send to"));
             }
             if (!exists.test(topic)) {
                 throw new AdminException(
@@ -230,6 +248,11 @@ public abstract class DeadLetterRules<T> implements DeadLetterAdmin {
         return resendBatch(new Resend(group, false, Edit.NONE, true), batch);
     }
 
+    @Override
+    public final List<JobAdmin.StepOutcome> resendAt(String group, Scope scope, Batch batch) {
+        return resendBatch(new Resend(group, scope.isRetry(), Edit.NONE, true, Set.copyOf(scope.topics())), batch);
+    }
+
     private List<JobAdmin.StepOutcome> resendBatch(Resend resend, Batch batch) {
         requireResender();
         topic(resend.group());
@@ -257,24 +280,30 @@ public abstract class DeadLetterRules<T> implements DeadLetterAdmin {
 
     @Override
     public final JobAdmin.Job startRetry(String group, Redrive options) {
-        return start(group, true, options);
+        return start(group, true, null, options);
     }
 
     @Override
     public final JobAdmin.Job startRedrive(String group, Redrive options) {
-        return start(group, false, options);
+        return start(group, false, null, options);
     }
 
-    private JobAdmin.Job start(String group, boolean isRetry, Redrive options) {
+    @Override
+    public final JobAdmin.Job startResend(String group, Scope scope, Redrive options) {
+        return start(group, scope.isRetry(), Set.copyOf(scope.topics()), options);
+    }
+
+    private JobAdmin.Job start(String group, boolean isRetry, @Nullable Set<String> topics, Redrive options) {
         requireResender();
         T topic = topic(group);
         List<String> ids = options.ids();
         return jobs.start(
                 (isRetry ? "retry dead letters of " : "redrive dead letters of ") + group,
+                group,
                 ids == null ? summary(topic).left() : ids.size(),
                 options.perSecond(),
                 options.jobId(),
-                new Steps(new Resend(group, isRetry, Edit.NONE, ids == null), topic, ids));
+                new Steps(new Resend(group, isRetry, Edit.NONE, ids == null, topics), topic, ids));
     }
 
     private final class Steps implements Jobs.Work {

@@ -77,7 +77,7 @@ public final class Jobs implements JobAdmin {
     }
 
     /** @param id null to generate a job id */
-    public synchronized Job start(String name, long total, int perSecond, @Nullable Long id, Work work) {
+    public synchronized Job start(String name, String group, long total, int perSecond, @Nullable Long id, Work work) {
         if (perSecond < 1) {
             throw AdminException.invalid("rate: " + perSecond + " (expected: 1 or more a second)");
         }
@@ -92,6 +92,7 @@ public final class Jobs implements JobAdmin {
         Run run = new Run(
                 id == null ? newId.getAsLong() : id,
                 name,
+                group,
                 total,
                 perSecond,
                 work,
@@ -132,12 +133,16 @@ public final class Jobs implements JobAdmin {
     private synchronized Run find(long id) {
         Run run = runs.get(id);
         if (run == null) {
-            throw new AdminException(
-                    AdminException.Kind.NOT_FOUND,
-                    "unknown-message",
-                    "job: " + id + " (expected: a running or recently finished job)");
+            throw unknown(id);
         }
         return run;
+    }
+
+    public static AdminException unknown(long id) {
+        return new AdminException(
+                AdminException.Kind.NOT_FOUND,
+                "unknown-message",
+                "job: " + id + " (expected: a running or recently finished job)");
     }
 
     /**
@@ -146,6 +151,7 @@ public final class Jobs implements JobAdmin {
     private final class Run {
         private final long id;
         private final String name;
+        private final String group;
         private final long total;
         private final int perSecond;
         private final Work work;
@@ -158,9 +164,10 @@ public final class Jobs implements JobAdmin {
         private long failed;
         private int tick;
 
-        Run(long id, String name, long total, int perSecond, Work work, Instant started) {
+        Run(long id, String name, String group, long total, int perSecond, Work work, Instant started) {
             this.id = id;
             this.name = name;
+            this.group = group;
             this.total = total;
             this.perSecond = perSecond;
             this.work = work;
@@ -168,7 +175,7 @@ public final class Jobs implements JobAdmin {
         }
 
         synchronized Job view() {
-            return new Job(id, name, state, total, done, failed, List.copyOf(failures), started);
+            return new Job(id, name, state, total, done, failed, List.copyOf(failures), started, group);
         }
 
         synchronized List<StepOutcome> outcomes() {

@@ -10,6 +10,7 @@ import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.Reading.GroupLag;
+import io.ternmq.admin.TransactionAdmin;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -39,14 +40,18 @@ public final class GroupRules {
     public static List<HealthProblem> check(Map<String, GroupLag> lags, AdminAreas shard) {
         List<HealthProblem> problems = new ArrayList<>(lagging(lags, shard.offsets()));
         problems.addAll(deadLetters(shard.deadLetters()));
-        long pending = shard.transactions().list(PENDING_MAX).stream()
+        undecided(shard.transactions()).ifPresent(problems::add);
+        return problems;
+    }
+
+    public static Optional<HealthProblem> undecided(TransactionAdmin transactions) {
+        long pending = transactions.list(PENDING_MAX).stream()
                 .filter(transaction -> transaction.checks() >= CHECKS_MIN)
                 .count();
-        if (pending > 0) {
-            problems.add(problem(
-                    ProblemKind.UNDECIDED_TRANSACTIONS, new AffectedMessages(null, null, pending, 0, null, null)));
-        }
-        return problems;
+        return pending == 0
+                ? Optional.empty()
+                : Optional.of(problem(
+                        ProblemKind.UNDECIDED_TRANSACTIONS, new AffectedMessages(null, null, pending, 0, null, null)));
     }
 
     private static List<HealthProblem> lagging(Map<String, GroupLag> lags, OffsetAdmin offsets) {
@@ -128,7 +133,7 @@ public final class GroupRules {
     }
 
     /** Returns the error of the newest dead letter; null if the consumer gave none. */
-    private static @Nullable String newestFailure(DeadLetterAdmin deadLetters, String group) {
+    public static @Nullable String newestFailure(DeadLetterAdmin deadLetters, String group) {
         return deadLetters.list(group, true, MessageQuery.Filter.ALL, Page.Request.first(1), 0).items().stream()
                 .findFirst()
                 .map(dead -> dead.message().properties().get(FAILURE))
@@ -156,7 +161,7 @@ public final class GroupRules {
                         first.failure() == null ? second.failure() : first.failure()));
     }
 
-    static HealthProblem problem(ProblemKind kind, AffectedMessages waiting) {
+    public static HealthProblem problem(ProblemKind kind, AffectedMessages waiting) {
         String group = Objects.requireNonNullElse(waiting.group(), "");
         String lag = group + " lags by " + count(waiting, "message") + ", the oldest of them in " + waiting.topic()
                 + " for " + waiting.seconds() + " s";

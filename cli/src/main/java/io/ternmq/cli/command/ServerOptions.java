@@ -11,6 +11,7 @@ import io.ternmq.admin.ServerAdmin;
 import io.ternmq.cli.argument.Amounts;
 import io.ternmq.cli.argument.DatabaseUrl;
 import io.ternmq.cli.client.CliConnection;
+import io.ternmq.cli.client.Contexts;
 import io.ternmq.cli.client.CredentialsFile;
 import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.cli.rest.RestConnection;
@@ -23,8 +24,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -77,7 +78,6 @@ public final class ServerOptions {
     @Option(
             names = "--credentials",
             paramLabel = "FILE",
-            defaultValue = "${env:TERN_CREDENTIALS}",
             description = "credentials for a server with users: a file with the lines user=NAME and secret=SECRET "
                     + "(default: $TERN_CREDENTIALS, else $TERN_USER and $TERN_SECRET)")
     private @Nullable String credentials;
@@ -85,7 +85,6 @@ public final class ServerOptions {
     @Option(
             names = "--trust",
             paramLabel = "FILE",
-            defaultValue = "${env:TERN_TRUST}",
             description = "use TLS, and trust the server or CA certificates in this PEM file; 'java' for the JVM's "
                     + "trust store (default: $TERN_TRUST, else plaintext)")
     private @Nullable String trust;
@@ -97,14 +96,37 @@ public final class ServerOptions {
                     + "directory (default: $TERN_HTTP_TOKEN)")
     private @Nullable String token;
 
+    @Option(
+            names = "--client-cert",
+            paramLabel = "FILE",
+            description = "use TLS, and present the certificate in this PEM file (default: $TERN_CLIENT_CERT)")
+    private @Nullable String clientCert;
+
+    @Option(
+            names = "--client-key",
+            paramLabel = "FILE",
+            description = "PEM file with the private key of --client-cert (default: $TERN_CLIENT_KEY, else that file)")
+    private @Nullable String clientKey;
+
+    @Option(
+            names = "--context",
+            paramLabel = "NAME",
+            description = "take the address and login from this context, and not from variables (default: "
+                    + "$TERN_CONTEXT, else that of 'tern context use' unless an address is given)")
+    private @Nullable String contextName;
+
+    private @Nullable Map<String, String> saved;
+
     /** Returns the options for one address of a command that takes several, such as {@code tern copy}. */
     public static ServerOptions of(
             String address, String timeout, @Nullable String credentials, @Nullable String trust) {
         var options = new ServerOptions();
         options.connect = address;
         options.timeout = timeout;
-        options.credentials = credentials;
-        options.trust = trust;
+        options.credentials = Objects.requireNonNullElse(credentials, "");
+        options.trust = Objects.requireNonNullElse(trust, "");
+        options.clientCert = trust == null ? "" : null;
+        options.contextName = "";
         return options;
     }
 
@@ -113,7 +135,65 @@ public final class ServerOptions {
     }
 
     public String connect() {
-        return connect != null ? connect : Objects.requireNonNullElse(System.getenv("TERN_CONNECT"), DEFAULT_ADDRESS);
+        return Objects.requireNonNullElse(value(connect, "connect", "TERN_CONNECT"), DEFAULT_ADDRESS);
+    }
+
+    /**
+     * Returns the context that applies. The current one does not apply to an address that is given otherwise, so that
+     * its login is not sent to another server.
+     */
+    public Optional<String> context() {
+        String named = contextName != null ? contextName : System.getenv("TERN_CONTEXT");
+        if (named != null) {
+            return Optional.of(named).filter(name -> !name.isEmpty());
+        }
+        return connect != null || System.getenv("TERN_CONNECT") != null
+                ? Optional.empty()
+                : Contexts.ofUser().current();
+    }
+
+    /** Returns the option if it is given. Otherwise a context replaces all variables, which may be for another server. */
+    private @Nullable String value(@Nullable String option, String name, String variable) {
+        if (option != null) {
+            return option;
+        }
+        if (saved == null) {
+            saved = context().map(Contexts.ofUser()::options).orElse(Map.of());
+        }
+        return saved.isEmpty() ? System.getenv(variable) : saved.get(name);
+    }
+
+    private Optional<String> file(@Nullable String option, String name, String variable) {
+        return Optional.ofNullable(value(option, name, variable)).filter(file -> !file.isEmpty());
+    }
+
+    /** Returns the options of this command line that a context saves. */
+    public Map<String, String> givenOptions() {
+        Map<String, @Nullable String> files = new HashMap<>();
+        files.put("credentials", credentials);
+        files.put("trust", trust);
+        files.put("client-cert", clientCert);
+        files.put("client-key", clientKey);
+        Map<String, String> given = new HashMap<>();
+        files.forEach((name, file) -> {
+            if (file != null) {
+                boolean isWord = name.equals("trust") && file.equals("java");
+                given.put(
+                        name,
+                        isWord ? file : readable(name, file).toAbsolutePath().toString());
+            }
+        });
+        Optional.ofNullable(connect).ifPresent(address -> given.put("connect", address));
+        Optional.ofNullable(token).ifPresent(secret -> given.put("token", secret));
+        return given;
+    }
+
+    private static Path readable(String option, String file) {
+        if (!Files.isReadable(Path.of(file))) {
+            throw new UsageException("--" + option + ": cannot read " + file + " (expected: "
+                    + (option.equals("trust") ? "a file with certificates, or java)" : "a readable file)"));
+        }
+        return Path.of(file);
     }
 
     public boolean isHttp() {
@@ -125,7 +205,7 @@ public final class ServerOptions {
     }
 
     public String token() {
-        return token != null ? token : System.getenv().getOrDefault("TERN_HTTP_TOKEN", "");
+        return Objects.requireNonNullElse(value(token, "token", "TERN_HTTP_TOKEN"), "");
     }
 
     /** @param option names the URL in the error message */
@@ -164,18 +244,11 @@ public final class ServerOptions {
         if (address.getHost() == null || (!isHttp() && (address.getPort() < 1 || address.getPort() > 0xFFFF))) {
             throw new UsageException("--connect: '" + target + "' (expected: such as mqtt://127.0.0.1:1883)");
         }
-        try {
-            Optional<Tls> tls = tls();
-            SSLContext secure = tls.isEmpty()
-                    ? null
-                    : tls.get().trusted().map(RestConnection::trusting).orElse(SSLContext.getDefault());
-            Credentials login = isHttp() && !token().isEmpty()
-                    ? new Credentials("token", token())
-                    : credentials().orElse(null);
-            return new CliMqttClient(address, secure, login, clientId, timeout());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("This JVM has no TLS", e);
-        }
+        SSLContext secure = tls().map(RestConnection::sslContext).orElse(null);
+        Credentials login = isHttp() && !token().isEmpty()
+                ? new Credentials("token", token())
+                : credentials().orElse(null);
+        return new CliMqttClient(address, secure, login, clientId, timeout());
     }
 
     public boolean isDatabase() {
@@ -199,19 +272,23 @@ public final class ServerOptions {
         return config.isEmpty() ? Optional.empty() : Optional.of(Path.of(config));
     }
 
-    /** @throws UsageException if the file given with {@code --trust} cannot be read */
+    /** @throws UsageException if a file cannot be read */
     Optional<Tls> tls() {
-        if (trust == null || trust.isEmpty()) {
+        Optional<String> trusted = file(trust, "trust", "TERN_TRUST");
+        Optional<Path> certificate =
+                file(clientCert, "client-cert", "TERN_CLIENT_CERT").map(file -> readable("client-cert", file));
+        if (clientKey != null && certificate.isEmpty()) {
+            throw new UsageException("--client-key: " + clientKey + " (expected: only with --client-cert)");
+        } else if (trusted.isEmpty() && certificate.isEmpty()) {
             return Optional.empty();
         }
-        if (trust.equals("java")) {
-            return Optional.of(Tls.defaults());
-        }
-        if (!Files.isReadable(Path.of(trust))) {
-            throw new UsageException(
-                    "--trust: cannot read " + trust + " (expected: a file with certificates, or java)");
-        }
-        return Optional.of(Tls.trusting(Path.of(trust)));
+        return Optional.of(new Tls(
+                trusted.filter(file -> !file.equals("java")).map(file -> readable("trust", file)),
+                certificate,
+                certificate.map(own -> file(clientKey, "client-key", "TERN_CLIENT_KEY")
+                        .map(file -> readable("client-key", file))
+                        .orElse(own)),
+                true));
     }
 
     /**
@@ -219,14 +296,18 @@ public final class ServerOptions {
      *     {@code TERN_SECRET} is set
      */
     Optional<Credentials> credentials() {
-        if (credentials != null && !credentials.isEmpty()) {
+        String file = file(credentials, "credentials", "TERN_CREDENTIALS").orElse(null);
+        if (file != null) {
             try {
-                return Optional.of(CredentialsFile.read(Path.of(credentials)));
+                return Optional.of(CredentialsFile.read(Path.of(file)));
             } catch (IOException unreadable) {
-                throw new UsageException("--credentials: cannot read " + credentials + ": " + unreadable.getMessage());
+                throw new UsageException("--credentials: cannot read " + file + ": " + unreadable.getMessage());
             } catch (IllegalArgumentException invalid) {
                 throw new UsageException("--credentials: " + invalid.getMessage());
             }
+        }
+        if (context().isPresent()) {
+            return Optional.empty();
         }
         String user = System.getenv().getOrDefault("TERN_USER", "");
         String secret = System.getenv().getOrDefault("TERN_SECRET", "");

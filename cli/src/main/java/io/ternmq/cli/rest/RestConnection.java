@@ -14,7 +14,9 @@ import io.ternmq.client.admin.RemoteAdmin;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.pem.CertificateFailure;
-import io.ternmq.pem.Pem;
+import io.ternmq.pem.ClientFiles;
+import io.ternmq.pem.Reloading;
+import io.ternmq.pem.TlsCredentials;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.CookieManager;
@@ -25,7 +27,6 @@ import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Locale;
@@ -33,7 +34,6 @@ import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /** A command's requests to an HTTP port. Failures are thrown as a {@link TernMQException}. Not thread-safe. */
@@ -71,7 +71,7 @@ public final class RestConnection {
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(timeout)
                 .cookieHandler(new CookieManager());
-        tls.flatMap(Tls::trusted).ifPresent(pem -> builder.sslContext(trusting(pem)));
+        tls.map(RestConnection::sslContext).ifPresent(builder::sslContext);
         this.client = builder.build();
     }
 
@@ -79,16 +79,16 @@ public final class RestConnection {
         return address.toLowerCase(Locale.ROOT).matches("https?://.*");
     }
 
-    /** @throws IllegalArgumentException if the file holds no certificates in PEM */
-    public static SSLContext trusting(Path pem) {
+    /** @throws UsageException if a file is invalid */
+    public static SSLContext sslContext(Tls tls) {
         try {
-            var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(Pem.trustStore(pem));
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
-            return context;
+            var quiet = new Reloading.Log(line -> {}, line -> {}); // the handshake reports an unusable certificate
+            return new ClientFiles<>(tls.trusted(), tls.certificate(), tls.key(), TlsCredentials::newContext, quiet)
+                    .context();
         } catch (IOException | GeneralSecurityException invalid) {
-            throw new UsageException("--trust: " + invalid.getMessage() + " (expected: certificates in PEM)");
+            throw new UsageException(
+                    (tls.certificate().isEmpty() ? "--trust: " : "--trust, --client-cert, --client-key: ")
+                            + invalid.getMessage() + " (expected: certificates in PEM)");
         }
     }
 
@@ -144,7 +144,8 @@ public final class RestConnection {
                                     .orElse(untrusted.getMessage()),
                     untrusted);
         } catch (IOException lost) {
-            String detail = "no response from " + url + ": " + lost;
+            String detail = "no response from " + url + ": "
+                    + CertificateFailure.of(lost).map(String::valueOf).orElse(lost.toString());
             throw isChange ? new OutcomeUnknownException(detail, lost) : new UnavailableException(detail, lost);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -20,6 +20,10 @@ public final class SecurityCommandFactory {
         return new CommandLine(new TokenCommands(context));
     }
 
+    public static CommandLine context(CommandContext context) {
+        return new CommandLine(new ContextCommands(context));
+    }
+
     public static CommandLine audit(CommandContext context) {
         return new CommandLine(new AuditCommand(context));
     }

@@ -184,6 +184,36 @@ final class UserCommands extends HelpOption {
     }
 
     @Command(
+            name = "password",
+            description = {
+                "Changes your own password, and ends your console sessions.",
+                "With --json it prints an object: changed."
+            },
+            footer = "  tern user password --current-file old.txt --password-file new.txt")
+    int password(
+            @Mixin ServerOptions server,
+            @Mixin CommonOptions common,
+            @Option(
+                            names = "--current-file",
+                            required = true,
+                            paramLabel = "FILE",
+                            description = "file whose first line is the current password; - for standard input")
+                    String currentFile,
+            @Option(
+                            names = "--password-file",
+                            required = true,
+                            paramLabel = "FILE",
+                            description = "file whose first line is the new password; - for standard input")
+                    String passwordFile) {
+        String current = UserOptions.firstLine("--current-file", currentFile, context.console());
+        String password = UserOptions.firstLine("--password-file", passwordFile, context.console());
+        return server.administer(context, admin -> {
+            admin.accounts().changePassword(current, password);
+            return context.print(common, Map.of("changed", true), "your password is changed");
+        });
+    }
+
+    @Command(
             name = "rotate",
             description = {
                 "Replaces a user's secret without an outage. The old secret stays valid for the overlap; connections "

@@ -3,7 +3,7 @@ import { createApp, defineComponent, h, nextTick, onUnmounted, ref, watch } from
 import { del, get, server } from './core/api.js';
 import { listen, needs, stats, useLoaded } from './core/load.js';
 import { route, to } from './core/route.js';
-import { hasRole, session } from './core/session.js';
+import { hasRole, seesAny, session } from './core/session.js';
 import { language, number, setLanguage, t } from './core/text.js';
 import { problemBox } from './parts/basics.js';
 import { Dialog, dismiss, Notice } from './parts/dialog.js';
@@ -37,8 +37,9 @@ const Frame = defineComponent(() => {
   const isReader = hasRole('reader');
   const identity = useLoaded(() => 0, (signal) => (isReader ? get('server', {}, signal) : null));
   const issues = useLoaded(() => 0, async (signal) => {
-    if (!isReader) return null;
-    const [attention, alerts, dead] = await Promise.all(['attention', 'alerts', 'dead-letters'].map((where) => get(where, {}, signal)));
+    if (!seesAny()) return null;
+    const [attention, alerts, dead] = await Promise.all(['attention', 'alerts', 'dead-letters']
+      .map((where) => (isReader || where !== 'alerts' ? get(where, {}, signal) : { items: [] })));
     const isListed = ({ subject }) => attention.items.some((item) => item.group === subject);
     needs.value = [
       ...attention.items,

@@ -200,7 +200,11 @@ public final class HttpServer implements AutoCloseable {
 
     private Router router(HttpSettings settings, @Nullable ServerToken serverToken) {
         SessionCookies sessionCookies = new SessionCookies(
-                serverToken, backend.sessionSecret(), backend.time()::time, backend.authentication());
+                serverToken,
+                backend.sessionSecret(),
+                settings.sessionTime(),
+                backend.time()::time,
+                backend.authentication());
         CrossSiteFilter crossSiteFilter = new CrossSiteFilter(settings.hostNames());
         HttpAuthenticator httpAuthenticator =
                 new HttpAuthenticator(serverToken, sessionCookies, backend.authentication());

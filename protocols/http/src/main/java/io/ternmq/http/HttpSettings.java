@@ -6,6 +6,7 @@ import io.ternmq.http.auth.TrustedProxies;
 import io.ternmq.protocol.net.ProxyProtocol;
 import io.ternmq.tls.ServerTls;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -32,10 +33,12 @@ public record HttpSettings(
         ServerTls tls,
         Path dataDirectory,
         @Nullable String token,
+        Duration sessionTime,
 
         ServerResource.Identity identity,
         Supplier<List<SettingView>> settings) {
     public static final int PORT = 8080;
+    public static final Duration SESSION_TIME = Duration.ofDays(30);
 
     public HttpSettings {
         ports = List.copyOf(ports);

@@ -46,6 +46,7 @@ public record WebOptions(
                 new ServerTls(Optional.empty(), false),
                 directory,
                 token,
+                HttpSettings.SESSION_TIME,
                 new ServerResource.Identity(
                         "TernMQ", version, "application", broker, host, Instant.ofEpochMilli(startedMs)),
                 List::of);

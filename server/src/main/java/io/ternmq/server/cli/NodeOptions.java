@@ -58,7 +58,10 @@ final class NodeOptions {
             return node;
         }
         String variable = System.getenv("TERN_NODE");
-        if (server.isConnectGiven() || (variable == null && System.getenv("TERN_CONNECT") != null)) {
+        if (server.isConnectGiven()
+                || (variable == null
+                        && (System.getenv("TERN_CONNECT") != null
+                                || server.context().isPresent()))) {
             return server.brokerAddress(context).toString();
         }
         return Objects.requireNonNullElse(variable, DEFAULT_NODE);

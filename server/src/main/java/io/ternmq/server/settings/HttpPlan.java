@@ -7,6 +7,7 @@ import io.ternmq.http.auth.TrustedProxies;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.tls.ServerTls;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -35,7 +36,8 @@ public record HttpPlan(
         String clusterName,
         String brokerName,
         String advertisedHost,
-        Set<String> webSocketOrigins) {
+        Set<String> webSocketOrigins,
+        Duration sessionTime) {
 
     static HttpPlan of(ServerConfig config, ServerTls tls) {
         String advertised = EngineSettings.advertisedHost(config);
@@ -59,7 +61,8 @@ public record HttpPlan(
                 config.get(ServerSetting.CLUSTER_NAME),
                 config.get(ServerSetting.BROKER_NAME),
                 advertised,
-                origins.isEmpty() ? Set.of() : Set.copyOf(List.of(origins.split(","))));
+                origins.isEmpty() ? Set.of() : Set.copyOf(List.of(origins.split(","))),
+                Duration.ofMillis(config.get(ServerSetting.HTTP_SESSION_TIME)));
     }
 
     /** Returns the ports of the shard of that number. */
@@ -85,6 +88,7 @@ public record HttpPlan(
                 tls,
                 dataDirectory,
                 null,
+                sessionTime,
                 new ServerResource.Identity(
                         "TernMQ",
                         Version.current(),

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public record NodePlan(
         Path dataDirectory,
         AccessMode access,
+        AccessPlan logins,
         SecretKeyFile keys,
         MemoryBudget memory,
         long reserveBytes,
@@ -51,6 +52,7 @@ public record NodePlan(
         return new NodePlan(
                 Path.of(config.get(ServerSetting.DATA_DIR)),
                 config.get(ServerSetting.ACCESS),
+                AccessPlan.of(config),
                 EngineSettings.secretKeys(config),
                 EngineSettings.memory(config),
                 config.get(ServerSetting.RESERVE_SIZE),

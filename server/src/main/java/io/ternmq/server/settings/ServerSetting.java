@@ -119,8 +119,14 @@ public final class ServerSetting {
             "access",
             new OneOf<>(AccessMode.class),
             "auto",
-            "When clients must authenticate. auto: as soon as a user exists. required: always. off: "
-                    + "never; use it to recover after losing the last administrator's secret.");
+            "When clients must authenticate. auto: as soon as a user exists. required: always. off: " + "never.");
+
+    public static final Setting<String> ACCESS_RECOVERY_FILE = define(
+            "access.recovery-file",
+            Text.file().orEmpty(),
+            "",
+            "File with the lines user=NAME and secret=SECRET. At its start, the server makes this user an enabled "
+                    + "administrator with this secret. Use it after losing the last administrator's secret.");
 
     public static final Setting<String> ACCESS_KEY_FILE = define(
             "access.key-file",
@@ -286,6 +292,12 @@ public final class ServerSetting {
             "",
             "Allowed values of the HTTP Host header, in addition to localhost, IP addresses and "
                     + "server.advertise. Other names are rejected to prevent DNS rebinding.");
+
+    public static final Setting<Long> HTTP_SESSION_TIME = define(
+            "http.session-time",
+            Quantity.time(300 * SECOND_MS, TEN_YEARS_MS),
+            "30d",
+            "Time after which a console session ends. Shortening it also ends the sessions that would last longer.");
 
     public static final Setting<String> HTTP_TRUSTED_PROXIES = define(
             "http.trusted-proxies",

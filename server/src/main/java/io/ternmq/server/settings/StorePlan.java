@@ -19,7 +19,8 @@ public record StorePlan(
         DatabaseBackend.Options backend,
         Path dataDirectory,
         String definitionsFile,
-        HttpPlan http) {
+        HttpPlan http,
+        AccessPlan logins) {
 
     /** @throws SettingException if a setting is unusable, or does not apply to a database */
     public static StorePlan of(ServerConfig config) {
@@ -38,7 +39,8 @@ public record StorePlan(
                         true),
                 directory,
                 config.get(ServerSetting.DEFINITIONS),
-                HttpPlan.of(config, EngineSettings.remoting(config).tls()));
+                HttpPlan.of(config, EngineSettings.remoting(config).tls()),
+                AccessPlan.of(config));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.ternmq.server.wiring;
 
+import io.ternmq.Credentials;
 import io.ternmq.alert.LeaderlessAlerts;
 import io.ternmq.alert.NodeAlerts;
 import io.ternmq.backup.ShardBackups;
@@ -95,6 +96,10 @@ public final class NodeServices implements AutoCloseable {
                         store -> new LiveSettingAdmin(settings, store),
                         hasMqtt ? mqtt : null,
                         OpenTransactionAdmin::new));
+        Credentials lost = plan.logins().recovery();
+        if (lost != null) {
+            AdministratorRecovery.restoreSoon(lost, admin, node.internalCaller().callerLoop(), "");
+        }
         if (node.router().metadata().isReplicated()) {
             settings.follow(node);
         }

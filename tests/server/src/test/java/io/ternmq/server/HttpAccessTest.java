@@ -35,6 +35,7 @@ class HttpAccessTest {
             "GET /api/v1/login",
             "POST /api/v1/login",
             "DELETE /api/v1/login");
+    private static final Set<String> FOR_EVERY_USER = Set.of("GET /api/v1/health", "GET /api/v1/problems");
     private static final Set<Integer> REFUSED = Set.of(400, 403, 404);
 
     private final HttpClient client = HttpClient.newHttpClient();
@@ -90,7 +91,7 @@ class HttpAccessTest {
                 assertThat(send(method, target, "", "Authorization", application)
                                 .statusCode())
                         .as(route)
-                        .isIn(REFUSED);
+                        .isIn(FOR_EVERY_USER.contains(route) ? Set.of(200) : REFUSED);
                 if (!method.equals("GET")) {
                     assertThat(send(method, target, "", "Authorization", reader).statusCode())
                             .as(route)

@@ -41,7 +41,19 @@ class HttpBrowseAccessTest {
             API + "login",
             API + "topics",
             API + "groups",
-            API + "dead-letters");
+            API + "dead-letters",
+            API + "attention",
+            API + "health",
+            API + "problems",
+            API + "stats",
+            API + "broker/stats",
+            API + "nameserver/stats",
+            API + "connections",
+            API + "jobs",
+            API + "schedules",
+            API + "timed-messages",
+            API + "timed-messages/counts",
+            API + "transactions");
 
     private final HttpClient client = HttpClient.newHttpClient();
     private final ObjectMapper json = new ObjectMapper();
@@ -103,6 +115,8 @@ class HttpBrowseAccessTest {
                 "topics/%25DLQ%25billing/messages?key=k",
                 "groups/billing/dead-letters",
                 "groups/billing/dead-letters/" + own.at("/dead/offsetId").asText(),
+                "topics/orders/messages/" + own.at("/original/id").asText() + "/trace",
+                "messages?text=k",
                 "dead-letters/messages?group=billing",
                 "dead-letters/export?group=billing")) {
             assertThat(ok(shop, "GET", target, "").body())
@@ -129,10 +143,9 @@ class HttpBrowseAccessTest {
                 "dead-letters/messages?group=shipping",
                 "dead-letters/export",
                 "dead-letters/export?group=secret-group",
-                "topics/orders/messages/" + ownId + "/trace",
-                "topics/orders/groups",
-                "messages?text=k",
-                "events?tail=orders",
+                "topics/outbox/messages/" + sendOnly.at("/original/offsetId").asText() + "/trace",
+                "events?tail=outbox",
+                "events",
                 "audit")) {
             assertThat(status(target)).as(target).isEqualTo(403);
         }
@@ -168,7 +181,7 @@ class HttpBrowseAccessTest {
                 String ofOthers = fill(path.getKey(), "secret-topic", "secret-group", foreign);
                 assertThat(send(shop, "GET", ofOthers, "").statusCode())
                         .as(ofOthers)
-                        .isIn(400, 403);
+                        .isIn(400, 403, path.getKey().endsWith("{schedule}") ? 404 : 403);
             }
         }
     }

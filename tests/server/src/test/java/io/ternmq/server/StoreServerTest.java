@@ -171,7 +171,6 @@ class StoreServerTest {
                 "GET audit",
                 "GET users",
                 "GET alerts",
-                "GET stats",
                 "PUT topics/orders",
                 "DELETE groups/billing",
                 "POST topics/orders/messages",

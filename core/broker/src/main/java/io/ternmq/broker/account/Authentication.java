@@ -325,6 +325,12 @@ public final class Authentication implements Authenticator {
     }
 
     @Override
+    public boolean hasPassword(Principal user) {
+        CachedUser own = user.name().isEmpty() ? null : find(user.name());
+        return own != null && own.account.passwordHash() != null;
+    }
+
+    @Override
     public boolean isSignedOut(String name, long expiresMs) {
         return Revocations.hasSession(state.get(), name, expiresMs);
     }

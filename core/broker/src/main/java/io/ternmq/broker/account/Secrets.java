@@ -26,7 +26,7 @@ public final class Secrets {
      * Throws {@link IllegalArgumentException} if the secret has an invalid length or control characters. The message
      * omits the value.
      */
-    static String checked(String what, String secret) {
+    public static String checked(String what, String secret) {
         if (secret.length() < CHARS_MIN || secret.length() > CHARS_MAX) {
             throw new IllegalArgumentException(
                     what + ": " + secret.length() + " characters (expected: " + CHARS_MIN + ".." + CHARS_MAX + ")");

@@ -5,6 +5,7 @@ import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.AccountView;
 import io.ternmq.admin.Acl;
 import io.ternmq.admin.Grant;
+import io.ternmq.admin.Role;
 import io.ternmq.admin.ScramCredential;
 import io.ternmq.admin.TokenView;
 import io.ternmq.broker.account.AccessToken;
@@ -18,6 +19,7 @@ import io.ternmq.broker.account.Secrets;
 import io.ternmq.protocol.access.MqttRights;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.SettingStore;
+import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -38,6 +40,13 @@ import org.jspecify.annotations.Nullable;
 public final class Accounts implements AccountAdmin {
 
     private static final long OVERLAP_SECONDS_MAX = Duration.ofDays(365).toSeconds();
+
+    /** Keeps users from filling the table of tokens. An administrator can create more. */
+    private static final int OWN_TOKENS_MAX = 20;
+
+    /** Wrong guesses of the current password are throttled like logins from this address, which no client has. */
+    private static final HostAddress PASSWORD_CHANGES = HostAddress.of(new byte[4], 0);
+
     private static final int TRANSACTIONAL_ID_CHARS_MAX = 255;
     private static final Pattern TRANSACTIONAL_IDS =
             Pattern.compile("\\*|[^*\\p{Cc}]{1," + TRANSACTIONAL_ID_CHARS_MAX + "}\\*?");
@@ -195,8 +204,47 @@ public final class Accounts implements AccountAdmin {
     }
 
     @Override
-    public List<TokenView> tokens(@Nullable String user) {
-        caller.requireAdmin();
+    public void changePassword(String current, String password) {
+        if (!authentication.hasPassword(caller)) {
+            throw AdminErrors.illegal(
+                    "user: " + caller + " (expected: one with a password; an administrator can set one)");
+        } else if (password.isEmpty()) {
+            throw AdminErrors.illegal("password: empty (expected: the new password)");
+        } else if (!isPassword(current)) {
+            throw new RejectedException(ErrorCode.NOT_PERMITTED, "current password: wrong");
+        }
+        AccountRecords.Prepared prepared =
+                records.prepare(caller.name(), new AccountChange(null, null, password, null, null));
+        store.change(edit -> records.put(edit, prepared, false, true));
+    }
+
+    /** The secret does not count, or whoever has it could keep access after its rotation. */
+    private boolean isPassword(String text) {
+        try {
+            return authentication.login(PASSWORD_CHANGES, caller.name(), text).secretChanges() == null;
+        } catch (RejectedException rejection) {
+            if (rejection.errorCode() != ErrorCode.UNAUTHENTICATED) {
+                throw rejection;
+            }
+            return false;
+        }
+    }
+
+    /** A token must not outlive the credential that created it, so a secret or another token cannot create one. */
+    private void requireTokensOf(String user) {
+        if (!caller.name().equals(user)) {
+            caller.requireAdmin();
+        } else if (!authentication.hasPassword(caller) || caller.token() != null || caller.secretChanges() != null) {
+            caller.requireAdmin("manage its tokens without logging in by password");
+        }
+    }
+
+    @Override
+    public List<TokenView> tokens(@Nullable String named) {
+        String user = named == null && caller.role() != Role.ADMIN ? caller.name() : named;
+        if (user != null) {
+            requireTokensOf(user);
+        }
         return Stream.concat(
                         Stream.ofNullable(authentication.setupTokenCreatedAt()).map(Accounts::setupToken),
                         tokens().stream().map(Accounts::viewOf))
@@ -219,7 +267,11 @@ public final class Accounts implements AccountAdmin {
 
     @Override
     public NewToken createToken(String user, String label, @Nullable Instant expiresAt) {
-        caller.requireAdmin();
+        requireTokensOf(user);
+        if (caller.role() != Role.ADMIN && tokens(user).size() >= OWN_TOKENS_MAX) {
+            throw AdminErrors.illegal("tokens of " + user + ": " + OWN_TOKENS_MAX
+                    + " (expected: fewer; delete one, or ask an administrator)");
+        }
         String secret = AccessToken.PREFIX + Secrets.random();
         AccessToken token =
                 records.token(secret, user, label, expiresAt == null ? Long.MAX_VALUE : expiresAt.toEpochMilli());
@@ -229,14 +281,16 @@ public final class Accounts implements AccountAdmin {
 
     @Override
     public TokenView deleteToken(String id) {
-        caller.requireAdmin();
+        requireTokensOf(caller.name());
         if (id.equals(TokenView.SETUP_ID)) { // also if this node has none, because another may
+            caller.requireAdmin();
             Instant createdAt = authentication.setupTokenCreatedAt();
             long revokedMs = store.change(Revocations::addSetupToken).createdMs();
             return setupToken(Objects.requireNonNullElse(createdAt, Instant.ofEpochMilli(revokedMs)));
         }
         AccessToken found = tokens().stream()
                 .filter(token -> token.id().equals(id))
+                .filter(token -> caller.role() == Role.ADMIN || token.user().equals(caller.name()))
                 .findFirst()
                 .orElseThrow(() -> new RejectedException(
                         ErrorCode.UNKNOWN_NAME, "token: " + id + " (expected: the id of one that exists)"));

@@ -168,8 +168,14 @@ public final class Groups implements GroupAdmin {
 
     @Override
     public List<LaneView> lanes(String name) {
-        return shard.catalog().table().keys(LaneStore.LANES, shard.group(name).name()).stream()
+        return shard
+                .broker()
+                .catalog()
+                .table()
+                .keys(LaneStore.LANES, shard.group(name).name())
+                .stream()
                 .map(key -> new LaneView(key.name(1), key.name(2)))
+                .filter(lane -> shard.principal().mayViewTopic(lane.topic()))
                 .sorted(Comparator.comparing(LaneView::topic).thenComparing(LaneView::lane))
                 .toList();
     }

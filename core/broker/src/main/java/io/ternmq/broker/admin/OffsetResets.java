@@ -51,27 +51,23 @@ public final class OffsetResets implements OffsetAdmin {
     @Override
     public List<Given> inFlight(String group, int countMax) {
         PageSize.checkCount(countMax);
-        shard.principal().requireRead();
         return new InFlight(shard).list(group, countMax);
     }
 
     @Override
     public List<BlockedKeyView> blockedKeys(String group, int countMax) {
         PageSize.checkCount(countMax);
-        shard.principal().requireRead();
         return new InFlight(shard).blockedKeys(group, countMax);
     }
 
     @Override
     public Checkpoint checkpoint(String group, String topic, int queueId) {
-        shard.principal().requireRead();
         ShardAccess.requireQueue(shard.topic(topic), queueId);
         return new InFlight(shard).checkpoint(new QueueRef(shard.group(group).name(), topic, queueId));
     }
 
     @Override
     public long removedCount(String topicName, int queueId, long from, long to) {
-        shard.principal().requireRead();
         Topic topic = shard.topic(topicName);
         ShardAccess.requireQueue(topic, queueId);
         return Holes.countRemoved(shard.queues(), topic.queueNo(queueId), from, to);
@@ -79,7 +75,6 @@ public final class OffsetResets implements OffsetAdmin {
 
     @Override
     public List<String> heldBackTopics() {
-        shard.principal().requireRead();
         return shard.catalog().topics().stream()
                 .filter(topic -> IntStream.of(topic.queueNos())
                         .anyMatch(queueNo -> shard.queues().heldPosition(queueNo) != Long.MAX_VALUE))
@@ -184,7 +179,6 @@ public final class OffsetResets implements OffsetAdmin {
 
     @Override
     public void skip(String group, String topicName, int queueId, long offset) {
-        shard.principal().requireRead();
         Topic topic = shard.topic(topicName);
         ShardAccess.requireQueue(topic, queueId);
         QueueRef queue = new QueueRef(shard.group(group).name(), topic.name(), queueId);

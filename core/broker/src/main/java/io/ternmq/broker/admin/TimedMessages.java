@@ -120,6 +120,11 @@ public final class TimedMessages implements TimerAdmin {
     }
 
     @Override
+    public String topicOf(String handle) {
+        return key(handle).topic();
+    }
+
+    @Override
     public void cancel(String handle) {
         TimerKey key = key(handle);
         if (recall(key) == 0) {

@@ -54,7 +54,7 @@ class JobsTest {
     }
 
     private JobAdmin.Job run(BooleanSupplier step) {
-        long id = jobs.start("test", 3, 1_000, null, new Jobs.Work() {
+        long id = jobs.start("test", "billing", 3, 1_000, null, new Jobs.Work() {
                     @Override
                     public boolean step() {
                         return step.getAsBoolean();

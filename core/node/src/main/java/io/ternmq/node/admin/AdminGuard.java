@@ -5,12 +5,15 @@ import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Audited;
 import io.ternmq.broker.account.Authentication;
+import io.ternmq.node.admin.grant.GrantRules;
+import io.ternmq.node.admin.grant.GrantedCall;
+import io.ternmq.node.admin.grant.ProblemAccess;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the caller's role and writes the audit log for admin calls. All storage backends use this class. */
+/** Checks the caller's role or grants and writes the audit log for admin calls. All storage backends use this class. */
 public final class AdminGuard {
 
     /** The interval at which {@link #failedLogins} should be called. */
@@ -25,20 +28,29 @@ public final class AdminGuard {
     private AdminGuard() {}
 
     /**
-     * Executes a call if the caller's role allows it, and audits the outcome. Throws only {@link AdminException}.
+     * Executes a call if the caller's role or {@linkplain GrantRules grants} allow it, and audits the outcome. Throws only {@link AdminException}.
      *
+     * @param target acts with the caller's rights
+     * @param owner the same target with all rights
      * @param broker names the target in the audit entry; null if the target is every shard
      */
     public static @Nullable Object invoke(
             AdminCaller caller,
             AdminCall call,
             AdminAreas target,
+            AdminAreas owner,
             @Nullable String broker,
             Consumer<AuditRequest> audit) {
         String outcome = "failed";
         try {
-            AdminDispatcher.authorize(caller.principal(), call.operation());
-            Object result = ProblemAccess.filter(caller.principal(), call, call.applyTo(target));
+            var granted = new GrantedCall(caller.principal(), call, target, owner);
+            Object result;
+            if (GrantRules.decides(caller.principal(), call.operation())) {
+                result = GrantRules.apply(granted);
+            } else {
+                AdminDispatcher.authorize(caller.principal(), call.operation());
+                result = ProblemAccess.filter(granted, call.applyTo(target));
+            }
             outcome = "done";
             return result;
         } catch (RuntimeException failure) {

@@ -14,6 +14,7 @@ import io.ternmq.node.admin.local.NodeProblems;
 import io.ternmq.node.admin.merge.AllShards;
 import io.ternmq.node.admin.merge.MetadataPush;
 import io.ternmq.node.admin.merge.ShardCalls;
+import io.ternmq.protocol.access.Principal;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -33,7 +34,9 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
     private final ShardCalls calls;
     private final MetadataPush push;
     private final AdminAreas merged;
-    private final AdminAreas all;
+    private final ShardCalls ownerCalls;
+    private final AdminAreas mergedAsOwner;
+    private final boolean isSharded;
     private final boolean hasMqtt;
 
     CallerAdmin(
@@ -49,20 +52,25 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
         this.hasMqtt = hasMqtt;
         this.push = new MetadataCoordinator(router, dispatcher);
         List<ShardHandle> shards = router.shards();
+        this.isSharded = shards.size() > 1;
         this.calls = new ShardCalls(shards, (shard, call) -> dispatcher.start(shard, caller, call), push);
         this.merged = new AllShards(calls, problems, node::timeMs, portsApart);
-        this.all = shards.size() == 1 ? calls.metadata() : merged;
+        var owner = new AdminCaller(Principal.OWNER, caller.address(), caller.name());
+        this.ownerCalls = new ShardCalls(shards, (shard, call) -> dispatcher.start(shard, owner, call), push);
+        this.mergedAsOwner = new AllShards(ownerCalls, problems, node::timeMs, portsApart);
     }
 
     @Override
     protected @Nullable Object invoke(AdminCall call) {
         // Even one shard can have several nodes, and each of them has problems of its own.
-        return invoke(call, call.operation().area().getReturnType() == MonitorAdmin.class ? merged : all, null);
+        return isSharded || call.operation().area().getReturnType() == MonitorAdmin.class
+                ? invoke(call, merged, mergedAsOwner, null)
+                : invoke(call, calls.metadata(), ownerCalls.metadata(), null);
     }
 
     /** @param broker names the target in the audit entry; null if the target is every shard */
-    private @Nullable Object invoke(AdminCall call, AdminAreas target, @Nullable String broker) {
-        return AdminGuard.invoke(caller, call, target, broker, dispatcher::audit);
+    private @Nullable Object invoke(AdminCall call, AdminAreas target, AdminAreas owner, @Nullable String broker) {
+        return AdminGuard.invoke(caller, call, target, owner, broker, dispatcher::audit);
     }
 
     @Override
@@ -92,7 +100,8 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
         return new ForwardingAdmin() {
             @Override
             protected @Nullable Object invoke(AdminCall call) {
-                Object result = CallerAdmin.this.invoke(call, calls.of(shard), router.count() == 1 ? null : broker);
+                Object result = CallerAdmin.this.invoke(
+                        call, calls.of(shard), ownerCalls.of(shard), router.count() == 1 ? null : broker);
                 if (shard.number() == 0
                         && router.count() > 1
                         && DELETIONS.contains(call.operation().name())) {
@@ -105,6 +114,9 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
 
     @Override
     public List<String> missingShards() {
-        return calls.missing();
+        return shards().stream()
+                .filter(name ->
+                        calls.missing().contains(name) || ownerCalls.missing().contains(name))
+                .toList();
     }
 }

@@ -74,6 +74,9 @@ public interface Authenticator {
      */
     Principal bySession(String name, String fingerprint, long expiresMs);
 
+    /** Returns whether the principal is a user who has a password. */
+    boolean hasPassword(Principal user);
+
     boolean isSignedOut(String name, long expiresMs);
 
     /** Returns a key for signing sessions that all nodes have; empty if there is no {@code access.key}. */

@@ -313,6 +313,14 @@ public final class Principal {
         return !mayRead() && !group.equals(Names.TOOLS_GROUP) && !mayReceiveEveryTopic() && !isNamedMemberOf(group);
     }
 
+    /** Requires more than a grant on the group {@code *}, for an action that affects all of a group's topics. */
+    public void requireNoGuestOf(String group) {
+        if (isGuestOf(group)) {
+            throw denied(
+                    "do this in the group '" + group + "' (expected: a grant to receive that names the group)", null);
+        }
+    }
+
     /** Requires the right to receive one of the topics that a group consumes, unless there are none. */
     public void requireSharedTopic(String group, List<String> topics) {
         if (!topics.isEmpty() && topics.stream().noneMatch(this::mayReceiveWithoutGroup)) {

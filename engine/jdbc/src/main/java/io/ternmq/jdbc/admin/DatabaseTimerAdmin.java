@@ -71,6 +71,11 @@ final class DatabaseTimerAdmin implements TimerAdmin {
     }
 
     @Override
+    public String topicOf(String handle) {
+        return find(handle).partition().topic();
+    }
+
+    @Override
     public void cancel(String handle) {
         TimedMessage pending = view(find(handle));
         if (context.await(context.parts().engine().recall(pending.topic(), pending.handle()))

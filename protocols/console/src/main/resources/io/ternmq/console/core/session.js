@@ -18,3 +18,9 @@ export function may(right, kind, name) {
   return hasRole('operator') || (session.value?.grants || []).some((grant) =>
     grant.kind === kind && grant.rights.includes(right) && (name === undefined || matches(grant.pattern, name)));
 }
+
+/** Whether the user's role or grants show any topic or group. */
+export const seesAny = () => hasRole('reader') || (session.value?.grants || []).some(({ kind }) => kind === 'topic' || kind === 'group');
+
+/** Whether the user may retry, redrive and purge the dead letters of this group or, without a name, of any. */
+export const mayRepair = (group) => may('manage', 'group', group) && (hasRole('reader') || may('receive', 'group', group));

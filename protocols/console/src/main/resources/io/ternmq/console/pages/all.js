@@ -1,5 +1,5 @@
 // The pages, with their paths, titles and components.
-import { has, hasRole } from '../core/session.js';
+import { has, hasRole, session } from '../core/session.js';
 import { phrase } from '../core/text.js';
 import { Alerts } from './alerts.js';
 import { Audit } from './audit.js';
@@ -18,25 +18,26 @@ import { Timed } from './timed.js';
 import { Topic } from './topic.js';
 import { Topics } from './topics.js';
 import { Transactions } from './transactions.js';
-import { Users } from './users.js';
+import { Account, Users } from './users.js';
 
 /** `role` is the minimum role, by default reader; `needs` is a capability. A detail page shares the menu entry of its list. */
 const pages = [
-  { title: phrase('Overview'), path: [], show: Overview },
+  { title: phrase('Overview'), path: [], role: 'application', show: Overview },
   { title: phrase('Topics'), path: ['topics'], role: 'application' },
   { title: phrase('Groups'), path: ['groups'], role: 'application' },
   { title: phrase('Dead letters'), path: ['dead-letters'], role: 'application', show: DeadLetters, count: (stats) => stats.deadLettersLeft, isBad: true },
-  { title: phrase('Delayed messages'), path: ['timed'], needs: 'timers', show: Timed, isApart: true, count: (stats) => stats.timedMessages },
-  { title: phrase('Schedules'), path: ['schedules'], needs: 'schedules', show: Schedules },
-  { title: phrase('Transactions'), path: ['transactions'], needs: 'transactions', show: Transactions, count: (stats) => stats.undecidedTransactions },
-  { title: phrase('Clients'), path: ['clients'], needs: 'members', show: Clients, isApart: true },
+  { title: phrase('Delayed messages'), path: ['timed'], role: 'application', needs: 'timers', show: Timed, isApart: true, count: (stats) => stats.timedMessages },
+  { title: phrase('Schedules'), path: ['schedules'], role: 'application', needs: 'schedules', show: Schedules },
+  { title: phrase('Transactions'), path: ['transactions'], role: 'application', needs: 'transactions', show: Transactions, count: (stats) => stats.undecidedTransactions },
+  { title: phrase('Clients'), path: ['clients'], role: 'application', needs: 'members', show: Clients, isApart: true },
   { title: phrase('MQTT'), path: ['mqtt'], needs: 'mqtt', show: Mqtt },
   { title: phrase('Alerts'), path: ['alerts'], needs: 'alerts', show: Alerts, count: (stats) => stats.alerts, isBad: true },
   { title: phrase('Backups'), path: ['backups'], needs: 'backups', show: Backups },
   { title: phrase('Audit log'), path: ['changes'], needs: 'audit', show: Audit },
   { title: phrase('Users'), path: ['users'], role: 'admin', needs: 'accounts', show: Users },
+  { title: phrase('My account'), path: ['account'], role: 'application', show: Account, isFor: () => session.value.hasUsers },
   { title: phrase('Settings'), path: ['settings'], show: Settings },
-  { title: phrase('Search'), path: ['find'], show: Find, isListed: false },
+  { title: phrase('Search'), path: ['find'], role: 'application', show: Find, isListed: false },
 ];
 
 const deeper = {
@@ -45,7 +46,8 @@ const deeper = {
 };
 
 /** The pages that the user's role allows and the queue supports. */
-export const allowedPages = () => pages.filter((page) => hasRole(page.role || 'reader') && (!page.needs || has(page.needs)));
+export const allowedPages = () => pages.filter((page) => hasRole(page.role || 'reader') && (!page.needs || has(page.needs))
+  && (!page.isFor || page.isFor()));
 
 export function pageOf(parts) {
   const allowed = allowedPages();

@@ -5,7 +5,7 @@ import { propertyChanges } from '../core/editing.js';
 import { useLoaded } from '../core/load.js';
 import { failureOf, keyOf } from '../core/message.js';
 import { change, route, to } from '../core/route.js';
-import { hasRole } from '../core/session.js';
+import { hasRole, mayRepair } from '../core/session.js';
 import { fullTime, number, phrase, t } from '../core/text.js';
 import { button, card, clock, empty, head, link, mono, problemBox, segmented, tag, waiting } from '../parts/basics.js';
 import { ask, say } from '../parts/dialog.js';
@@ -72,11 +72,11 @@ export const DeadLetters = defineComponent(() => {
     return [
       head(t('Dead letters'), chooser(summaries, group()), [
         button(t('Export'), () => exportMessages('dead-letters/export', { group: group(), ...filters() })),
-        summary && hasRole('operator') && button(t('Purge'), () => purge(summary, done), { kind: 'danger' }),
-        summary && hasRole('operator') && button(t('Redrive all'), () => resendAll(REDRIVE, summary, list.data?.items || [], done), { isDisabled: summary.left === 0 }),
-        summary && hasRole('operator') && button(t('Retry all ({n})', { n: summary.left }), () => resendAll(RETRY, summary, [], done), { kind: 'primary', isDisabled: summary.left === 0 }),
+        summary && mayRepair(summary.group) && button(t('Purge'), () => purge(summary, done), { kind: 'danger' }),
+        summary && mayRepair(summary.group) && button(t('Redrive all'), () => resendAll(REDRIVE, summary, list.data?.items || [], done), { isDisabled: summary.left === 0 }),
+        summary && mayRepair(summary.group) && button(t('Retry all ({n})', { n: summary.left }), () => resendAll(RETRY, summary, [], done), { kind: 'primary', isDisabled: summary.left === 0 }),
       ]),
-      hasRole('operator') && h('p', { class: 'muted lead' }, t('Retry delivers a message again to its own group only. Redrive publishes it to its topic, for every group.')),
+      mayRepair(group()) && h('p', { class: 'muted lead' }, t('Retry delivers a message again to its own group only. Redrive publishes it to its topic, for every group.')),
       h('div', { class: 'filters' }, [
         filterField(t('Body contains'), 'text', { isWide: true }),
         filterField(t('SQL filter'), 'sql', { isWide: true, placeholder: "FAILURE CONTAINS 'refused'" }),
@@ -109,7 +109,7 @@ function chooser(summaries, name = '') {
 
 function columns(chosen, withGroup) {
   return [
-    hasRole('operator') && { title: h('span', { class: 'unseen' }, t('Select')), class: 'box', cell: (dead) => h('input', {
+    mayRepair() && { title: h('span', { class: 'unseen' }, t('Select')), class: 'box', cell: (dead) => h('input', {
       type: 'checkbox', checked: chosen.has(dead.message.offsetId), 'aria-label': t('Select {key}', { key: keyOf(dead.message) || dead.message.id }),
       onChange: (event) => (event.target.checked ? chosen.set(dead.message.offsetId, dead) : chosen.delete(dead.message.offsetId)),
     }) },
@@ -125,7 +125,7 @@ function columns(chosen, withGroup) {
 
 function deadView(dead, done) {
   return messageView(dead.message, dead.message.topic, {
-    actions: !hasRole('operator') ? [] : [
+    actions: !mayRepair(dead.group) ? [] : [
       button(t('Retry'), () => resend(RETRY, [dead], done), { kind: 'primary', isSmall: true }),
       button(t('Edit and retry'), () => edit(RETRY, dead, done), { isSmall: true }),
       button(t('Redrive'), () => resend(REDRIVE, [dead], done), { isSmall: true }),

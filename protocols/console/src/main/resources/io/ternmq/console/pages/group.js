@@ -6,7 +6,7 @@ import { failureOf } from '../core/message.js';
 import { topicLabel } from '../core/names.js';
 import { byNumber, onlyPartition, partitionOf, placeOf } from '../core/partition.js';
 import { change, go, route, to } from '../core/route.js';
-import { has, hasRole, may } from '../core/session.js';
+import { has, may } from '../core/session.js';
 import { duration, localField, number, t } from '../core/text.js';
 import { bar, button, card, clock, empty, facts, head, link, mono, problemBox, segmented, waiting } from '../parts/basics.js';
 import { Chart } from '../parts/chart.js';
@@ -20,16 +20,14 @@ const HELD_MAX = 50;
 export const Group = defineComponent(() => {
   const name = route.parts[1];
   const group = useLoaded(() => 0, (signal) => get(path`groups/${name}`, {}, signal), { every: 3000 });
-  const isReader = hasRole('reader');
-  const members = useLoaded(() => 0, (signal) => isReader && get(path`groups/${name}/members`, {}, signal), { every: 5000 });
-  const lanes = useLoaded(() => 0, (signal) => isReader && get(path`groups/${name}/lanes`, {}, signal), { every: 10000 });
+  const members = useLoaded(() => 0, (signal) => get(path`groups/${name}/members`, {}, signal), { every: 5000 });
+  const lanes = useLoaded(() => 0, (signal) => get(path`groups/${name}/lanes`, {}, signal), { every: 10000 });
   const held = useLoaded(() => 0, async (signal) => {
-    if (!isReader) return null;
     const given = await get(path`groups/${name}/in-flight`, { limit: HELD_MAX }, signal);
     return { items: given.items.filter(({ standing }) => standing === 'held' || standing === 'delayed') }; // the others only wait for redelivery
   }, { every: 3000 });
-  const blocked = useLoaded(() => 0, (signal) => isReader && get(path`groups/${name}/blocked-keys`, { limit: HELD_MAX }, signal), { every: 10000 });
-  const history = useLoaded(() => 0, (signal) => isReader && has('history') && get('history', { figure: 'lag', group: name }, signal), { every: 10000 });
+  const blocked = useLoaded(() => 0, (signal) => get(path`groups/${name}/blocked-keys`, { limit: HELD_MAX }, signal), { every: 10000 });
+  const history = useLoaded(() => 0, (signal) => has('history') && get('history', { figure: 'lag', group: name }, signal), { every: 10000 });
 
   return () => {
     const data = group.data;
@@ -46,8 +44,8 @@ export const Group = defineComponent(() => {
       h('div', { class: ['split', { stacked: data.kafka?.members > 0 || topic?.partitions?.some(({ broker }) => broker) }] }, [
         h('div', [lagCard(data, topic, topics, history.data, members.data?.items), blockedKeys(name, blocked), kafkaCard(data.kafka), settings(data)]),
         h('div', [
-          topic && hasRole('operator') && h(OffsetReset, { key: topic.topic, group: name, topic: topic.topic, partitions: byNumber(topic.partitions || []), onMoved: group.reload }),
-          isReader && card(t('Members'), members.data && number(members.data.items.length), ...table(t('Members'), [
+          topic && may('manage', 'group', name) && h(OffsetReset, { key: topic.topic, group: name, topic: topic.topic, partitions: byNumber(topic.partitions || []), onMoved: group.reload }),
+          card(t('Members'), members.data && number(members.data.items.length), ...table(t('Members'), [
             ...(has('members') ? [
               { title: t('Address'), class: 'address', cell: (member) => mono(member.address) },
               data.kafka?.members > 0
@@ -61,7 +59,7 @@ export const Group = defineComponent(() => {
             { title: t('Message'), class: 'keep', cell: messageLink },
             { title: t('Attempts'), num: true, cell: (given) => number(given.attempts) },
             { title: t('Lease expires'), class: 'keep', cell: (given) => clock(given.until) },
-            { title: h('span', { class: 'unseen' }, t('Actions')), cell: (given) => hasRole('operator') && button(t('Skip'), () => skipOne(name, given.topic, given), { isSmall: true, kind: 'quiet' }) },
+            { title: h('span', { class: 'unseen' }, t('Actions')), cell: (given) => may('manage', 'group', name) && button(t('Skip'), () => skipOne(name, given.topic, given), { isSmall: true, kind: 'quiet' }) },
           ], held, { key: (given) => given.topic + given.partition + '-' + given.offset + given.broker })),
           lanes.data && lanes.data.items.length > 0 && card(t('Lanes'), null, ...table(t('Lanes'), [
             { title: t('Lane'), cell: (lane) => lane.lane },
@@ -83,7 +81,7 @@ function blockedKeys(group, blocked) {
     { title: t('Attempts'), num: true, cell: (row) => number(row.attempts) },
     ...(blocked.data.items.some((row) => row.failure) ? [{ title: t('Error message'), class: 'wrap', cell: (row) => failureOf(row.failure)?.reason }] : []),
     { title: t('Messages waiting'), num: true, cell: (row) => number(row.waiting) },
-    { title: h('span', { class: 'unseen' }, t('Actions')), cell: (row) => hasRole('operator') && button(t('Skip'), () => skipOne(group, row.topic, row, blocked.reload), { isSmall: true, kind: 'quiet' }) },
+    { title: h('span', { class: 'unseen' }, t('Actions')), cell: (row) => may('manage', 'group', group) && button(t('Skip'), () => skipOne(group, row.topic, row, blocked.reload), { isSmall: true, kind: 'quiet' }) },
   ], blocked, { key: (row) => row.topic + row.partition + '-' + row.offset + row.broker }));
 }
 
@@ -137,7 +135,7 @@ function lagCard(group, topic, topics, history, members) {
       { title: t('End offset'), num: true, cell: (row) => number(row.endOffset) },
       { title: t('Lag'), num: true, cell: (row) => [row.lagMessages > 0 && bar(row.lagMessages / most, row.lagSeconds >= 300 ? 'bad' : ''), h('span', { class: 'value' }, number(row.lagMessages))] },
       { title: t('Lag time'), num: true, cell: (row) => (row.lagMessages > 0 ? duration(row.lagSeconds) : '–') },
-      { title: h('span', { class: 'unseen' }, t('Actions')), cell: (row) => row.lagMessages > 0 && row.offset !== undefined && !group.kafka?.members && hasRole('operator')
+      { title: h('span', { class: 'unseen' }, t('Actions')), cell: (row) => row.lagMessages > 0 && row.offset !== undefined && !group.kafka?.members && may('manage', 'group', group.name)
         && button(t('Skip one'), () => skipOne(group.name, topic.topic, row), { isSmall: true, kind: 'quiet', title: t('Skip the next message, for example one that keeps failing') }) },
     ], { data: { items: partitions } }, { key: (row) => row.partition + ' ' + row.broker }));
 }

@@ -64,7 +64,7 @@ async function find(topic, query, signal) {
 export const Messages = defineComponent({
   props: { topic: String, partitions: Number },
   setup(props) {
-    const mayFollow = () => hasRole('reader') && !(route.query.by === 'field' && route.query.q);
+    const mayFollow = () => (hasRole('reader') || !props.topic.startsWith('%')) && !(route.query.by === 'field' && route.query.q);
     const isLive = () => mayFollow() && route.query.live && !route.query.cursor;
     const shown = () => {
       const { at, tab, live, ...query } = route.query;
@@ -184,8 +184,7 @@ const Chosen = defineComponent({
 /** Links a retry or dead letter to its original message. */
 function origin({ properties }) {
   const topic = properties.DLQ_ORIGIN_TOPIC || properties.RETRY_TOPIC;
-  return topic && properties.ORIGIN_MESSAGE_ID && link(topic, hasRole('reader')
-    ? to(['topics', topic, properties.ORIGIN_MESSAGE_ID]) : to(['topics', topic], { by: 'id', q: properties.ORIGIN_MESSAGE_ID }));
+  return topic && properties.ORIGIN_MESSAGE_ID && link(topic, to(['topics', topic, properties.ORIGIN_MESSAGE_ID]));
 }
 
 export const loadWhole = (topic, message) => get(path`topics/${topic}/messages/${message.offsetId}`);
@@ -198,7 +197,7 @@ export function messageView(message, topic, { actions, more = [] } = {}) {
     h('h2', { class: 'wrap mono' }, keyOf(message) || message.id),
     h('div', { class: 'actions left' }, actions || [
       may('send', 'topic', topic) && button(t('Edit and resend'), async () => sendTo(topic, await whole()), { isSmall: true }),
-      hasRole('reader') && link(t('Trace'), to(['topics', topic, message.offsetId]), { class: 'button small' }),
+      link(t('Trace'), to(['topics', topic, message.offsetId]), { class: 'button small' }),
     ]),
     facts([
       ...more,

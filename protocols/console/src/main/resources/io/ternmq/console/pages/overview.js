@@ -5,7 +5,7 @@ import { needs, stats, useLoaded } from '../core/load.js';
 import { withoutSystemGroups } from '../core/names.js';
 import { failureOf } from '../core/message.js';
 import { change, route, to } from '../core/route.js';
-import { has } from '../core/session.js';
+import { has, hasRole } from '../core/session.js';
 import { bytes, duration, number, percent, rate, rich, serverText, span, t } from '../core/text.js';
 import { button, card, copy, head, link, mono, segmented, tag } from '../parts/basics.js';
 import { Chart, legend, spark } from '../parts/chart.js';
@@ -18,9 +18,10 @@ const ROWS = 8;
 
 export const Overview = defineComponent(() => {
   const chosen = () => (route.query.span in SPANS ? route.query.span : 'hour');
-  const host = useLoaded(() => 0, (signal) => get('host', {}, signal), { every: 30000 });
+  const isReader = hasRole('reader'); // other users see only their own issues, topics and groups
+  const host = useLoaded(() => 0, (signal) => isReader && get('host', {}, signal), { every: 30000 });
   const history = useLoaded(chosen, async (signal) => {
-    if (!has('history')) return null;
+    if (!isReader || !has('history')) return null;
     const figures = ['sent', 'given', 'lag'];
     const answers = await Promise.all(figures.map((figure) => get('history', { figure, span: chosen() }, signal)));
     const until = Date.now() / 1000;
@@ -40,18 +41,18 @@ export const Overview = defineComponent(() => {
     const now = stats.value;
     const isNew = now && now.topics === 0 && now.sentMessages === 0;
     return [
-      head(t('Overview'), null, isNew || !has('history') ? null : segmented(t('Time range'),
+      head(t('Overview'), null, isNew || !isReader || !has('history') ? null : segmented(t('Time range'),
         [['hour', t('1 h')], ['day', t('24 h')], ['month', t('30 d')]], chosen(), (value) => change({ span: value }, { isStep: false }))),
       needs.value.length > 0 && h('ul', { class: 'card needs', 'aria-label': t('Issues') },
         needs.value.map(need)),
       isNew ? firstSteps() : [
-        figures(now, host.data),
-        has('history') && charts(history.data),
+        isReader && figures(now, host.data),
+        isReader && has('history') && charts(history.data),
         h('div', { class: 'grid two' }, [
           card(t('Busiest topics'), link(t('All topics'), to(['topics'])), ...busiest(topics, flows.data || {})),
           card(t('Groups with the most lag'), link(t('All groups'), to(['groups'])), ...furthest(groups)),
         ]),
-        h(Storage),
+        isReader && h(Storage),
       ],
     ];
   };

@@ -21,7 +21,7 @@ const TABS = { messages: phrase('Messages'), partitions: phrase('Partitions'), g
 
 function tabsOf(topic) {
   const mayBrowse = topic.startsWith('%') || may('receive', 'topic', topic); // a group's own topics follow its grants
-  return Object.keys(TABS).filter((tab) => hasRole('reader') || (tab !== 'groups' && (tab !== 'messages' || mayBrowse)));
+  return Object.keys(TABS).filter((tab) => hasRole('reader') || tab !== 'messages' || mayBrowse);
 }
 
 export const Topic = defineComponent(() => {

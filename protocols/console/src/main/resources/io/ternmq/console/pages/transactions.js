@@ -4,7 +4,7 @@ import { get, path, post } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { preview } from '../core/message.js';
 import { to } from '../core/route.js';
-import { has, hasRole } from '../core/session.js';
+import { has, may } from '../core/session.js';
 import { duration, number, t } from '../core/text.js';
 import { button, card, clock, empty, head, link, mono, tag } from '../parts/basics.js';
 import { ask, say } from '../parts/dialog.js';
@@ -54,7 +54,7 @@ export const KafkaTransactions = defineComponent({
       { title: t('Partitions'), class: 'name', cell: heldPartitions },
       { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (one) => {
         if (one.state !== 'ongoing') return tag(one.state === 'committing' ? t('committing') : t('aborting'), 'warn');
-        return hasRole('operator') ? button(t('Abort'), () => abort(one, list.reload), { isSmall: true }) : null;
+        return may('send', 'transaction', one.transactionalId) ? button(t('Abort'), () => abort(one, list.reload), { isSmall: true }) : null;
       } },
     ];
     return () => {

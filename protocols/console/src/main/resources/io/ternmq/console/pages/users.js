@@ -1,7 +1,8 @@
 // Users, their grants and API tokens.
 import { defineComponent, h, reactive } from '../lib/vue.js';
-import { del, get, path, post, put } from '../core/api.js';
+import { del, get, path, post, put, server } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
+import { session } from '../core/session.js';
 import { phrase, t } from '../core/text.js';
 import { button, card, clock, copy, empty, head, mono, tag } from '../parts/basics.js';
 import { ask, say } from '../parts/dialog.js';
@@ -44,6 +45,40 @@ export const Users = defineComponent(() => {
     ];
   };
 });
+
+/** The signed-in user's own rights, password and tokens. */
+export const Account = defineComponent(() => {
+  const { name, role, grants, hasPassword } = session.value;
+  const tokens = useLoaded(() => 0, (signal) => hasPassword && get('tokens', { user: name }, signal));
+  const reload = () => tokens.reload({ isQuiet: true });
+  return () => [
+    head(name, tag(t(ROLES[role][0])), hasPassword && [
+      button(t('Create token'), () => createToken([{ name }], reload)),
+      button(t('Change password'), changePassword),
+    ]),
+    card(t('Grants'), null, h('div', { class: 'pad' }, grants.length > 0 ? grants.map(grantSummary) : t(ROLES[role][1]))),
+    hasPassword && card(t('API tokens'), null, ...table(t('API tokens'), tokenColumns(reload), tokens, {
+      key: (token) => token.id,
+      none: empty(t('No tokens yet'), t('Programs use a token instead of a password to call the REST API.')),
+    })),
+  ];
+});
+
+function changePassword() {
+  ask({
+    title: t('Change password'),
+    text: t('This ends all your sessions. Sign in again with the new password.'),
+    fields: [
+      { name: 'currentPassword', type: 'password', label: t('Current password') },
+      { name: 'password', type: 'password', label: t('New password') },
+    ],
+    action: t('Save'),
+    async submit({ currentPassword, password }) {
+      await put('login/password', { currentPassword, password });
+      server.needsToken = true;
+    },
+  });
+}
 
 function columns(done) {
   return [

@@ -3,7 +3,7 @@ import { defineComponent, h, ref } from '../lib/vue.js';
 import { del, get, path } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { clock, button, card, progress, tag } from './basics.js';
-import { hasRole } from '../core/session.js';
+import { may, seesAny } from '../core/session.js';
 import { phrase, serverText, t } from '../core/text.js';
 
 const SHOWN_MAX = 5;
@@ -25,7 +25,7 @@ const Outcomes = defineComponent({
   },
 });
 
-export const useJobs = () => useLoaded(() => 0, (signal) => (hasRole('reader') ? get('jobs', {}, signal) : null), { every: 1000 });
+export const useJobs = () => useLoaded(() => 0, (signal) => (seesAny() ? get('jobs', {}, signal) : null), { every: 1000 });
 
 export function jobCards(jobs) {
   const items = jobs.data ? jobs.data.items.slice(0, SHOWN_MAX) : [];
@@ -37,7 +37,7 @@ export function jobCards(jobs) {
         job.failed > 0 && ' · ' + t('{n} rejected', { n: job.failed }), ' · ', clock(job.started),
       ]),
       h(Outcomes, { job }),
-      job.state === 'running' && hasRole('operator') && h('div', { class: 'actions left' }, button(t('Stop'), async () => {
+      job.state === 'running' && may('manage', 'group', job.group) && h('div', { class: 'actions left' }, button(t('Stop'), async () => {
         await del(path`jobs/${String(job.id)}`);
         jobs.reload({ isQuiet: true });
       }, { isSmall: true })),

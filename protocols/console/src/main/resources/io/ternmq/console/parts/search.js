@@ -3,7 +3,6 @@ import { defineComponent, h, onMounted, onUnmounted, reactive, ref, watch } from
 import { get } from '../core/api.js';
 import { withoutSystemGroups } from '../core/names.js';
 import { to } from '../core/route.js';
-import { hasRole } from '../core/session.js';
 import { phrase, t } from '../core/text.js';
 
 const WAIT_MS = 150;
@@ -28,7 +27,7 @@ export const Search = defineComponent(() => {
     state.found = [
       ...topics.items.map(({ name }) => ({ name, kind: phrase('Topic'), href: to(['topics', name]) })),
       ...groups.items.map(({ name }) => ({ name, kind: phrase('Group'), href: to(['groups', name]) })),
-      ...(hasRole('reader') ? [{ name: text, kind: phrase('Message ID or key'), href: to(['find'], { text }) }] : []),
+      { name: text, kind: phrase('Message ID or key'), href: to(['find'], { text }) },
     ];
     state.at = 0;
   }
@@ -76,7 +75,7 @@ export const Search = defineComponent(() => {
         ref: input, value: state.text, type: 'text', role: 'combobox', autocomplete: 'off', spellcheck: 'false',
         'aria-label': t('Search'), 'aria-expanded': String(isShown), 'aria-controls': 'found',
         'aria-activedescendant': isShown ? 'found-' + state.at : undefined,
-        placeholder: hasRole('reader') ? t('Message ID, key, topic or group') : t('Topic or group'),
+        placeholder: t('Message ID, key, topic or group'),
         onInput: (event) => { state.text = event.target.value; state.isOpen = true; },
         onFocus: () => (state.isOpen = true),
         onBlur: () => setTimeout(() => (state.isOpen = false), 200),

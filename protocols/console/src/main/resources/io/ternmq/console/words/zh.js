@@ -103,7 +103,6 @@ export default {
   'Message ID or key': '消息 ID 或 Key',
   'Search': '搜索',
   'Message ID, key, topic or group': '消息 ID、Key、主题或消费组',
-  'Topic or group': '主题或消费组',
 
   // parts/send.js
   'Body (Base64)': '消息体（Base64）',
@@ -744,6 +743,11 @@ export default {
   'full access except users': '除用户管理外的全部权限',
   'admin': '管理员',
   'full access': '全部权限',
+  'My account': '我的账户',
+  'Change password': '修改密码',
+  'This ends all your sessions. Sign in again with the new password.': '这会结束你的所有会话。请使用新密码重新登录。',
+  'Current password': '当前密码',
+  'New password': '新密码',
   'Create token': '创建令牌',
   'Create user': '创建用户',
   'No users: every client has full access': '还没有用户：所有客户端都拥有全部权限',

@@ -108,6 +108,7 @@ public final class DeadLetterResource {
                                 "Delivers a dead letter again to this group only, with optional changes.")
                         .accepts(EditBody.class)
                         .audited()
+                        .requires(RequiredRole.LOGIN)
                         .responds(DeadLetterJson.class, call -> resend(call, DeadLetterAdmin::retry)),
                 Operation.post(
                                 OF_GROUP + "/retry",
@@ -115,6 +116,7 @@ public final class DeadLetterResource {
                                         + "left. Returns a job that reports progress.")
                         .accepts(RedriveBody.class)
                         .audited()
+                        .requires(RequiredRole.LOGIN)
                         .responds(JobAdmin.Job.class, call -> start(call, DeadLetterAdmin::startRetry)),
                 Operation.post(
                                 OF_GROUP + "/{id}/redrive",
@@ -122,6 +124,7 @@ public final class DeadLetterResource {
                                         + "receives it.")
                         .accepts(EditBody.class)
                         .audited()
+                        .requires(RequiredRole.LOGIN)
                         .responds(DeadLetterJson.class, call -> resend(call, DeadLetterAdmin::redrive)),
                 Operation.post(
                                 OF_GROUP + "/redrive",
@@ -129,26 +132,32 @@ public final class DeadLetterResource {
                                         + "yet. Returns a job that reports progress.")
                         .accepts(RedriveBody.class)
                         .audited()
+                        .requires(RequiredRole.LOGIN)
                         .responds(JobAdmin.Job.class, call -> start(call, DeadLetterAdmin::startRedrive)),
                 Operation.delete(OF_GROUP, "Deletes all dead letters of a group.")
                         .audited()
+                        .requires(RequiredRole.LOGIN)
                         .returns(
                                 DeadLetterAdmin.Summary.class,
                                 (call, admin) -> admin.deadLetters().purge(call.path("group"))),
                 Operation.get(HttpCall.BASE + "/jobs", "Lists running and recently finished jobs.")
+                        .requires(RequiredRole.LOGIN)
                         .returnsList(
                                 JobAdmin.Job.class,
                                 (call, admin) -> admin.jobs().list()),
                 Operation.get(HttpCall.BASE + "/jobs/{job}", "Shows a job's progress.")
+                        .requires(RequiredRole.LOGIN)
                         .responds(JobAdmin.Job.class, call -> onJob(call, JobAdmin::get)),
                 Operation.get(
                                 HttpCall.BASE + "/jobs/{job}/outcomes",
                                 "Lists the outcomes of a job's first 1,000 steps.")
+                        .requires(RequiredRole.LOGIN)
                         .responds(
                                 ResponseSchema.list(JobAdmin.StepOutcome.class),
                                 call -> onJob(call, (jobs, id) -> Map.of("items", jobs.outcomes(id)))),
                 Operation.delete(HttpCall.BASE + "/jobs/{job}", "Stops a job. Completed steps are not undone.")
                         .audited()
+                        .requires(RequiredRole.LOGIN)
                         .responds(JobAdmin.Job.class, call -> onJob(call, JobAdmin::stop)));
     }
 

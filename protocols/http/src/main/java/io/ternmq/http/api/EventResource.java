@@ -4,6 +4,7 @@ import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;
@@ -11,11 +12,15 @@ import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.request.RejectedException;
 import io.vertx.core.http.HttpServerResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /** Streams stats and new messages to browsers as server-sent events, one stream per browser. */
 public final class EventResource {
     static final int STREAMS_MAX = 64;
+
+    /** Keeps a user without the reader role from taking all streams. */
+    static final int USER_STREAMS_MAX = 8;
 
     private static final String EVENT_STREAM = "text/event-stream";
     private static final long EVERY_MS = 1_000;
@@ -43,6 +51,7 @@ public final class EventResource {
     private static final Parameter<String> KEY = Parameter.text("key", "Only new messages that have this key.");
 
     private final AtomicInteger streams = new AtomicInteger();
+    private final Map<String, Integer> userStreams = new ConcurrentHashMap<>();
 
     public List<Operation> operations() {
         return List.of(Operation.get(
@@ -50,13 +59,15 @@ public final class EventResource {
                         "Streams events. Every two seconds: 'stats' with the response of /api/v1/stats, and "
                                 + "'topic' and 'group' for the requested topic and group. Every second: 'messages' with an "
                                 + "array of new messages, their bodies truncated to 4 KiB. The filters and encoding require"
-                                + " tail.")
+                                + " tail. Without the reader role, only tail is allowed, and only 'messages' is sent.")
                 .with(TOPIC, GROUP, TAIL, KEY, TAG, SQL, TEXT, MessageResource.ENCODING)
+                .requires(RequiredRole.LOGIN)
                 .responds(ResponseSchema.text(EVENT_STREAM), this::listen));
     }
 
     private void listen(HttpCall call) {
         Stream stream = new Stream(call);
+        stream.authorize();
         // Read the parameter now, because unread parameters are rejected. Its value is used later, to select the shard
         // for each event.
         String unusedBroker = call.get(HttpCall.BROKER);
@@ -65,13 +76,16 @@ public final class EventResource {
             call.text(200, EVENT_STREAM, "");
             return;
         }
-        if (streams.incrementAndGet() > STREAMS_MAX) {
-            streams.decrementAndGet();
+        Principal user = call.client().principal();
+        boolean isOverShare = userStreams.merge(user.name(), 1, Integer::sum) > USER_STREAMS_MAX && !user.mayRead();
+        if (streams.incrementAndGet() > STREAMS_MAX || isOverShare) {
+            release(user);
             call.problem(Problem.of(
                     429,
                     "busy",
                     "Too many event streams",
-                    "streams: " + STREAMS_MAX + " are open; close a page of the console"));
+                    "streams: " + (isOverShare ? USER_STREAMS_MAX : STREAMS_MAX)
+                            + " are open; close a page of the console"));
             return;
         }
         HttpServerResponse response = call.response();
@@ -83,8 +97,13 @@ public final class EventResource {
         long timer = call.loop().owner().setPeriodic(EVERY_MS, tick -> stream.emit());
         call.onEnd(() -> {
             boolean unused = call.loop().owner().cancelTimer(timer);
-            streams.decrementAndGet();
+            release(user);
         });
+    }
+
+    private void release(Principal user) {
+        streams.decrementAndGet();
+        userStreams.computeIfPresent(user.name(), (name, count) -> count == 1 ? null : count - 1);
     }
 
     /** The event stream of one browser. Confined to the connection's event loop. */
@@ -117,12 +136,21 @@ public final class EventResource {
                             BODY_BYTES_MAX);
         }
 
+        void authorize() {
+            Principal user = call.client().principal();
+            if (tail == null || topic != null || group != null) {
+                user.requireRead();
+            } else {
+                user.requireBrowse(NameEscaping.escape(tail.topic()));
+            }
+        }
+
         /** Sends the events that are due. A slow browser skips stats updates but never misses messages. */
         void emit() {
             if (call.response().closed() || call.response().writeQueueFull() || endIfUnauthorized()) {
                 return;
             }
-            if (round++ % STATS_EVERY == 0) {
+            if (round++ % STATS_EVERY == 0 && call.client().principal().mayRead()) {
                 emit("stats", admin -> admin.monitor().stats());
                 if (topic != null) {
                     emit("topic", admin -> admin.topics().get(topic));
@@ -188,7 +216,7 @@ public final class EventResource {
                 return true;
             }
             try {
-                call.client().principal().requireRead();
+                authorize();
                 return false;
             } catch (RejectedException rejection) {
                 var unused = call.response().end(format("problem", Problem.of(rejection)));

@@ -120,6 +120,7 @@ public final class GroupResource {
                         .responds(OffsetAdmin.Reset.class, GroupResource::reset),
                 Operation.post(GROUP + "/copy", "Copies another group's offsets to this group.")
                         .accepts(CopyBody.class)
+                        .requires(RequiredRole.LOGIN)
                         .responds(GroupView.class, GroupResource::copy),
                 Operation.get(
                                 GROUP + "/in-flight",

@@ -29,6 +29,7 @@ public final class HealthResource {
                         isReady),
                 probe("/health", "Same as /health/ready.", isReady),
                 Operation.get(HttpCall.BASE + "/health", "Returns the server's status and its list of problems.")
+                        .requires(RequiredRole.LOGIN)
                         .responds(
                                 Health.class,
                                 call -> call.execute(
@@ -38,12 +39,14 @@ public final class HealthResource {
                 Operation.get(
                                 HttpCall.BASE + "/problems",
                                 "Checks the groups, and lists all problems, most severe first.")
+                        .requires(RequiredRole.LOGIN)
                         .returnsList(
                                 HealthProblem.class,
                                 (call, admin) -> admin.monitor().problems()),
                 Operation.get(
                                 HttpCall.BASE + "/attention",
                                 "Lists the first 20 problems in an older form, without notices.")
+                        .requires(RequiredRole.LOGIN)
                         .returnsList(
                                 MonitorAdmin.Attention.class,
                                 (call, admin) -> admin.monitor().attention())

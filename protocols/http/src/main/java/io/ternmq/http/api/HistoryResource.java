@@ -6,6 +6,7 @@ import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +46,7 @@ public final class HistoryResource {
                         "Returns a key metric over time, for charts without Grafana. There are no points for "
                                 + "periods when the server was down.")
                 .with(FIGURE, TOPIC, GROUP, OF, SPAN)
+                .requires(RequiredRole.LOGIN)
                 .responds(ResponseSchema.list(MonitorAdmin.Point.class), HistoryResource::points));
     }
 

@@ -34,6 +34,7 @@ public final class KafkaTransactionResource {
                 Operation.post(PATH + "/abort", "Aborts a transaction, and fences its producer.")
                         .with(ID, NUMBER)
                         .audited()
+                        .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.NOTHING, KafkaTransactionResource::abort));
     }
 

@@ -58,7 +58,8 @@ public final class LoginResource {
             @Nullable String name,
             @Nullable Role role,
             List<Grant> grants,
-            List<Capability> capabilities) {}
+            List<Capability> capabilities,
+            boolean hasPassword) {}
 
     /** Login credentials: a user and password, or the server token. */
     public record LoginBody(
@@ -78,9 +79,7 @@ public final class LoginResource {
                 Operation.get(PATH, "Returns the browser's current user, and whether login is required.")
                         .requires(RequiredRole.NOTHING)
                         .responds(Session.class, this::show),
-                Operation.post(
-                                PATH,
-                                "Starts a 30-day session with a user's password or the server token, and sets a cookie.")
+                Operation.post(PATH, "Starts a session with a user's password or the server token, and sets a cookie.")
                         .accepts(LoginBody.class)
                         .requires(RequiredRole.NOTHING)
                         .responds(Session.class, this::login),
@@ -123,7 +122,8 @@ public final class LoginResource {
                 name.isEmpty() || !principal.isAuthenticated() ? null : name,
                 principal.isAuthenticated() ? principal.role() : null,
                 principal.grants().stream().map(EscapingAdmin::unescaped).toList(),
-                capabilities);
+                capabilities,
+                authentication.hasPassword(principal));
     }
 
     private void login(HttpCall call) {

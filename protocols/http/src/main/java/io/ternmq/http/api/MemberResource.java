@@ -33,6 +33,7 @@ public final class MemberResource {
                                 "Queries a member's state: settings, subscriptions, per-partition state and throughput. "
                                         + "gRPC clients only report a thread dump.")
                         .with(THREADS)
+                        .requires(RequiredRole.LOGIN)
                         .responds(ConsumerReport.class, MemberResource::describe),
                 Operation.post(
                                 MEMBER + "/consume",
@@ -40,6 +41,7 @@ public final class MemberResource {
                                         + "are unchanged.")
                         .accepts(TrialBody.class)
                         .audited()
+                        .requires(RequiredRole.LOGIN)
                         .responds(ConsumerTrial.class, MemberResource::consume),
                 Operation.put(
                                 GROUP + "/mode",

@@ -103,6 +103,7 @@ public final class MessageResource {
                                         + "position of the new message.")
                         .accepts(EditBody.class)
                         .audited()
+                        .requires(RequiredRole.LOGIN)
                         .responds(SentMessage.class, MessageResource::resend),
                 Operation.get(MESSAGES + "/{id}", "Shows a message by its message id or offset id.")
                         .with(ENCODING)

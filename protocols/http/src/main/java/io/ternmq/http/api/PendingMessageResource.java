@@ -7,6 +7,7 @@ import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import java.time.Instant;
 import java.util.List;
@@ -68,8 +69,10 @@ public final class PendingMessageResource {
         return List.of(
                 Operation.get(TIMED, "Lists the scheduled messages that are due next.")
                         .with(TOPIC, HttpCall.LIMIT)
+                        .requires(RequiredRole.LOGIN)
                         .returnsList(TimedJson.class, PendingMessageResource::timed),
                 Operation.get(TIMED + "/counts", "Counts scheduled messages by topic.")
+                        .requires(RequiredRole.LOGIN)
                         .returnsList(
                                 TimedCount.class,
                                 (call, admin) -> admin.timers().counts().entrySet().stream()
@@ -77,23 +80,28 @@ public final class PendingMessageResource {
                                         .toList()),
                 Operation.delete(TIMED + "/{handle}", "Cancels a scheduled message.")
                         .audited()
+                        .requires(RequiredRole.LOGIN)
                         .returnsNothing((call, admin) -> admin.timers().cancel(call.path("handle"))),
                 Operation.post(TIMED + "/{handle}/move", "Reschedules a message, or delivers it now.")
                         .accepts(MoveBody.class)
                         .audited()
+                        .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.NOTHING, PendingMessageResource::move),
                 Operation.get(TRANSACTIONS, "Lists pending transactions in the order of their next check.")
                         .with(HttpCall.LIMIT)
+                        .requires(RequiredRole.LOGIN)
                         .returnsList(TransactionJson.class, PendingMessageResource::transactions),
                 Operation.post(
                                 TRANSACTIONS + "/{transaction}/commit",
                                 "Commits a transaction, making its message visible to consumers.")
                         .audited()
+                        .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.NOTHING, call -> end(call, TransactionAdmin::commit)),
                 Operation.post(
                                 TRANSACTIONS + "/{transaction}/rollback",
                                 "Rolls back a transaction, discarding its message.")
                         .audited()
+                        .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.NOTHING, call -> end(call, TransactionAdmin::rollBack)));
     }
 

@@ -7,6 +7,7 @@ import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
+import io.ternmq.http.call.RequiredRole;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -36,8 +37,10 @@ public final class ScheduleResource {
         return List.of(
                 Operation.get(SCHEDULES, "Lists schedules with their next fire times.")
                         .with(TEXT)
+                        .requires(RequiredRole.LOGIN)
                         .returnsPage(ScheduleJson.class, ScheduleResource::list),
                 Operation.get(SCHEDULE, "Shows a schedule, its next fire times and the outcome of its last run.")
+                        .requires(RequiredRole.LOGIN)
                         .responds(ScheduleJson.class, call -> respond(call, ScheduleAdmin::get)),
                 Operation.put(
                                 SCHEDULE,
@@ -45,6 +48,7 @@ public final class ScheduleResource {
                                         + "intervals.")
                         .accepts(ScheduleBody.class)
                         .audited()
+                        .requires(RequiredRole.LOGIN)
                         .responds(ScheduleJson.class, call -> {
                             ScheduleAdmin.Schedule schedule =
                                     call.body(ScheduleBody.class).schedule(call.path("schedule"));
@@ -55,20 +59,25 @@ public final class ScheduleResource {
                         }),
                 Operation.delete(SCHEDULE, "Deletes a schedule. Messages that it has sent are kept.")
                         .audited()
+                        .requires(RequiredRole.LOGIN)
                         .responds(ScheduleJson.class, call -> respond(call, ScheduleAdmin::delete)),
                 Operation.post(SCHEDULE + "/pause", "Pauses a schedule until it is resumed.")
                         .audited()
+                        .requires(RequiredRole.LOGIN)
                         .responds(ScheduleJson.class, call -> respond(call, ScheduleAdmin::pause)),
                 Operation.post(SCHEDULE + "/resume", "Resumes a schedule at its next fire time.")
                         .audited()
+                        .requires(RequiredRole.LOGIN)
                         .responds(ScheduleJson.class, call -> respond(call, ScheduleAdmin::resume)),
                 Operation.post(SCHEDULE + "/run", "Sends a schedule's message now, in addition to its regular runs.")
                         .audited()
+                        .requires(RequiredRole.LOGIN)
                         .responds(ScheduleJson.class, call -> respond(call, ScheduleAdmin::run)),
                 Operation.get(
                                 HttpCall.BASE + "/schedule-times",
                                 "Returns the next fire times of a cron expression without creating a schedule.")
                         .with(CRON, FORM, ZONE, COUNT)
+                        .requires(RequiredRole.LOGIN)
                         .returnsList(Instant.class, ScheduleResource::times));
     }
 

@@ -6,6 +6,7 @@ import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import java.util.List;
 
@@ -23,6 +24,7 @@ public final class SearchResource {
                         HttpCall.BASE + "/messages",
                         "Finds messages by id or key in all topics, newest first, with truncated bodies.")
                 .with(TEXT)
+                .requires(RequiredRole.LOGIN)
                 .responds(ResponseSchema.list(MessageJson.class), SearchResource::find));
     }
 

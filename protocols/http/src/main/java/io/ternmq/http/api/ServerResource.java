@@ -47,6 +47,7 @@ public final class ServerResource {
 
     static Operation stats(String path, String summary) {
         return Operation.get(path, summary)
+                .requires(RequiredRole.LOGIN)
                 .returns(Stats.class, (call, admin) -> admin.monitor().stats())
                 .perShard();
     }

@@ -51,6 +51,7 @@ public final class TopicResource {
     public static List<Operation> operations() {
         return List.of(
                 Operation.get(TOPIC + "/groups", "Lists the groups that have consumed the topic.")
+                        .requires(RequiredRole.LOGIN)
                         .returnsList(
                                 TopicAdmin.TopicGroup.class,
                                 (call, admin) -> admin.topics().groups(call.path("topic"))),

@@ -5,6 +5,7 @@ import io.ternmq.admin.MessageTrace;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
+import io.ternmq.http.call.RequiredRole;
 import java.util.List;
 
 /** REST resource for message traces. */
@@ -22,6 +23,7 @@ public final class TraceResource {
                         MessageResource.MESSAGES + "/{id}/trace",
                         "Traces a message: its producer, and the outcome and delivery attempts in each group.")
                 .with(MessageResource.ENCODING)
+                .requires(RequiredRole.LOGIN)
                 .returns(TraceJson.class, TraceResource::trace));
     }
 

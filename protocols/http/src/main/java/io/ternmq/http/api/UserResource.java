@@ -13,6 +13,7 @@ import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.RequiredRole;
+import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.call.TimeText;
 import java.time.Instant;
 import java.util.List;
@@ -90,6 +91,15 @@ public final class UserResource {
         }
     }
 
+    public record PasswordBody(
+            @Nullable String currentPassword, @Nullable String password) {
+        /** Omits secrets. */
+        @Override
+        public String toString() {
+            return "a password change";
+        }
+    }
+
     public record TokenBody(
             @Nullable String user,
             @Nullable String label,
@@ -154,9 +164,16 @@ public final class UserResource {
                             call.respond(admin ->
                                     admin.accounts().revoke(call.path("user"), new Grant.Resource(kind, pattern)));
                         }),
+                Operation.put(
+                                HttpCall.BASE + "/login/password",
+                                "Changes the caller's own password, and ends its sessions.")
+                        .accepts(PasswordBody.class)
+                        .requires(RequiredRole.LOGIN)
+                        .audited()
+                        .responds(ResponseSchema.NOTHING, UserResource::changePassword),
                 Operation.get(TOKENS, "Lists API tokens, oldest first, without their secret values.")
                         .with(OF_USER)
-                        .requires(RequiredRole.ADMIN)
+                        .requires(RequiredRole.LOGIN)
                         .returnsList(
                                 TokenView.class,
                                 (call, admin) -> admin.accounts().tokens(call.get(OF_USER))),
@@ -165,13 +182,13 @@ public final class UserResource {
                                 "Creates an API token for a user, to be sent as 'Authorization: Bearer TOKEN'. It is "
                                         + "shown only once.")
                         .accepts(TokenBody.class)
-                        .requires(RequiredRole.ADMIN)
+                        .requires(RequiredRole.LOGIN)
                         .audited()
                         .responds(NewToken.class, UserResource::createToken),
                 Operation.delete(
                                 TOKENS + "/{token}",
                                 "Deletes a token by its id; requests that use it are rejected immediately.")
-                        .requires(RequiredRole.ADMIN)
+                        .requires(RequiredRole.LOGIN)
                         .audited()
                         .returnsNothing((call, admin) -> admin.accounts().deleteToken(call.path("token"))));
     }
@@ -191,6 +208,13 @@ public final class UserResource {
         long seconds = TimeText.require("overlap", Problem.require("overlap", body.overlap, expected), expected)
                 .toSeconds();
         call.respond(admin -> admin.accounts().rotateSecret(call.path("user"), seconds, secret));
+    }
+
+    private static void changePassword(HttpCall call) {
+        PasswordBody body = call.body(PasswordBody.class);
+        String current = Problem.require("currentPassword", body.currentPassword, "the current password");
+        String password = Problem.require("password", body.password, "the new password");
+        call.respondNoContent(admin -> admin.accounts().changePassword(current, password));
     }
 
     private static void createToken(HttpCall call) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Login sessions in signed cookies, which contain no secret. The signature of a user's session also covers
  * the user's credentials, so changing a password invalidates the sessions. A session is identified by its owner and
- * its expiry, which is therefore up to an hour short of the lifetime. Thread-safe.
+ * its expiry, which therefore falls short of the lifetime by up to a tenth, and at most an hour. Thread-safe.
  * <pre>
  *   expiry in epoch seconds . Base64("u" for a user or "t" for a token login, then the name) . Base64(HMAC-SHA256 of both)
  * </pre>
@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 public final class SessionCookies {
     public static final String COOKIE = "tern-session";
 
-    private static final Duration LIFETIME = Duration.ofDays(30);
     private static final long SPREAD_S = 3_600;
     private static final String ALGORITHM = "HmacSHA256";
     private static final int PARTS = 3;
@@ -45,7 +44,9 @@ public final class SessionCookies {
     private final Authenticator authentication;
 
     /** Keeps apart the sessions that different nodes begin in the same second. */
-    private final long shorteningS = ThreadLocalRandom.current().nextLong(SPREAD_S / 10, SPREAD_S);
+    private final long shorteningS;
+
+    private final Duration lifetime;
 
     private final AtomicLong lastExpiryS = new AtomicLong();
 
@@ -76,8 +77,12 @@ public final class SessionCookies {
     public SessionCookies(
             @Nullable ServerToken serverToken,
             @Nullable String sharedSecret,
+            Duration lifetime,
             LongSupplier clockMs,
             Authenticator authentication) {
+        long spreadS = Math.min(SPREAD_S, lifetime.toSeconds() / 10);
+        this.shorteningS = ThreadLocalRandom.current().nextLong(spreadS / 10, spreadS);
+        this.lifetime = lifetime;
         byte[] own = serverToken == null ? ServerToken.random() : serverToken.secret();
         this.userKey = new SecretKeySpec(
                 sharedSecret == null ? own : sharedSecret.getBytes(StandardCharsets.UTF_8), ALGORITHM);
@@ -89,7 +94,7 @@ public final class SessionCookies {
 
     /** Call before checking the password, so that a change during the check ends the session too. */
     public Session newSession(boolean isUser, String name) {
-        long latestS = (clockMs.getAsLong() + LIFETIME.toMillis()) / 1_000;
+        long latestS = (clockMs.getAsLong() + lifetime.toMillis()) / 1_000;
         long expiryS = lastExpiryS.updateAndGet(last -> Math.min(latestS, Math.max(last + 1, latestS - shorteningS)));
         Session session = session(isUser, name, expiryS * 1_000);
         while (authentication.isSignedOut(session.owner(), session.expiresMs)) {
@@ -103,15 +108,17 @@ public final class SessionCookies {
                 isUser, name, authentication.credentialFingerprint(isUser ? name : TokenView.SETUP_USER), expiresMs);
     }
 
+    /** A session also ends if the lifetime was shortened below what it has left. The margin allows for clock skew. */
     boolean hasExpired(Session session) {
-        return session.expiresMs <= clockMs.getAsLong();
+        long leftMs = session.expiresMs - clockMs.getAsLong();
+        return leftMs <= 0 || leftMs > lifetime.plusSeconds(SPREAD_S).toMillis();
     }
 
     public void begin(Session session, HttpCall call) {
         long endS = session.expiresMs / 1_000;
         String subject = (session.isUser ? USER : TOKEN) + session.name;
         String text = endS + "." + encode(subject.getBytes(StandardCharsets.UTF_8));
-        set(text + "." + encode(sign(text, session, keys(session).get(0))), LIFETIME.toSeconds(), call);
+        set(text + "." + encode(sign(text, session, keys(session).get(0))), lifetime.toSeconds(), call);
     }
 
     public void end(HttpCall call) {

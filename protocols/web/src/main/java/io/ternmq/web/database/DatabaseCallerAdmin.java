@@ -16,6 +16,7 @@ import io.ternmq.node.admin.AdminGuard;
 import io.ternmq.node.admin.history.History;
 import io.ternmq.node.admin.local.AuditReader;
 import io.ternmq.node.admin.local.DefinitionsWithAlerts;
+import io.ternmq.protocol.access.Principal;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -48,18 +49,22 @@ final class DatabaseCallerAdmin extends SingleShardAdmin {
 
     @Override
     protected @Nullable Object invoke(AdminCall call) {
-        AdminAreas authorized = new ForwardingAdmin() {
-            @Override
-            protected @Nullable Object invoke(AdminCall allowed) {
-                return execute(allowed);
-            }
-        };
-        return AdminGuard.invoke(caller, call, authorized, null, services.audit::append);
+        return AdminGuard.invoke(
+                caller, call, as(caller.principal()), as(Principal.OWNER), null, services.audit::append);
     }
 
-    private @Nullable Object execute(AdminCall call) {
+    private AdminAreas as(Principal principal) {
+        return new ForwardingAdmin() {
+            @Override
+            protected @Nullable Object invoke(AdminCall allowed) {
+                return execute(principal, allowed);
+            }
+        };
+    }
+
+    private @Nullable Object execute(Principal principal, AdminCall call) {
         if (call.operation().name().equals("monitor.metrics")) {
-            caller.principal().requireMonitor();
+            principal.requireMonitor();
             return database.monitor().metrics().stream()
                     .map(each -> new MetricsSnapshot(
                             each.broker(), each.process(), each.families(), services.processMetrics.get()))
@@ -77,7 +82,7 @@ final class DatabaseCallerAdmin extends SingleShardAdmin {
             case "alerts" -> call.applyToArea(currentAlerts());
             case "audit" -> call.applyToArea(new AuditReader(database.messages()));
             case "definitions" -> call.applyToArea(new DefinitionsWithAlerts(database.definitions(), currentAlerts()));
-            default -> GrantChecks.invoke(caller.principal(), call, database);
+            default -> GrantChecks.invoke(principal, call, database);
         };
     }
 

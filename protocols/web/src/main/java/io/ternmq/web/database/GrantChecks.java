@@ -92,13 +92,22 @@ final class GrantChecks {
         switch (call.operation().name()) {
             case "monitor.health", "monitor.problems" -> {} // AdminGuard hides what the caller may not see
             case "topics.list", "groups.list", "deadLetters.summaries" -> principal.requireList();
-            case "topics.get", "topics.partitions", "topics.settings" -> principal.requireViewTopic(name(call));
+            case "topics.get", "topics.partitions", "topics.partitionMap", "topics.settings" ->
+                principal.requireViewTopic(name(call));
             case "groups.get", "groups.lanes", "groups.settings", "members.ofGroup" ->
                 principal.requireViewGroup(name(call));
-            case "topics.create" -> principal.requireCreateTopic(name(call));
-            case "topics.put", "topics.update", "topics.delete", "topics.remove", "topics.replace" ->
-                principal.requireManageTopic(name(call));
-            case "groups.put", "groups.delete", "groups.remove", "groups.replace" ->
+            case "topics.purge", "topics.purgeBefore", "topics.purgePartitions" ->
+                principal.requireDeleteTopic(name(call));
+            case "topics.create", "topics.createWithTotal", "topics.createWithMap" ->
+                principal.requireCreateTopic(name(call));
+            case "topics.put",
+                    "topics.update",
+                    "topics.delete",
+                    "topics.remove",
+                    "topics.replace",
+                    "topics.growToTotal",
+                    "topics.putWithTotal" -> principal.requireManageTopic(name(call));
+            case "groups.put", "groups.delete", "groups.remove", "groups.replace", "members.setMode" ->
                 principal.requireManageGroup(name(call));
             case "messages.browse", "messages.get", "messages.byKey" -> principal.requireBrowse(name(call));
             case "deadLetters.list", "deadLetters.search", "deadLetters.get", "deadLetters.read" -> {

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -556,11 +557,15 @@ abstract class ConsoleScenarios {
             page.complaints().clear(); // the requests that found the session ended
 
             signIn("postman", "rings twice");
+            page.sees("mailer has 7 dead letters");
+            assertThat(page.text()).doesNotContain("orders", "payments");
+            page.click("Topics");
             page.sees("Partitions");
             assertThat(page.eval("document.querySelector('.menu').innerText")
                             .asText()
                             .split("\n+"))
-                    .containsExactly("Topics", "Groups", "Dead letters");
+                    .contains("Overview", "Topics", "Groups", "Delayed messages", "Schedules")
+                    .doesNotContain("Alerts", "Users", "Settings");
             assertThat(page.text()).doesNotContain("orders", "payments", "Create topic");
             page.click("mail");
             page.clickInRow("order-88105");
@@ -573,6 +578,11 @@ abstract class ConsoleScenarios {
             assertThat(page.text())
                     .contains("no address: customer 5512")
                     .doesNotContain("Edit and redrive", "Retry all", "Redrive all", "Purge", "Created postman");
+            for (String title : List.of("Delayed messages", "Schedules", "Transactions")) {
+                page.click(title);
+                page.sees("No "
+                        + (title.equals("Transactions") ? "pending transactions" : title.toLowerCase(Locale.ROOT)));
+            }
             assertThat(page.complaints()).as("no request was denied").isEmpty();
             page.leave();
         }

@@ -19,7 +19,7 @@ class OpenTransactionRightsTest {
     private static final String IDS = "{'kind': 'transaction', 'pattern': 'shop-*', 'rights': ['send']}";
 
     @Test
-    void usersSeeWhatTheyHaveRightsToAndOnlyOperatorsAbort(@TempDir Path folder) throws Exception {
+    void usersSeeWhatTheyHaveRightsToAndAbortOnlyTheirOwn(@TempDir Path folder) throws Exception {
         try (var server = new SecuredServer(folder);
                 var producer = producer(server)) {
             server.admin("PUT", "/topics/orders", "");
@@ -38,9 +38,10 @@ class OpenTransactionRightsTest {
             assertThat(other.get(LIST).get("items")).isEmpty();
             assertThat(shop.send("GET", LIST + "?topic=salaries", "").statusCode())
                     .isEqualTo(403);
-            assertThat(shop.send("POST", ABORT + 1, "").statusCode()).isEqualTo(403);
+            assertThat(other.send("POST", ABORT + 1, "").statusCode()).isEqualTo(403);
             assertThat(reader.send("POST", ABORT + 1, "").statusCode()).isEqualTo(403);
             assertThat(operator.send("POST", ABORT + 0, "").body()).contains("0 (expected: the latest, 1)");
+            assertThat(shop.send("POST", ABORT + 0, "").body()).contains("0 (expected: the latest, 1)");
             assertThat(reader.get(LIST).findValuesAsText("state")).containsExactly("ongoing");
 
             operator.text("POST", ABORT + 1, "");

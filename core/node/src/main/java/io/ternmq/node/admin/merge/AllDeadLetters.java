@@ -63,6 +63,16 @@ record AllDeadLetters(ShardCalls calls, LongSupplier clockMs) implements DeadLet
         return start(group, redrive, (admin, part) -> admin.startRedrive(group, part));
     }
 
+    @Override
+    public JobAdmin.Job startResend(String group, Scope scope, Redrive options) {
+        return start(group, options, (admin, part) -> admin.startResend(group, scope, part));
+    }
+
+    @Override
+    public List<JobAdmin.StepOutcome> resendAt(String group, Scope scope, Batch batch) {
+        throw calls.shardRequired();
+    }
+
     private JobAdmin.Job start(
             String group, Redrive redrive, BiFunction<DeadLetterAdmin, Redrive, JobAdmin.Job> start) {
         long jobId = Jobs.clusterWideId(clockMs.getAsLong());

@@ -39,6 +39,11 @@ record AllTimers(ShardCalls calls) implements TimerAdmin {
     }
 
     @Override
+    public String topicOf(String handle) {
+        return shardOf(handle).topicOf(handle);
+    }
+
+    @Override
     public void cancel(String handle) {
         shardOf(handle).cancel(handle);
     }

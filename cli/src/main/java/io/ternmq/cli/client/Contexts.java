@@ -1,0 +1,146 @@
+package io.ternmq.cli.client;
+
+import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.cli.text.OwnerOnlyFile;
+import io.ternmq.cli.text.PropertiesFile;
+import io.ternmq.cli.text.TextFile;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * The user's named connection settings. Each is a file {@code NAME.context} with options as properties, and the file
+ * {@code current} names the one in use. Only their owner can read the files, since an address may hold a password.
+ */
+public record Contexts(Path directory) {
+    private static final String SUFFIX = ".context";
+    private static final String CURRENT = "current";
+
+    public static Contexts ofUser() {
+        String chosen = System.getenv().getOrDefault("TERN_CONTEXT_DIR", "");
+        return new Contexts(
+                chosen.isEmpty() ? Path.of(System.getProperty("user.home"), ".config", "tern") : Path.of(chosen));
+    }
+
+    public List<String> names() {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(file -> file.endsWith(SUFFIX))
+                    .map(file -> file.substring(0, file.length() - SUFFIX.length()))
+                    .sorted()
+                    .toList();
+        } catch (IOException unreadable) {
+            throw failure("read", directory, unreadable);
+        }
+    }
+
+    public Optional<String> current() {
+        return text(directory.resolve(CURRENT)).map(String::strip).filter(name -> !name.isEmpty());
+    }
+
+    /** Returns a context's options by name, without the dashes. Throws if there is no such context. */
+    public Map<String, String> options(String name) {
+        return properties(file(name, SUFFIX))
+                .orElseThrow(() -> new UsageException(
+                        "context: '" + name + "' (expected: one of " + names() + "; 'tern context add' creates one)"));
+    }
+
+    /** Creates or replaces a context. */
+    public void put(String name, Map<String, String> options) {
+        write(file(name, SUFFIX), options);
+    }
+
+    public void use(String name) {
+        var unused = options(name);
+        write(directory.resolve(CURRENT), name + "\n");
+    }
+
+    /** Makes commands use no context unless they name one. */
+    public void useNone() {
+        remove(directory.resolve(CURRENT));
+    }
+
+    public void delete(String name) {
+        var unused = options(name);
+        if (current().equals(Optional.of(name))) {
+            useNone();
+        }
+        remove(file(name, SUFFIX));
+    }
+
+    private Path file(String name, String suffix) {
+        if (!name.matches("\\w[\\w.-]{0,63}")) {
+            throw new UsageException("context: '" + name + "' (expected: 1 to 64 letters, digits and ._-)");
+        }
+        return directory.resolve(name + suffix);
+    }
+
+    private static Optional<String> text(Path file) {
+        try {
+            return Files.exists(file) ? Optional.of(TextFile.read(file)) : Optional.empty();
+        } catch (IOException unreadable) {
+            throw failure("read", file, unreadable);
+        }
+    }
+
+    private static Optional<Map<String, String>> properties(Path file) {
+        return text(file).map(text -> {
+            try {
+                Map<String, String> values = new TreeMap<>();
+                PropertiesFile.parse(text).forEach((key, value) -> values.put((String) key, (String) value));
+                return values;
+            } catch (IOException malformed) {
+                throw failure("read", file, malformed);
+            }
+        });
+    }
+
+    private void write(Path file, Map<String, String> values) {
+        var properties = new Properties();
+        properties.putAll(values);
+        var text = new StringWriter();
+        try {
+            properties.store(text, null);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        write(file, text.toString());
+    }
+
+    /** Replaces the file in one step, because other commands may be reading it. */
+    private void write(Path file, String text) {
+        Path temporary = directory.resolve(UUID.randomUUID() + ".tmp");
+        try {
+            Files.createDirectories(directory);
+            OwnerOnlyFile.create(temporary, text);
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException unwritable) {
+            throw failure("write", file, unwritable);
+        }
+    }
+
+    private static void remove(Path file) {
+        try {
+            boolean unused = Files.deleteIfExists(file);
+        } catch (IOException unwritable) {
+            throw failure("delete", file, unwritable);
+        }
+    }
+
+    private static UsageException failure(String action, Path file, IOException cause) {
+        return new UsageException("context: cannot " + action + " " + file + ": " + cause.getMessage());
+    }
+}

@@ -1,0 +1,79 @@
+package io.ternmq.node.admin.grant;
+
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminCall;
+import io.ternmq.admin.ForwardingAdmin;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.GroupView;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.TopicView;
+import io.ternmq.protocol.access.Principal;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An admin call of a user who lacks the operation's role, and whose grants therefore decide.
+ *
+ * @param asUser runs the operations that every user may call; the engine checks them and filters their results
+ * @param asOwner runs any operation without a check, so a rule must check before and filter afterwards
+ */
+public record GrantedCall(Principal user, AdminCall call, AdminAreas asUser, AdminAreas asOwner) {
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // a rule knows its operation's parameters
+    <T> T argument(int index) {
+        return (T) Objects.requireNonNull(call.arguments().get(index));
+    }
+
+    /** Returns the first argument, which names the topic, group or schedule. */
+    String subject() {
+        return argument(0);
+    }
+
+    /** Runs the call as it is, without a check. */
+    @Nullable
+    Object run() {
+        return call.applyTo(asOwner);
+    }
+
+    /** Like {@link #run}, for an operation with a result. */
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // a rule knows its operation's result
+    <T> T result() {
+        return (T) Objects.requireNonNull(run());
+    }
+
+    /** Runs an operation that returns a list, and keeps the items that the user may see. */
+    <T> List<T> visibleItems(Predicate<T> isVisible) {
+        user.requireList();
+        return this.<List<T>>result().stream().filter(isVisible).toList();
+    }
+
+    /** Returns all operations as this user may call them, for a rule that is built from other operations. */
+    AdminAreas granted() {
+        return new ForwardingAdmin() {
+            @Override
+            protected @Nullable Object invoke(AdminCall other) {
+                return GrantRules.decides(user, other.operation())
+                        ? GrantRules.apply(new GrantedCall(user, other, asUser, asOwner))
+                        : other.applyTo(asUser);
+            }
+        };
+    }
+
+    /** Returns the topics that the user may view, without retry, dead-letter and internal topics. */
+    List<TopicView> topics() {
+        return Page.all(page -> asUser.topics().list(new TopicAdmin.Selection("", false), TopicAdmin.Sort.NAME, page));
+    }
+
+    /** Returns the groups that the user may view, each with only the topics that the user may view. */
+    List<GroupView> groups() {
+        return Page.all(page -> asUser.groups().list("", GroupAdmin.Sort.NAME, page));
+    }
+
+    /** @param topic holds the message, or will hold it once it is due or committed */
+    boolean mayRead(String topic, MessageView message) {
+        return user.mayReadMessage(topic, message.properties()::get);
+    }
+}

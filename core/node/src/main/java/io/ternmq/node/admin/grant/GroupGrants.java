@@ -1,0 +1,112 @@
+package io.ternmq.node.admin.grant;
+
+import io.ternmq.admin.ConsumerReport;
+import io.ternmq.admin.ConsumerTrial;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.GroupView;
+import io.ternmq.admin.MemberView;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.protocol.access.Principal;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Any right on a group shows its members and leases. Managing it also allows moving its offsets. */
+final class GroupGrants {
+    static final Map<String, GrantRules.Rule> RULES = Map.ofEntries(
+            Map.entry("topics.groups", GroupGrants::groupsOfTopic),
+            Map.entry(
+                    "groups.allSettings",
+                    call -> call.<GroupAdmin.Settings>visibleItems(
+                            group -> call.user().mayViewGroup(group.name()))),
+            Map.entry("members.list", GroupGrants::members),
+            Map.entry("members.describe", GroupGrants::describe),
+            Map.entry("members.consume", GroupGrants::consume),
+            Map.entry("offsets.inFlight", GroupGrants::inFlight),
+            Map.entry("offsets.blockedKeys", GroupGrants::blockedKeys),
+            Map.entry("offsets.checkpoint", GroupGrants::inTopic),
+            Map.entry("offsets.skip", GroupGrants::inTopic),
+            Map.entry("offsets.copy", GroupGrants::copy));
+
+    private GroupGrants() {}
+
+    private static List<TopicAdmin.TopicGroup> groupsOfTopic(GrantedCall call) {
+        call.user().requireViewTopic(call.subject());
+        return call.visibleItems(group -> call.user().mayViewGroup(group.group()));
+    }
+
+    /** Pages after filtering, because a cursor is the name of a member. */
+    private static Page<MemberView> members(GrantedCall call) {
+        call.user().requireList();
+        List<MemberView> visible = Page.all(page -> call.asOwner().members().list(call.subject(), page)).stream()
+                .filter(member -> call.user().mayViewGroup(member.group()))
+                .toList();
+        return Page.byName(visible, member -> member.key() + ' ' + member.address(), call.argument(1));
+    }
+
+    /** A report holds the client's settings and threads, which are more than a viewer of the group may see. */
+    private static ConsumerReport describe(GrantedCall call) {
+        Principal user = call.user();
+        user.requireManageGroup(call.subject());
+        user.requireNoGuestOf(call.subject());
+        ConsumerReport report = call.result();
+        return new ConsumerReport(
+                report.settings(),
+                report.subscriptions().stream()
+                        .filter(each -> user.mayViewTopic(each.topic()))
+                        .toList(),
+                report.partitions().stream()
+                        .filter(each -> user.mayViewTopic(each.topic()))
+                        .toList(),
+                report.topics().stream()
+                        .filter(each -> user.mayViewTopic(each.topic()))
+                        .toList(),
+                report.threads());
+    }
+
+    private static ConsumerTrial consume(GrantedCall call) {
+        call.user().requireManageGroup(call.subject());
+        call.user().requireNoGuestOf(call.subject());
+        String topic = call.argument(2);
+        MessageView message = call.asUser().messages().get(topic, call.argument(3));
+        return call.asOwner().members().consume(call.subject(), call.argument(1), topic, message.offsetId());
+    }
+
+    private static List<OffsetAdmin.Given> inFlight(GrantedCall call) {
+        call.user().requireViewGroup(call.subject());
+        return call.visibleItems(lease -> call.user().mayViewTopic(lease.topic()));
+    }
+
+    /** An ordering key and a consumer's error are parts of a message. The origin of a retry is not known here. */
+    private static List<OffsetAdmin.BlockedKeyView> blockedKeys(GrantedCall call) {
+        call.user().requireViewGroup(call.subject());
+        return call.visibleItems(key -> call.user().mayReadMessage(key.topic(), property -> null));
+    }
+
+    private static @Nullable Object inTopic(GrantedCall call) {
+        call.user().requireViewGroup(call.subject());
+        call.user().requireViewTopic(call.argument(1));
+        if (!call.call().operation().isRead()) {
+            call.user().requireManageGroup(call.subject());
+        }
+        return call.run();
+    }
+
+    private static @Nullable Object copy(GrantedCall call) {
+        String source = call.argument(1);
+        call.user().requireManageGroup(call.subject());
+        call.user().requireViewGroup(source);
+        if (call.call().arguments().get(2) instanceof String topic) {
+            call.user().requireViewTopic(topic);
+            return call.run();
+        }
+        for (GroupView.TopicProgress visible :
+                call.asUser().groups().get(source).topics()) {
+            call.asOwner().offsets().copy(call.subject(), source, visible.topic());
+        }
+        return null;
+    }
+}

@@ -1,0 +1,123 @@
+package io.ternmq.node.admin.grant;
+
+import io.ternmq.admin.Page;
+import io.ternmq.admin.TimerAdmin;
+import io.ternmq.admin.TransactionAdmin;
+import io.ternmq.admin.common.PageSize;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whoever may browse a topic sees its delayed and uncommitted messages. Changing their fate needs the right to manage
+ * the topic, because they may be another sender's.
+ */
+final class PendingMessageGrants {
+    /** Each topic takes a scan of its own, so that other teams' messages cannot crowd out the user's. */
+    static final int LISTED_TOPICS_MAX = 20;
+
+    static final Map<String, GrantRules.Rule> RULES = Map.of(
+            "timers.counts", PendingMessageGrants::counts,
+            "timers.next", PendingMessageGrants::next,
+            "timers.pending", PendingMessageGrants::pending,
+            "timers.cancel", PendingMessageGrants::changeTimer,
+            "timers.move", PendingMessageGrants::changeTimer,
+            "transactions.list",
+                    call -> transactions(call).limit(count(call.argument(0))).toList(),
+            "transactions.commit", PendingMessageGrants::endTransaction,
+            "transactions.rollBack", PendingMessageGrants::endTransaction,
+            "kafkaTransactions.abort", PendingMessageGrants::abort);
+
+    private PendingMessageGrants() {}
+
+    private static int count(int countMax) {
+        PageSize.checkCount(countMax);
+        return countMax;
+    }
+
+    private static Map<String, Long> counts(GrantedCall call) {
+        call.user().requireList();
+        Map<String, Long> counts = new TreeMap<>(call.asOwner().timers().counts());
+        counts.keySet().removeIf(topic -> !call.user().mayViewTopic(topic));
+        return counts;
+    }
+
+    private static TimerAdmin.Listing next(GrantedCall call) {
+        String id = call.argument(1);
+        int countMax = count(call.argument(2));
+        List<String> topics = List.of(call.subject());
+        if (call.subject().isEmpty() && id.isEmpty()) {
+            topics = counts(call).keySet().stream()
+                    .filter(call.user()::mayReceiveWithoutGroup)
+                    .toList();
+        }
+        topics.forEach(call.user()::requireBrowse);
+        List<TimerAdmin.Listing> parts = topics.stream()
+                .limit(LISTED_TOPICS_MAX)
+                .map(topic -> call.asOwner().timers().next(topic, id, countMax))
+                .toList();
+        return new TimerAdmin.Listing(
+                parts.stream()
+                        .flatMap(part -> readable(call, part.messages()))
+                        .sorted(Comparator.comparing(TimerAdmin.TimedMessage::deliverAt))
+                        .limit(countMax)
+                        .toList(),
+                parts.size() == topics.size() && parts.stream().allMatch(TimerAdmin.Listing::complete));
+    }
+
+    private static Page<TimerAdmin.TimedMessage> pending(GrantedCall call) {
+        call.user().requireList();
+        Page<TimerAdmin.TimedMessage> page = call.result();
+        return new Page<>(readable(call, page.items()).toList(), page.next());
+    }
+
+    private static Stream<TimerAdmin.TimedMessage> readable(GrantedCall call, List<TimerAdmin.TimedMessage> all) {
+        return all.stream().filter(timed -> call.mayRead(timed.topic(), timed.message()));
+    }
+
+    private static @Nullable Object changeTimer(GrantedCall call) {
+        call.user().requireList();
+        String topic = call.asOwner().timers().topicOf(call.subject());
+        if (!call.user().mayViewTopic(topic)) {
+            call.user().requireOperator(); // the usual rejection would reveal the topic's name
+        }
+        call.user().requireManageTopic(topic);
+        call.user().requireSend(topic);
+        return call.run();
+    }
+
+    private static Stream<TransactionAdmin.Transaction> transactions(GrantedCall call) {
+        call.user().requireList();
+        return call.asOwner().transactions().list(Page.LIMIT_MAX).stream()
+                .filter(half ->
+                        half.topic() != null && half.message() != null && call.mayRead(half.topic(), half.message()));
+    }
+
+    private static @Nullable Object endTransaction(GrantedCall call) {
+        long id = call.argument(0);
+        String topic = transactions(call)
+                .filter(half -> half.id() == id)
+                .map(half -> Objects.requireNonNull(half.topic()))
+                .findFirst()
+                .orElseThrow(() -> new RejectedException(
+                        ErrorCode.UNKNOWN_TRANSACTION,
+                        "transaction: " + id + " (expected: a pending one in a topic that you may read)"));
+        call.user().requireManageTopic(topic);
+        call.user().requireSend(topic);
+        return call.run();
+    }
+
+    /** A user of the transactional id can also abort its transaction by starting a producer. */
+    private static @Nullable Object abort(GrantedCall call) {
+        if (!call.user().mayUseTransactionalId(call.subject())) {
+            call.user().requireOperator();
+        }
+        return call.run();
+    }
+}
