@@ -23,6 +23,11 @@ public enum ProblemKind {
             "health",
             "the shard accepts no requests",
             "restart the server, or reopen an embedded queue, to recover"),
+    WRITES_STALLED(
+            Weight.CRITICAL,
+            "disk",
+            "requests to the shard wait, and then time out",
+            "check the disk and its volume; in a cluster, check the followers too"),
     READ_ONLY(
             Weight.CRITICAL,
             "health",

@@ -117,6 +117,8 @@ final class ShardLoop {
     /** Number of queued commands that are known to have arrived in time for this batch's timestamp. */
     private int timelyCount;
 
+    private long batchCount;
+    private volatile long batchInProgress;
     private volatile @Nullable String stoppedReason;
 
     ShardLoop(
@@ -430,6 +432,7 @@ final class ShardLoop {
                 log.corruptionCount(),
                 waiters.count(),
                 mailbox.count(),
+                batchInProgress,
                 stoppedReason);
     }
 
@@ -458,7 +461,9 @@ final class ShardLoop {
         done += waiters.expire(nowMs);
         memory.update();
         if (done > 0) {
+            batchInProgress = ++batchCount;
             commit();
+            batchInProgress = 0;
         }
         return done + housekeeping.work(nowMs);
     }

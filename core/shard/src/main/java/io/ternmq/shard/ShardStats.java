@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
  * @param committedPosition end of the readable log, in bytes
  * @param startPosition first retained byte of the log
  * @param logBytes the size of the log, without the ranges that were freed
- * @param corruptionCount corrupt or unreadable log regions found since the shard was opened
+ * @param corruptionCount corrupt or unreadable log regions that were found since the shard was opened, and not repaired
  * @param waitingConsumers consumers in a long poll
+ * @param batchInProgress the number of the batch that is being written or fsynced; 0 between batches
  * @param stoppedReason why the shard stopped, or null while it runs
  */
 public record ShardStats(
@@ -21,4 +22,5 @@ public record ShardStats(
         long corruptionCount,
         int waitingConsumers,
         int mailboxCount,
+        long batchInProgress,
         @Nullable String stoppedReason) {}

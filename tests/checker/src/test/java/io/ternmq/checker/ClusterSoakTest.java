@@ -63,6 +63,13 @@ class ClusterSoakTest {
                                 Fault.RESTORE)
                         .from(Release.V0_2)
                         .reaching(Goal.FREED_MIDDLE_SEGMENT, Goal.SEND_DURING_UPGRADE),
+                once(
+                                Deployment.CLUSTER,
+                                List.of(Workload.ORDERED),
+                                Fault.LASTING_NODE_LOSS,
+                                Fault.LASTING_QUORUM_LOSS,
+                                Fault.LASTING_FULL_DISK)
+                        .reaching(Goal.NAMED_FAULT),
                 new Scenario(Deployment.GROWTH, Long.getLong("ternmq.seed", 1), 1, List.of(), List.of())
                         .reaching(Goal.PARTITION_CHANGE, Goal.FAILOVER));
     }

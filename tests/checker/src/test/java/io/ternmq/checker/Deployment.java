@@ -54,6 +54,8 @@ enum Deployment {
                     case COORDINATOR_CRASH, PARTICIPANT_CRASH -> this != CLUSTER && this != GROWTH && this != OUTBOX;
                     // Its own steps add nodes and shards, and take the first round.
                     case RESIZE, ADD_SHARD, UPGRADE -> this != GROWTH;
+                    // It begins as a single server, and ends without a zone.
+                    case LASTING_NODE_LOSS, LASTING_QUORUM_LOSS, LASTING_FULL_DISK -> this != GROWTH;
                     // They need every node to store every shard.
                     case CORRUPTION_DURING_RESIZE, NEW_SHARD_HANDOVER -> this == CLUSTER || this == SHARDS;
                     default -> true;

@@ -249,6 +249,17 @@ final class Run {
         return NEVER_RESUMED + last;
     }
 
+    private List<String> lastingProblems(History history) {
+        List<String> lasting = new ArrayList<>();
+        if (!history.all(Type.CLOCK_JUMP).isEmpty()) {
+            lasting.add("clock-behind"); // the log's time never goes back
+        }
+        if (scenario.target() == Deployment.BACKUPS) {
+            lasting.add("backup-failed"); // until the next backup, which no recovery takes
+        }
+        return lasting;
+    }
+
     /** Stops the senders, and reads all topics until every message has arrived everywhere. */
     private Map<Rule, List<Violation>> drain() {
         Phase.DRAINING.begin(output);
@@ -269,6 +280,7 @@ final class Run {
             Map<Rule, List<Violation>> violations = Rule.checkAll(history);
             if (isAtMostLate(violations)) {
                 target.compareReplicas();
+                target.awaitNoProblems(lastingProblems(history));
                 return Rule.checkSafety(reader.read());
             }
             Map<Rule, List<Violation>> safety = Rule.checkSafety(history);

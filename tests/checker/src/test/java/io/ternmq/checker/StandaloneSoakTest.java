@@ -60,6 +60,8 @@ class StandaloneSoakTest {
                                 ADD_SHARD,
                                 BURST)
                         .reaching(Goal.BURST, Goal.REVOKED_SEND, Goal.LANE_DELIVERY, Goal.DEAD_LETTER),
+                once(Deployment.SERVER, List.of(Workload.ORDERED), Fault.LASTING_FULL_DISK, Fault.LASTING_STALLED_DISK)
+                        .reaching(Goal.NAMED_FAULT),
                 once(
                                 Deployment.BACKUPS,
                                 List.of(

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.CookieManager;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -27,10 +28,12 @@ public final class Rest {
     /** A response with an error status. */
     public static final class ErrorResponse extends IOException {
         private final int status;
+        private final String body;
 
         ErrorResponse(int status, String body) {
             super(status + " " + body);
             this.status = status;
+            this.body = body;
         }
 
         int status() {
@@ -59,6 +62,18 @@ public final class Rest {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException(e);
+        }
+    }
+
+    /** Returns the server's health, also if that is down. */
+    public JsonNode health(String host) throws IOException {
+        try {
+            return call(host, "GET", "health", "");
+        } catch (ErrorResponse response) {
+            if (response.status != HttpURLConnection.HTTP_UNAVAILABLE) {
+                throw response;
+            }
+            return JSON.readTree(response.body);
         }
     }
 

@@ -33,6 +33,11 @@ public enum Fault {
     SLOW_DISK(Scope.SHARED, DiskFaults::slowDown, CLUSTER, SERVER, FILE, DATABASE),
     FULL_DISK(Scope.SHARED, DiskFaults::fill, CLUSTER, SERVER, FILE, DATABASE),
     POWER_LOSS(Scope.SHARED, DiskFaults::cutPower, CLUSTER, SERVER, FILE, DATABASE, BACKUPS),
+    LASTING_NODE_LOSS(Scope.ALONE, LastingFaults::loseNode, CLUSTER),
+    LASTING_QUORUM_LOSS(Scope.ALONE, LastingFaults::loseQuorum, CLUSTER),
+    LASTING_FULL_DISK(Scope.ALONE, LastingFaults::fillDisk, CLUSTER, SERVER),
+    LASTING_STALLED_DISK(Scope.ALONE, LastingFaults::hangDisk, SERVER),
+
     INDEX_CORRUPTION(Scope.PROCEDURE, Corruption::ofDerivedFiles, CLUSTER, SERVER, FILE),
     LOG_CORRUPTION(Scope.PROCEDURE, Corruption::ofCommitLog, CLUSTER),
     INTERRUPTED_REPAIR(Scope.PROCEDURE, Corruption::interruptRepair, CLUSTER),

@@ -131,6 +131,12 @@ public enum Type {
     RECOVERY,
     /** All replicas that should exist are members and have caught up. */
     IN_SYNC,
+    /** A fault that lasts until the actor lists the problem in the key. */
+    LASTING_FAULT,
+    /** Reads the actor's health. The key lists the problems that keep it from being up. */
+    PROBLEMS,
+    /** Waits, after the last recovery, until the servers list no problems except those in the key. */
+    ALL_CLEAR,
     /** The value is the checksum of the actor's copy of the log range that the key names. */
     REPLICA
 }

@@ -52,7 +52,9 @@ public enum Goal {
     /** A group handled a message of a compressed batch. */
     COMPRESSED_BATCH,
     /** A transaction with a send committed while a server was down. */
-    COMMIT_WITHOUT_SERVER;
+    COMMIT_WITHOUT_SERVER,
+    /** The list of problems named a fault. */
+    NAMED_FAULT;
 
     static Stream<Violation> violations(History history) {
         return missing(history).stream().map(goal -> Violation.of("the run never reached " + goal));
@@ -141,6 +143,7 @@ public enum Goal {
                                         .anyMatch(down -> down.actor().startsWith("node")
                                                 && down.startMicros() < send.startMicros()
                                                 && send.endMicros() < down.endMicros()));
+            case NAMED_FAULT -> count(history, Type.LASTING_FAULT, fault -> ProblemRules.isNamed(history, fault));
             case SURPLUS_SEGMENT -> SpaceRules.surplusSegments(history);
             case COMPRESSED_BATCH ->
                 BatchCoverage.countsByGroup(history).values().stream()

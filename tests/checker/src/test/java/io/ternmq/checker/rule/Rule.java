@@ -74,6 +74,10 @@ public enum Rule {
     REPLICAS(true, SystemRules::replicas),
     /** No process exits unless a fault explains it. */
     EXITS(true, SystemRules::exits),
+    /** A fault that lasts for 30 s is named in the list of problems. */
+    NAMED_FAULTS(true, ProblemRules::unnamedFaults),
+    /** After the last recovery, every server is up again. */
+    CLEARED_PROBLEMS(true, ProblemRules::remainingProblems),
     /** Senders, consumers and replicas resume within 30 s of healing. */
     RECOVERY(true, Recovery::violations),
     /** Every delayed message that was not cancelled, and every committed transaction, reaches its topic. */

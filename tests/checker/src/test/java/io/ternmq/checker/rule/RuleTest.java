@@ -446,6 +446,21 @@ class RuleTest {
                         "replicas differ",
                         s -> s.value(Type.REPLICA, 7, OK).value(Type.REPLICA, 7, OK),
                         s -> s.value(Type.REPLICA, 7, OK).value(Type.REPLICA, 8, OK)),
+                row(
+                        Rule.NAMED_FAULTS,
+                        "a dead node is named too late",
+                        s -> s.lastingFault(
+                                "node-down",
+                                t -> t.pass(20).problems("node-down").pass(20)),
+                        s -> s.lastingFault(
+                                "node-down",
+                                t -> t.problems("disk-full").pass(40).problems("node-down"))),
+                row(
+                        Rule.CLEARED_PROBLEMS,
+                        "a problem outlasts the recovery",
+                        s -> s.during(
+                                Type.ALL_CLEAR, t -> t.problems("node-down").problems("")),
+                        s -> s.during(Type.ALL_CLEAR, t -> t.problems("").problems("node-down"))),
                 row(Rule.EXITS, "a server exits", s -> s.add(Type.EXIT, OK), s -> s.add(Type.EXIT, FAILED)),
                 row(
                         Rule.RECOVERY,

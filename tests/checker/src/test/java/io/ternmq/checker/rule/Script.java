@@ -75,6 +75,17 @@ final class Script {
         return this;
     }
 
+    Script lastingFault(String problem, Consumer<Script> steps) {
+        long startMicros = nowMicros + 1;
+        steps.accept(this);
+        operations.add(operation(Type.LASTING_FAULT).key(problem).build(Outcome.OK, startMicros, nowMicros));
+        return this;
+    }
+
+    Script problems(String names) {
+        return add(operation(Type.PROBLEMS).key(names), Outcome.OK);
+    }
+
     Script crash(String machine) {
         return add(Operation.of(machine, Type.DOWNTIME), Outcome.OK);
     }

@@ -34,6 +34,10 @@ public final class ServerTarget implements Target {
     private static final int GROWN_NODES = 5;
     private static final int LAG_ENTRIES_MAX = 50;
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Leaves a node the time to wait for another one that is frozen. */
+    private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(6);
+
     private static final JsonNode EMPTY = MissingNode.getInstance();
 
     private final Testbed testbed;
@@ -54,6 +58,7 @@ public final class ServerTarget implements Target {
     private final Optional<Administrator> administrator;
     private volatile Optional<Login> login = Optional.empty();
     private volatile Rest rest = new Rest(STATUS_TIMEOUT, login);
+    private volatile Rest operatorRest = rest;
 
     /**
      * What a run needs of the servers.
@@ -145,6 +150,7 @@ public final class ServerTarget implements Target {
         login = administrator.map(user -> user.create(members.get(0)));
         login.ifPresent(user -> testbed.machines().forEach(machine -> machine.logIn(user)));
         rest = new Rest(STATUS_TIMEOUT, login);
+        operatorRest = new Rest(HEALTH_TIMEOUT, login);
         Testbed.repeat("leaders", new LeaderMonitor(this)::poll);
         applications.start(applicationVersion, "tern://" + address(), hosts);
     }
@@ -478,6 +484,17 @@ public final class ServerTarget implements Target {
             int number = shard;
             ReplicaComparison.record(testbed.recorder(), shard, () -> replicasOf(number));
         }
+    }
+
+    public ProblemLists problems() {
+        return new ProblemLists(testbed.recorder(), operatorRest);
+    }
+
+    @Override
+    public void awaitNoProblems(List<String> lasting) {
+        List<String> expected = new ArrayList<>(lasting);
+        lost.forEach(node -> expected.add("node-down " + node.address()));
+        problems().awaitClear(servers(), expected);
     }
 
     @Override

@@ -27,6 +27,13 @@ public interface Target {
     /** Records the checksums of the replicas, once they agree or have had time to. */
     default void compareReplicas() {}
 
+    /**
+     * Waits for the servers' lists of problems to become empty, and records them.
+     *
+     * @param lasting the kinds that the run's faults leave behind for good
+     */
+    default void awaitNoProblems(List<String> lasting) {}
+
     /** Records the disk space of each commit log. */
     default void recordLogSizes() {}
 

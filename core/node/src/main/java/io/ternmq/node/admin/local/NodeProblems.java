@@ -18,6 +18,7 @@ import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,6 +34,7 @@ public final class NodeProblems {
     private final AdminSettings settings;
     private final ProblemList ofLedShards;
     private final PerShard<ProblemList> samples;
+    private final PerShard<StallWatch> stalls = new PerShard<>(StallWatch::new);
     private volatile List<HealthProblem> lastConditions = List.of();
     private volatile OtherNodes others = OtherNodes.NONE;
 
@@ -44,6 +46,8 @@ public final class NodeProblems {
         ofLedShards.watch(() -> ledShards()
                 .flatMap(shard -> new ShardConditions(shard, settings).ofCluster().stream())
                 .toList());
+        ofLedShards.watch(
+                () -> ledShards().flatMap(shard -> stall(shard).stream()).toList());
         ofLedShards.watch(this::openAccess);
         node.problems().watch(this::leaderlessShards);
         node.problems()
@@ -86,6 +90,14 @@ public final class NodeProblems {
             }
         }
         return problems;
+    }
+
+    Optional<HealthProblem> stall(LocalShard shard) {
+        try {
+            return stalls.of(shard).check();
+        } catch (RejectedException resigned) {
+            return Optional.empty();
+        }
     }
 
     ProblemList sampleOf(LocalShard shard) {

@@ -71,6 +71,9 @@ final class ShardMonitor implements MonitorAdmin {
     @Override
     public List<HealthProblem> problems() {
         ProblemList sample = admin.problems().sampleOf(shard);
+        if (admin.problems().stall(shard).isPresent()) {
+            return sample.current(); // a new sample would wait for the shard, and hold back the news of the stall
+        }
         try {
             sample.report(
                     "sample", shard.adminExecutor().callAs(Principal.OWNER, owner -> sample(admin.withService(owner))));
