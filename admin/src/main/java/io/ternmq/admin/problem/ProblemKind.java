@@ -237,6 +237,21 @@ public enum ProblemKind {
             "address",
             "this client cannot use the broker's partitions",
             "check that the broker runs, and that this machine can reach its advertised address"),
+    DATABASE_UNSUPPORTED(
+            Weight.WARNING,
+            "health",
+            "the queue's guarantees do not hold there",
+            "move the queue to PostgreSQL, MySQL or MariaDB, or to a TernMQ server"),
+    DATABASE_WITHOUT_FSYNC(
+            Weight.ADVICE,
+            "fsync",
+            "acknowledged messages can be lost if the database or its machine crashes",
+            "change that setting of the database, unless its storage makes commits durable in another way"),
+    READS_SPLIT(
+            Weight.ADVICE,
+            "health",
+            "the queue runs each read in a transaction to keep it on the primary, which is slower",
+            "give the queue an address or a user whose statements all reach the primary, and restart it"),
     TASK_FAILED(
             Weight.DEGRADING,
             "health",

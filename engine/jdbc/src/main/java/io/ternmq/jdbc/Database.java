@@ -1,6 +1,7 @@
 package io.ternmq.jdbc;
 
 import io.ternmq.UnavailableException;
+import io.ternmq.UnsupportedException;
 import io.ternmq.engine.DaemonThreads;
 import io.ternmq.jdbc.schema.Schema;
 import io.ternmq.jdbc.sql.BorrowedConnection;
@@ -9,6 +10,7 @@ import io.ternmq.jdbc.sql.MySqlDialect;
 import io.ternmq.jdbc.sql.PostgresDialect;
 import io.ternmq.jdbc.sql.PostgresDriver;
 import io.ternmq.jdbc.sql.QueueSchema;
+import io.ternmq.jdbc.sql.ReadRouting;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Locale;
@@ -25,6 +27,7 @@ import java.util.concurrent.FutureTask;
  * @param schema where the tables are
  * @param url the URL that the driver reports
  * @param timeMs the time on the database's clock at startup
+ * @param setup what the startup checks have found
  * @param hidden the reason why some stored data is not visible, if any; see {@link Schema#hidden}
  */
 record Database(
@@ -34,6 +37,7 @@ record Database(
         QueueSchema schema,
         String url,
         long timeMs,
+        DatabaseSetup setup,
         Optional<String> hidden) {
 
     private static final int NEWEST = Integer.MAX_VALUE;
@@ -70,12 +74,15 @@ record Database(
         boolean needsMultiQueries;
         Optional<String> hidden;
         QueueSchema home;
+        ReadRouting routing = new ReadRouting();
+        DatabaseSetup setup = new DatabaseSetup(routing);
         try (BorrowedConnection borrowed =
                 BorrowedConnection.of(address.connect(false)).withUnnamedStatements()) {
             Connection connection = borrowed.connection();
             isPooled = address.checkPool(connection);
             String product = connection.getMetaData().getDatabaseProductName();
-            Dialect newest = dialect(product, settings.prefix(), NEWEST);
+            Dialect newest = dialect(product, settings.prefix(), NEWEST, routing);
+            setup.inspect(connection, newest);
             newest.checkServer(connection);
             boolean isBehindPooler = PostgresDriver.isBehindPooler(connection);
             if (isBehindPooler) {
@@ -84,9 +91,9 @@ record Database(
             isUnnamed = isBehindPooler && !connection.getMetaData().getURL().contains("prepareThreshold=");
             borrowed.with(newest);
             Schema schema = new Schema(newest, settings.prefix());
-            int version = schema.prepare(connection, settings.createsSchema());
+            int version = prepareSchema(schema, connection, settings, setup);
             hidden = schema.hidden();
-            dialect = dialect(product, settings.prefix(), version);
+            dialect = dialect(product, settings.prefix(), version, routing);
             needsMultiQueries = dialect.isMySql() && version == 1;
             home = QueueSchema.of(connection, dialect);
         }
@@ -98,7 +105,25 @@ record Database(
         try (BorrowedConnection borrowed = source.open()) {
             long timeMs = dialect.number(borrowed.connection(), "SELECT $now").orElseThrow();
             return new Database(
-                    source, isPooled, dialect, home, DatabaseIdentity.url(borrowed.connection()), timeMs, hidden);
+                    source,
+                    isPooled,
+                    dialect,
+                    home,
+                    DatabaseIdentity.url(borrowed.connection()),
+                    timeMs,
+                    setup,
+                    hidden);
+        }
+    }
+
+    /** On an unsupported database, that is the cause of a failure, rather than the statement that happened to fail. */
+    private static int prepareSchema(Schema schema, Connection connection, JdbcSettings settings, DatabaseSetup setup) {
+        try {
+            return schema.prepare(connection, settings.createsSchema());
+        } catch (UnavailableException e) {
+            throw setup.unsupported().isPresent()
+                    ? new UnsupportedException(setup.unsupported().get(), e)
+                    : e;
         }
     }
 
@@ -108,10 +133,10 @@ record Database(
         }
     }
 
-    private static Dialect dialect(String product, String prefix, int version) {
+    private static Dialect dialect(String product, String prefix, int version, ReadRouting routing) {
         return switch (product.toLowerCase(Locale.ROOT)) {
-            case "postgresql" -> new PostgresDialect(prefix, version);
-            case "mariadb", "mysql" -> MySqlDialect.of(prefix, version);
+            case "postgresql" -> new PostgresDialect(prefix, version, routing);
+            case "mariadb", "mysql" -> MySqlDialect.of(prefix, version, routing);
             default ->
                 throw new IllegalArgumentException(
                         "database: " + product + " (expected: PostgreSQL, MariaDB or MySQL)");

@@ -27,6 +27,7 @@ record DatabaseHealth(
         Session querying,
         Dialect dialect,
         BackgroundFailures failures,
+        DatabaseSetup setup,
         Session.Work<List<HealthProblem>> idleConsumers,
         ProblemList problems) {
     private static final String SOURCE = "database";
@@ -63,6 +64,7 @@ record DatabaseHealth(
     }
 
     private List<HealthProblem> inspect(Connection connection) throws SQLException {
+        setup.inspectSettings(connection, dialect);
         List<HealthProblem> found = new ArrayList<>();
         failures.recent().ifPresent(failure -> found.add(ProblemKind.TASK_FAILED.at("", failure)));
         String late = "SELECT $now - min(w.due) FROM tern_waiting w JOIN tern_part p ON p.id = w.part"

@@ -5,6 +5,7 @@ import io.ternmq.jdbc.sql.DruidConnections;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.SqlTransaction;
 import io.ternmq.runtime.message.Awaiting;
+import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
@@ -20,6 +21,9 @@ final class DatabaseIdentity {
 
     /** Connections with further URLs are checked each time. */
     private static final int KNOWN_URLS_MAX = 1_024;
+
+    private static final String OPERATION = "identifying the queue's database";
+    private static final int FUNCTION_MISSING = 1305;
 
     private final Session session;
     private final Dialect dialect;
@@ -49,16 +53,49 @@ final class DatabaseIdentity {
             return Optional.empty();
         }
         // Read anew, because it changes at a restart or failover; in a transaction, so that a proxy asks the primary.
-        String own = Awaiting.get(
-                session.submit("identifying the queue's database", open -> SqlTransaction.run(open, this::describe)));
+        String own = Awaiting.get(session.submit(OPERATION, open -> SqlTransaction.run(open, this::describe)));
         String product = connection.getMetaData().getDatabaseProductName();
         boolean isSameFamily = product.matches(dialect.isMySql() ? "(?i)mysql|mariadb" : "(?i)postgresql");
         String given = isSameFamily ? describe(connection) : product;
         if (!given.equals(own)) {
             return Optional.of("it leads to " + given + ", but the queue is in " + own);
         }
+        if (dialect.isMySql() && !sharesCounter(connection)) {
+            return Optional.of(
+                    "it leads to " + given + ", but the queue is in another server of the same name and port");
+        }
         remember(url);
         return Optional.empty();
+    }
+
+    /**
+     * Tells MySQL servers apart that have the same host name and port, as pods in two namespaces do. Their ids cannot,
+     * because a copied volume keeps them. But {@code UUID_SHORT()} counts up from a value that depends on the server's
+     * start, so only on the same server does the connection get a number between two of the queue's.
+     */
+    private boolean sharesCounter(Connection connection) throws SQLException {
+        Optional<BigDecimal> before = ownCount();
+        if (before.isEmpty()) {
+            return true;
+        }
+        BigDecimal given = count(connection).orElse(BigDecimal.ZERO);
+        return before.get().compareTo(given) < 0 && given.compareTo(ownCount().orElse(BigDecimal.ZERO)) < 0;
+    }
+
+    private Optional<BigDecimal> ownCount() {
+        return Awaiting.get(session.submit(OPERATION, open -> SqlTransaction.run(open, this::count)));
+    }
+
+    /** Empty on a server that only imitates MySQL, as TiDB does. */
+    private Optional<BigDecimal> count(Connection connection) throws SQLException {
+        try {
+            return dialect.first(connection, "SELECT UUID_SHORT()", row -> row.getBigDecimal(1));
+        } catch (SQLException e) {
+            if (e.getErrorCode() == FUNCTION_MISSING) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     /** A transaction of MySQL spans all databases of its server, and one of PostgreSQL only one. */

@@ -30,7 +30,7 @@ public final class DatabaseTools implements AutoCloseable {
      */
     public static DatabaseTools open(String url, Map<String, String> settings) {
         return new DatabaseTools(JdbcProvider.engine(
-                Address.parse(url), OpenOptions.NONE, JdbcSettings.of(settings).withoutRetention()));
+                Address.parse(url), OpenOptions.NONE, JdbcSettings.of(settings).withoutRetention(), database -> {}));
     }
 
     /**

@@ -81,6 +81,7 @@ import org.jspecify.annotations.Nullable;
 public final class JdbcEngine implements Engine {
 
     private static final Duration CHECKS_EVERY = Duration.ofSeconds(1);
+    private static final Duration INSPECTION_EVERY = Duration.ofMinutes(1);
     private static final Duration RETENTION_EVERY = Duration.ofMinutes(1);
 
     private final OpenOptions options;
@@ -185,8 +186,13 @@ public final class JdbcEngine implements Engine {
                 settings.heartbeat());
         this.lag = new GroupLag(checkpointing, topics, log, consumers, databaseClock);
         this.problems = new ProblemList(clock::millis, new ProblemLog());
-        this.health =
-                new DatabaseHealth(appending, checkpointing, dialect, failures, consumers::surplusProcesses, problems);
+        this.health = new DatabaseHealth(
+                appending, checkpointing, dialect, failures, database.setup(), consumers::surplusProcesses, problems);
+        problems.watch(database.setup()::problems);
+        every(INSPECTION_EVERY, () -> {
+            var unused = checkpointing.run(
+                    "checking the database's setup", open -> database.setup().inspect(open, dialect));
+        });
         this.once = new OnceRows(qualified);
         this.state = new SharedState(checkpointing, dialect, process);
         Session administering = session.apply("ternmq-admin");

@@ -93,7 +93,7 @@ public final class JdbcProvider implements EngineProvider {
     }
 
     static JdbcEngine engine(Address address, OpenOptions options, JdbcSettings settings) {
-        return engine(address, options, settings, database -> {});
+        return engine(address, options, settings, database -> database.setup().logWarnings());
     }
 
     static JdbcEngine engine(Address address, OpenOptions options, JdbcSettings settings, Consumer<Database> check) {

@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
@@ -311,5 +312,32 @@ class JoiningTest {
                     .isInstanceOf(InvalidRequestException.class)
                     .hasMessageContaining("but the queue is in the server");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MARIADB, MYSQL", "MYSQL, MARIADB"})
+    void anotherServerWithTheSameHostNameAndPortIsRejected(DatabaseKind own, DatabaseKind other) throws SQLException {
+        String url = DatabaseServer.shared(own).url();
+        try (TernMQ mq = TernMQ.at("jdbc:")
+                        .using(onUsualPort(url).dataSource())
+                        .set("prefix", "join_")
+                        .open();
+                Connection tenant =
+                        onUsualPort(DatabaseServer.shared(other).url()).connect();
+                Connection alias = onUsualPort(url + "&connectTimeout=61000").connect()) {
+            tenant.setAutoCommit(false);
+            alias.setAutoCommit(false);
+
+            assertThatThrownBy(() -> mq.joining(tenant).send(Message.to("twins").body("stranded")))
+                    .isInstanceOf(InvalidRequestException.class)
+                    .hasMessageContaining("another server of the same name and port");
+            mq.joining(alias).send(Message.to("twins").body("x"));
+            alias.commit();
+            assertThat(read(mq, "twins", 1)).containsExactly("x");
+        }
+    }
+
+    private static SqlProxy onUsualPort(String url) {
+        return new SqlProxy(url).replacing("@@port", "3306");
     }
 }

@@ -209,8 +209,9 @@ public final class Appender {
             try {
                 return placed(batch, session.callOnce(connection -> dialect.append(connection, number, rows)));
             } catch (SQLException e) {
-                if (SqlFailures.endsConnection(e) && !SqlFailures.isTooLarge(e)) {
-                    return resolveUnknownOutcome(number, batch, sentNanos, e, resends);
+                if (SqlFailures.mayHaveCommitted(e)) {
+                    return resolveUnknownOutcome(
+                            number, batch, sentNanos, e, SqlFailures.endsConnection(e) ? resends : 0);
                 }
                 if (!SqlFailures.isRetryable(e) || tries == TRIES_MAX) {
                     return storeIndividually(number, batch, e);
@@ -253,9 +254,9 @@ public final class Appender {
     }
 
     /**
-     * Finds out whether a batch was stored after the database's response was lost. A batch is stored either completely
-     * or not at all. The lookup takes the partition's lock, so the transaction that carried the batch cannot still be
-     * running.
+     * Finds out whether a batch was stored, after an error that is not a known rejection. A batch is stored either
+     * completely or not at all. The lookup takes the partition's lock, so the transaction that carried the batch cannot
+     * still be running.
      */
     private List<PendingSend> resolveUnknownOutcome(
             long number, List<PendingSend> batch, long sentNanos, SQLException lost, int resends) {
@@ -293,7 +294,7 @@ public final class Appender {
         fail(
                 batch,
                 new OutcomeUnknownException(
-                        "the database connection was lost while the message was being stored", lost));
+                        SqlFailures.describeUnknown(lost) + " while the message was being stored", lost));
         return List.of();
     }
 

@@ -77,6 +77,9 @@ public interface Dialect extends Statements {
      */
     default void checkServer(Connection connection) throws SQLException {}
 
+    /** Returns the setting with which the server acknowledges a commit before its fsync, and the value to use instead. */
+    Optional<String> settingWithoutFsync(Connection connection) throws SQLException;
+
     /** Returns the largest sum of {@link NewMessage#encodedBytesMax} that is guaranteed to fit in one statement. */
     default long statementBytesMax() {
         return Long.MAX_VALUE;
@@ -114,7 +117,7 @@ public interface Dialect extends Statements {
      *     has
      * @return the first offset by partition; a partition that was deleted or has rolled over is absent, and its
      *     messages are not stored
-     * @throws SQLException if it fails; nothing was stored, unless {@link SqlFailures#endsConnection}
+     * @throws SQLException if it fails; nothing was stored, unless {@link SqlFailures#mayHaveCommitted}
      */
     Map<Integer, AppendPosition> append(Connection connection, long log, List<PartitionMessage> messages)
             throws SQLException;
@@ -125,7 +128,7 @@ public interface Dialect extends Statements {
      * @param log the number of the partitions' current log
      * @param messages at least one, in order
      * @return the number moved; -1 if another process is currently moving due messages, or if the log has rolled over
-     * @throws SQLException if it fails; nothing was moved, unless {@link SqlFailures#endsConnection}
+     * @throws SQLException if it fails; nothing was moved, unless {@link SqlFailures#mayHaveCommitted}
      */
     int move(Connection connection, long log, List<DueMessage> messages) throws SQLException;
 
@@ -155,7 +158,7 @@ public interface Dialect extends Statements {
      *
      * @param checkpoints at least one
      * @return for each checkpoint, whether its epoch was current; stale ones are not stored
-     * @throws SQLException if it fails; nothing was stored, unless {@link SqlFailures#endsConnection}
+     * @throws SQLException if it fails; nothing was stored, unless {@link SqlFailures#mayHaveCommitted}
      */
     boolean[] checkpoint(Connection connection, List<ClaimCheckpoint> checkpoints) throws SQLException;
 
@@ -178,7 +181,7 @@ public interface Dialect extends Statements {
      *
      * @param leaseMs how long the process counts as alive from now on
      * @return false if it has no row in tern_process
-     * @throws SQLException if it fails; nothing was written, unless {@link SqlFailures#endsConnection}
+     * @throws SQLException if it fails; nothing was written, unless {@link SqlFailures#mayHaveCommitted}
      */
     default boolean heartbeat(Connection connection, String process, long leaseMs) throws SQLException {
         return update(connection, "UPDATE tern_process SET until = $now + ? WHERE id = ?", leaseMs, process) == 1;

@@ -25,12 +25,16 @@ public final class DruidConnections {
         }
     }
 
+    static boolean isWrapped(Connection connection) throws SQLException {
+        return POOLED.isPresent() && connection.isWrapperFor(POOLED.get());
+    }
+
     /** Returns the argument if it is not Druid's, or if the firewall's setting {@code wrapAllow} is off. */
     public static Connection unwrap(Connection connection) throws SQLException {
-        if (POOLED.isEmpty() || !connection.isWrapperFor(POOLED.get())) {
+        if (!isWrapped(connection)) {
             return connection;
         }
-        Connection driver = ((Connection) connection.unwrap(POOLED.get())).unwrap(Connection.class);
+        Connection driver = ((Connection) connection.unwrap(POOLED.orElseThrow())).unwrap(Connection.class);
         return driver != null ? driver : connection;
     }
 }

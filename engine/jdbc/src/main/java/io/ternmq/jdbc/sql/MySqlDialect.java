@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -28,8 +29,10 @@ public abstract sealed class MySqlDialect implements Dialect permits MySqlProced
     private final String prefix;
     private final int version;
     private final PacketLimit packet;
+    private final ReadRouting routing;
 
-    MySqlDialect(String prefix, int version, PacketLimit packet) {
+    MySqlDialect(String prefix, int version, PacketLimit packet, ReadRouting routing) {
+        this.routing = routing;
         this.packet = packet;
         this.prefix = prefix;
         this.version = version;
@@ -37,16 +40,22 @@ public abstract sealed class MySqlDialect implements Dialect permits MySqlProced
 
     /** @param version the schema version; stored procedures exist from version 2 on */
     public static Dialect of(String prefix, int version) {
-        return of(prefix, version, new PacketLimit());
+        return of(prefix, version, new ReadRouting());
     }
 
-    private static Dialect of(String prefix, int version, PacketLimit packet) {
-        return version > 1 ? new MySqlProcedures(prefix, version, packet) : new MySqlStatementStrings(prefix, packet);
+    public static Dialect of(String prefix, int version, ReadRouting routing) {
+        return of(prefix, version, new PacketLimit(), routing);
+    }
+
+    private static Dialect of(String prefix, int version, PacketLimit packet, ReadRouting routing) {
+        return version > 1
+                ? new MySqlProcedures(prefix, version, packet, routing)
+                : new MySqlStatementStrings(prefix, packet, routing);
     }
 
     @Override
     public Dialect qualifiedBy(String schema) {
-        return of(quote(schema) + '.' + prefix, version, packet);
+        return of(quote(schema) + '.' + prefix, version, packet, routing);
     }
 
     static String quote(String name) {
@@ -74,6 +83,31 @@ public abstract sealed class MySqlDialect implements Dialect permits MySqlProced
     @Override
     public String ignoringDuplicates(String insert) {
         return insert.replaceFirst("INSERT", "INSERT IGNORE");
+    }
+
+    @Override
+    public <T> List<T> query(Connection connection, String text, RowReader<T> reader, Object... values)
+            throws SQLException {
+        Session.Work<List<T>> read = open -> Statements.rows(open, sql(text), reader, values);
+        // Proxies take a call for a write, and the procedures run transactions of their own.
+        return text.startsWith("CALL ") ? read.run(connection) : routing.onPrimary(connection, read);
+    }
+
+    /** With a binary log, crash recovery rolls back the transactions that are missing from it. */
+    @Override
+    public Optional<String> settingWithoutFsync(Connection connection) throws SQLException {
+        Map<String, String> variables = map(
+                connection,
+                "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('innodb_flush_log_at_trx_commit', 'log_bin', 'sync_binlog')",
+                row -> Map.entry(row.getString(1), row.getString(2)));
+        String flush = variables.getOrDefault("innodb_flush_log_at_trx_commit", "1");
+        String sync = variables.getOrDefault("sync_binlog", "1");
+        if (flush.equals("0") || flush.equals("2")) {
+            return Optional.of("innodb_flush_log_at_trx_commit: " + flush + " (expected: 1)");
+        }
+        return flush.equals("1") && "ON".equals(variables.get("log_bin")) && !sync.equals("1")
+                ? Optional.of("sync_binlog: " + sync + " (expected: 1)")
+                : Optional.empty();
     }
 
     @Override
@@ -112,7 +146,7 @@ public abstract sealed class MySqlDialect implements Dialect permits MySqlProced
     @Override
     public void deleteUnlocked(Connection connection, String table, List<String> key, String condition)
             throws SQLException {
-        MySqlKeyedDelete.run(connection, sql(table), key, sql(condition));
+        MySqlKeyedDelete.run(connection, routing, sql(table), key, sql(condition));
     }
 
     @Override

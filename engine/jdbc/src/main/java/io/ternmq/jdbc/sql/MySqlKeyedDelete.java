@@ -19,16 +19,15 @@ final class MySqlKeyedDelete {
 
     private MySqlKeyedDelete() {}
 
-    static void run(Connection connection, String table, List<String> key, String condition) throws SQLException {
+    static void run(Connection connection, ReadRouting routing, String table, List<String> key, String condition)
+            throws SQLException {
         String columns = String.join(", ", key);
         String after = "";
         try (Statement statement = connection.createStatement()) {
             while (true) {
-                List<long[]> page = keys(
-                        statement,
-                        "SELECT " + columns + " FROM " + table + " WHERE (" + condition + ")" + after + " ORDER BY "
-                                + columns + " LIMIT " + PAGE_ROWS + " FOR UPDATE SKIP LOCKED",
-                        key.size());
+                String select = "SELECT " + columns + " FROM " + table + " WHERE (" + condition + ")" + after
+                        + " ORDER BY " + columns + " LIMIT " + PAGE_ROWS + " FOR UPDATE SKIP LOCKED";
+                List<long[]> page = routing.onPrimary(connection, open -> keys(statement, select, key.size()));
                 if (!page.isEmpty()) {
                     statement.executeUpdate(delete(table, key, page));
                 }

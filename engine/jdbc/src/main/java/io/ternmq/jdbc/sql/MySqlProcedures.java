@@ -26,8 +26,8 @@ final class MySqlProcedures extends MySqlDialect {
     private static final int NUMBER_DIGITS = 10;
     private static final int OFFSET_DIGITS = 20;
 
-    MySqlProcedures(String prefix, int version, PacketLimit packet) {
-        super(prefix, version, packet);
+    MySqlProcedures(String prefix, int version, PacketLimit packet, ReadRouting routing) {
+        super(prefix, version, packet, routing);
     }
 
     /** The partitions of a batch in ascending order, which is the order in which every process locks them. */

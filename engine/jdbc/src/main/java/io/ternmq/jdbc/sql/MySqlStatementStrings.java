@@ -28,8 +28,8 @@ final class MySqlStatementStrings extends MySqlDialect {
      */
     private static final String STRICT = "STRICT_TRANS_TABLES";
 
-    MySqlStatementStrings(String prefix, PacketLimit packet) {
-        super(prefix, 1, packet);
+    MySqlStatementStrings(String prefix, PacketLimit packet, ReadRouting routing) {
+        super(prefix, 1, packet, routing);
     }
 
     @Override

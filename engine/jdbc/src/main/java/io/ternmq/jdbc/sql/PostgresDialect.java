@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +22,15 @@ public final class PostgresDialect implements Dialect {
 
     private final String prefix;
     private final int version;
+    private final ReadRouting routing;
 
     /** @param version the schema version; version 1 has no checkpoint tables */
     public PostgresDialect(String prefix, int version) {
+        this(prefix, version, new ReadRouting());
+    }
+
+    public PostgresDialect(String prefix, int version, ReadRouting routing) {
+        this.routing = routing;
         this.prefix = prefix;
         this.version = version;
     }
@@ -40,7 +47,7 @@ public final class PostgresDialect implements Dialect {
 
     @Override
     public Dialect qualifiedBy(String schema) {
-        return new PostgresDialect('"' + schema.replace("\"", "\"\"") + "\"." + prefix, version);
+        return new PostgresDialect('"' + schema.replace("\"", "\"\"") + "\"." + prefix, version, routing);
     }
 
     @Override
@@ -56,6 +63,25 @@ public final class PostgresDialect implements Dialect {
         return insert + " ON CONFLICT DO NOTHING";
     }
 
+    @Override
+    public <T> List<T> query(Connection connection, String text, RowReader<T> reader, Object... values)
+            throws SQLException {
+        String select = hinted(connection, text);
+        return routing.onPrimary(connection, open -> Statements.rows(open, select, reader, values));
+    }
+
+    /** Druid's SQL firewall, which sees the statements in the application's transactions, rejects comments. */
+    private String hinted(Connection connection, String text) throws SQLException {
+        return DruidConnections.isWrapped(connection) ? sql(text) : ReadRouting.PGPOOL_HINT + sql(text);
+    }
+
+    @Override
+    public Optional<String> settingWithoutFsync(Connection connection) throws SQLException {
+        String select = "SELECT name || ': off (expected: on)' FROM (VALUES ('fsync'), ('synchronous_commit')) s (name)"
+                + " WHERE current_setting(name) = 'off' ORDER BY name";
+        return first(connection, select, row -> row.getString(1));
+    }
+
     /**
      * Only a plain index scan marks dead rows, so that the next scan skips them. Any other plan reads them all again
      * until the next vacuum. The driver runs both statements in one transaction, with which the settings end.
@@ -66,13 +92,16 @@ public final class PostgresDialect implements Dialect {
         // The cost of a disabled scan would otherwise make PostgreSQL compile the query.
         String settings =
                 "SELECT set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),"
-                        + " set_config('jit', 'off', true); ";
-        try (PreparedStatement statement = connection.prepareStatement(settings + sql(text))) {
-            Statements.bind(statement, values);
-            statement.execute();
-            statement.getMoreResults();
-            return reader.readAll(statement.getResultSet());
-        }
+                        + " set_config('jit', 'off', true);";
+        String both = hinted(connection, settings) + hinted(connection, text);
+        return routing.onPrimary(connection, open -> {
+            try (PreparedStatement statement = open.prepareStatement(both)) {
+                Statements.bind(statement, values);
+                statement.execute();
+                statement.getMoreResults();
+                return reader.readAll(statement.getResultSet());
+            }
+        });
     }
 
     @Override

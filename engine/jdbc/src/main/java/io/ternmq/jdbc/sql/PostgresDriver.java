@@ -49,7 +49,7 @@ public final class PostgresDriver {
             return false;
         }
         try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SELECT pg_backend_pid()")) {
+                ResultSet row = statement.executeQuery(ReadRouting.PGPOOL_HINT + "SELECT pg_backend_pid()")) {
             return row.next() && row.getInt(1) != driver.get("getBackendPID");
         }
     }

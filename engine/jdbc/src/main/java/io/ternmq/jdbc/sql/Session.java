@@ -76,7 +76,7 @@ public final class Session implements AutoCloseable {
      * Queues retryable work, which runs in submission order.
      *
      * @param operation the operation for error messages, such as {@code reading topic 'orders'}
-     * @param work may run more than once after a rollback or a lost connection
+     * @param work may run more than once after a rollback or an unknown outcome
      * @return completes on the session thread; fails with a {@link TernMQException}
      */
     public <T> CompletableFuture<T> submit(String operation, Work<T> work) {
@@ -134,30 +134,37 @@ public final class Session implements AutoCloseable {
 
     /** The synchronous form of {@link #submit}, for the session thread only. */
     public <T> T call(String operation, Work<T> work) {
-        return call(operation, work, lost -> {});
+        return call(operation, work, null);
     }
 
     /**
      * Like {@link #call}, for a change whose caller must know whether it took effect.
      *
-     * @throws OutcomeUnknownException if the connection was lost during an attempt, and no retry succeeded
+     * @throws OutcomeUnknownException if an attempt may have committed, and no retry succeeded
      */
     public <T> T callChange(String operation, Work<T> work) {
-        List<SQLException> losses = new ArrayList<>();
+        List<SQLException> unknown = new ArrayList<>();
         try {
-            return call(operation, work, losses::add);
+            return call(operation, work, unknown::add);
         } catch (TernMQException failure) {
-            if (losses.isEmpty()) {
+            if (unknown.isEmpty()) {
                 throw failure;
             }
             throw Outcomes.afterUnknown(
-                    new OutcomeUnknownException(operation + ": the database connection was lost", losses.get(0)),
+                    new OutcomeUnknownException(
+                            operation + ": " + SqlFailures.describeUnknown(unknown.get(0)), unknown.get(0)),
                     failure);
         }
     }
 
-    private <T> T call(String operation, Work<T> work, Consumer<SQLException> onLost) {
-        boolean hasReconnected = false;
+    /**
+     * Repeats work once after a lost connection. A change is also repeated after any other unknown outcome, because its
+     * second attempt finds out whether the first took effect.
+     *
+     * @param onUnknown null unless the work is a change
+     */
+    private <T> T call(String operation, Work<T> work, @Nullable Consumer<SQLException> onUnknown) {
+        boolean hasRepeated = false;
         for (int tries = 1; ; tries++) {
             try {
                 acquire();
@@ -167,14 +174,15 @@ public final class Session implements AutoCloseable {
             try {
                 return callOnce(work);
             } catch (SQLException e) {
-                boolean isLost = SqlFailures.endsConnection(e);
-                if (isLost && !SqlFailures.isTooLarge(e)) {
-                    onLost.accept(e);
+                boolean repeatsOnce = SqlFailures.endsConnection(e);
+                if (onUnknown != null && SqlFailures.mayHaveCommitted(e)) {
+                    onUnknown.accept(e);
+                    repeatsOnce = true;
                 }
-                if (!(isLost ? !hasReconnected : SqlFailures.isRetryable(e)) || tries == TRIES_MAX) {
+                if (!(repeatsOnce ? !hasRepeated : SqlFailures.isRetryable(e)) || tries == TRIES_MAX) {
                     throw SqlFailures.of(operation, e);
                 }
-                hasReconnected |= isLost;
+                hasRepeated |= repeatsOnce;
                 LOG.debug("{}: retrying after {}", operation, e.toString());
             }
         }
@@ -183,7 +191,7 @@ public final class Session implements AutoCloseable {
     /**
      * Runs work without retries. Session thread only.
      *
-     * @throws SQLException from the driver; the outcome is unknown if {@link SqlFailures#endsConnection}
+     * @throws SQLException from the driver; the outcome is unknown if {@link SqlFailures#mayHaveCommitted}
      */
     public <T> T callOnce(Work<T> work) throws SQLException {
         BorrowedConnection borrowed = borrowedConnection != null ? borrowedConnection : connections.acquire();

@@ -8,6 +8,7 @@ import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLRecoverableException;
 import java.sql.SQLTransientConnectionException;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Classifies SQL exceptions and maps them to API exceptions. */
 public final class SqlFailures {
@@ -27,7 +28,35 @@ public final class SqlFailures {
     /** MySQL and MariaDB: access denied to a table, a database, an operation or a procedure. */
     private static final Set<Integer> FORBIDDEN_CODES = Set.of(1142, 1044, 1227, 1370);
 
+    /**
+     * The classes of SQLSTATE with which a database rejects a statement: unsupported, invalid data, a constraint, the
+     * transaction's state, a login, a missing database or schema, a rollback, syntax or privileges, a view's check, an
+     * error raised by a trigger, a lack of resources, a limit, and an object's state.
+     */
+    private static final Pattern REJECTING_STATES =
+            Pattern.compile("(0A|22|23|25|28|3D|3F|40|42|44|45|P0|53|54|55)...");
+
+    /** "Statement completion unknown", although in the class of rollbacks. */
+    private static final String UNKNOWN_STATE = "40003";
+
+    /** MySQL and MariaDB, which give these no SQLSTATE of their own: the disk or the table is full. */
+    private static final Set<Integer> REJECTING_CODES = Set.of(1021, 1114);
+
     private SqlFailures() {}
+
+    /**
+     * Returns false only for a known rejection. Any other error can follow the commit: the connection is lost, a
+     * procedure is cancelled before it responds, or a proxy reports its own timeout or failover.
+     */
+    public static boolean mayHaveCommitted(SQLException e) {
+        if (isTooLarge(e)) {
+            return false;
+        }
+        boolean isRejection = REJECTING_STATES.matcher(state(e)).matches()
+                || REJECTING_CODES.contains(e.getErrorCode())
+                || isRetryable(e);
+        return !isRejection || state(e).equals(UNKNOWN_STATE) || endsConnection(e);
+    }
 
     public static boolean isForbidden(SQLException e) {
         return state(e).equals("42501") || FORBIDDEN_CODES.contains(e.getErrorCode());
@@ -74,13 +103,21 @@ public final class SqlFailures {
                 || e instanceof SQLRecoverableException;
     }
 
+    /** Says why the outcome is unknown, after an error that {@link #mayHaveCommitted}. */
+    public static String describeUnknown(SQLException e) {
+        return endsConnection(e) ? "the database connection was lost" : quote(e);
+    }
+
+    private static String quote(SQLException e) {
+        return "the database says '" + e.getMessage() + "' (" + state(e) + ")";
+    }
+
     public static TernMQException of(String operation, SQLException e) {
         if (isTooLarge(e)) {
             return new InvalidRequestException(
                     operation + ": larger than the database's max_allowed_packet (" + e.getMessage() + ")", e);
         }
-        return new UnavailableException(
-                operation + ": the database says '" + e.getMessage() + "' (" + state(e) + ")", e);
+        return new UnavailableException(operation + ": " + quote(e), e);
     }
 
     private static String state(SQLException e) {

@@ -53,13 +53,8 @@ public interface Statements {
         return update(connection, ignoringDuplicates(insert), values) > 0;
     }
 
-    default <T> List<T> query(Connection connection, String text, RowReader<T> reader, Object... values)
-            throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql(text))) {
-            bind(statement, values);
-            return reader.readAll(statement.executeQuery());
-        }
-    }
+    /** Runs a statement that returns rows, {@linkplain ReadRouting on the primary}. */
+    <T> List<T> query(Connection connection, String text, RowReader<T> reader, Object... values) throws SQLException;
 
     /** Like {@link #query}, for a table whose size changes too fast for the planner's statistics. */
     default <T> List<T> queryByIndex(Connection connection, String text, RowReader<T> reader, Object... values)
@@ -83,6 +78,15 @@ public interface Statements {
     /** Returns the first column of the first row, if there is one; 0 for NULL. */
     default Optional<Long> number(Connection connection, String text, Object... values) throws SQLException {
         return first(connection, text, row -> row.getLong(1), values);
+    }
+
+    /** @param sql translated */
+    static <T> List<T> rows(Connection connection, String sql, RowReader<T> reader, Object... values)
+            throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            bind(statement, values);
+            return reader.readAll(statement.executeQuery());
+        }
     }
 
     static void bind(PreparedStatement statement, Object... values) throws SQLException {

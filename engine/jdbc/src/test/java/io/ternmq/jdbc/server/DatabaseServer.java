@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.server;
 
 import io.ternmq.fixtures.FreePorts;
+import io.ternmq.fixtures.SearchPath;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.opentest4j.TestAbortedException;
 
 /**
  * A private database server in a temporary folder, which listens on the loopback address only. It is a child of this process and ends with it. Unless it is
@@ -47,6 +49,9 @@ public final class DatabaseServer implements AutoCloseable {
     private final int clientPort;
 
     private @Nullable Process pooler;
+
+    /** A standby and Pgpool-II. Killing them would leave their shared memory behind. */
+    private final List<Process> companions = new ArrayList<>();
 
     private final boolean isDurable;
 
@@ -89,6 +94,58 @@ public final class DatabaseServer implements AutoCloseable {
         Process started = begin(List.of(poolerPrograms.resolve("pgbouncer").toString(), settings.toString()));
         pooler = started;
         awaitAnswer(started, url());
+    }
+
+    /**
+     * Gives this PostgreSQL a standby that applies no further change, and a Pgpool-II that sends all reads there.
+     *
+     * @return the URL of Pgpool-II
+     * @throws IOException when a program cannot be started
+     */
+    public synchronized String startPgpoolWithStalledStandby() throws IOException {
+        Path pgpool = SearchPath.find("pgpool")
+                .orElseThrow(
+                        () -> new TestAbortedException("pgpool is not on this machine; it needs Debian's pgpool2"));
+        int standbyPort = FreePorts.take();
+        int poolPort = FreePorts.take();
+        run(words(program("pg_basebackup"), "-h 127.0.0.1 -U postgres -D standby -R -N -c fast -p " + port));
+        Process standby = begin(words(
+                program("postgres"),
+                "-D standby -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c max_connections=300"
+                        + " -c fsync=off -c recovery_min_apply_delay=1h -p " + standbyPort));
+        companions.add(standby);
+        awaitAnswer(standby, urlAt(standbyPort));
+        Path settings =
+                Files.writeString(folder.resolve("pgpool.conf"), """
+                backend_clustering_mode = 'streaming_replication'
+                listen_addresses = '127.0.0.1'
+                port = %2$d
+                pcp_listen_addresses = ''
+                socket_dir = '%1$s'
+                unix_socket_directories = '%1$s'
+                pcp_socket_dir = '%1$s'
+                pid_file_name = '%1$s/pgpool.pid'
+                logdir = '%1$s'
+                pool_passwd = ''
+                num_init_children = 12
+                sr_check_user = 'postgres'
+                backend_hostname0 = '127.0.0.1'
+                backend_port0 = %3$d
+                backend_weight0 = 0
+                backend_hostname1 = '127.0.0.1'
+                backend_port1 = %4$d
+                backend_weight1 = 1
+                """.formatted(folder, poolPort, port, standbyPort));
+        Path users = Files.writeString(folder.resolve("pcp.conf"), "");
+        Process pool = begin(List.of(pgpool.toString(), "-n", "-f", settings.toString(), "-F", users.toString()));
+        companions.add(0, pool); // stops first, or it would start a failover
+        awaitAnswer(pool, urlAt(poolPort));
+        return urlAt(poolPort);
+    }
+
+    private static List<String> words(String program, String arguments) {
+        return Stream.concat(Stream.of(program), Stream.of(arguments.split(" ", -1)))
+                .toList();
     }
 
     /**
@@ -436,10 +493,15 @@ public final class DatabaseServer implements AutoCloseable {
             pooler.destroyForcibly();
         }
         try {
-            if (kind == DatabaseKind.POSTGRESQL) { // told to end as usual, it would wait for its clients
-                new ProcessBuilder("sh", "-c", "kill -INT " + process.pid())
-                        .start()
-                        .waitFor();
+            for (Process each : companions) {
+                interrupt(each);
+                if (!each.waitFor(10, TimeUnit.SECONDS)) {
+                    each.descendants().forEach(ProcessHandle::destroyForcibly);
+                    each.destroyForcibly();
+                }
+            }
+            if (kind == DatabaseKind.POSTGRESQL) {
+                interrupt(process);
             } else {
                 process.destroy();
             }
@@ -453,6 +515,11 @@ public final class DatabaseServer implements AutoCloseable {
         }
         process = null;
         delete(folder);
+    }
+
+    /** Told to end as usual, PostgreSQL and Pgpool-II would wait for their clients. */
+    private static void interrupt(Process server) throws IOException, InterruptedException {
+        new ProcessBuilder("sh", "-c", "kill -INT " + server.pid()).start().waitFor();
     }
 
     private static void delete(Path folder) {
