@@ -2,6 +2,7 @@ package io.ternmq.log.index;
 
 import io.ternmq.log.storage.SliceInput;
 import io.ternmq.log.storage.SliceOutput;
+import io.ternmq.protocol.codec.Varints;
 import java.util.BitSet;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * after the rows.
  */
 final class RowSlices {
-    private static final int SEVEN_BITS = 0x7f;
-    private static final int MORE = 0x80;
     private static final long MISSING_BLOCK = 1L << 31;
 
     private final Blocks blocks;
@@ -188,23 +187,10 @@ final class RowSlices {
     }
 
     private static void writeNumber(SliceOutput out, long value) {
-        long left = value;
-        while (left > SEVEN_BITS) {
-            out.writeByte((int) (left & SEVEN_BITS) | MORE);
-            left >>>= 7;
-        }
-        out.writeByte((int) left);
+        Varints.write(out::writeByte, value);
     }
 
     private static long readNumber(SliceInput in) {
-        long value = 0;
-        for (int shift = 0; shift < Long.SIZE; shift += 7) {
-            byte next = in.readByte();
-            value |= (long) (next & SEVEN_BITS) << shift;
-            if (next >= 0) {
-                break;
-            }
-        }
-        return value;
+        return Varints.read(in::readByte);
     }
 }

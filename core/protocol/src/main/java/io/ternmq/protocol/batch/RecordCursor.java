@@ -2,6 +2,7 @@ package io.ternmq.protocol.batch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ternmq.protocol.codec.Varints;
 import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.MalformedMessageException;
 import java.nio.ByteBuffer;
@@ -151,14 +152,17 @@ final class RecordCursor {
         return length < 0 ? null : Arrays.copyOfRange(bytes, index, index + length);
     }
 
-    /** Reads a signed number in zigzag encoding. Consumers reject one with more bytes than its type needs. */
+    /**
+     * Reads a signed number in zigzag encoding. Consumers reject one with more bytes than its type needs. This runs
+     * several times for each record, so it takes one pass over the bytes where {@link Varints} would take two.
+     */
     long varint(int bits) {
         long value = 0;
         for (int shift = 0; shift < bits && at < end; shift += VARINT_BITS) {
             byte next = bytes[at++];
             value |= (long) (next & VARINT_MASK) << shift;
             if (next >= 0) {
-                return (value >>> 1) ^ -(value & 1);
+                return Varints.unzigzag(value);
             }
         }
         throw new MalformedMessageException("varint", "unterminated", "a number");

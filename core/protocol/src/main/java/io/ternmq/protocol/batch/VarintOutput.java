@@ -1,31 +1,21 @@
 package io.ternmq.protocol.batch;
 
+import io.ternmq.protocol.codec.Varints;
 import java.util.Arrays;
 
 /** A growing array of bytes and of numbers in zigzag encoding. Not thread-safe. */
 final class VarintOutput {
-    private static final int BITS = 7;
-    private static final int MORE = 0x80;
-    private static final int VARINT_BYTES_MAX = 10;
 
     byte[] bytes = new byte[256];
     int length;
 
     static int size(long value) {
-        return (Long.SIZE - 1 - Long.numberOfLeadingZeros(zigzag(value) | 1)) / BITS + 1;
-    }
-
-    private static long zigzag(long value) {
-        return (value << 1) ^ (value >> (Long.SIZE - 1));
+        return Varints.size(Varints.zigzag(value));
     }
 
     void varint(long value) {
-        reserve(VARINT_BYTES_MAX);
-        long rest = zigzag(value);
-        for (; (rest & -MORE) != 0; rest >>>= BITS) {
-            bytes[length++] = (byte) (rest | MORE);
-        }
-        bytes[length++] = (byte) rest;
+        reserve(Varints.BYTES_MAX);
+        length = Varints.write(bytes, length, Varints.zigzag(value));
     }
 
     /** @param count -1 for null */

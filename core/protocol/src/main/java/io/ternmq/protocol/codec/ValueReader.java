@@ -263,15 +263,15 @@ final class ValueReader {
     }
 
     private long number() {
-        long zigzag = 0;
-        for (int shift = 0; shift < Long.SIZE; shift += 7) {
-            int next = nextByte();
-            zigzag |= (long) (next & 0x7F) << shift;
-            if (next < 0x80) {
-                return (zigzag >>> 1) ^ -(zigzag & 1);
-            }
+        int start = position;
+        int end = Varints.end(input, start, input.length, Varints.BYTES_MAX);
+        if (end < 0) {
+            throw input.length - start < Varints.BYTES_MAX
+                    ? malformed("the end", "more bytes")
+                    : malformed("a longer number", "at most 64 bits");
         }
-        throw malformed("a longer number", "at most 64 bits");
+        position = end;
+        return Varints.unzigzag(Varints.read(input, start, end));
     }
 
     private int nextByte() {

@@ -155,11 +155,8 @@ final class ValueWriter {
     }
 
     private void number(long value) {
-        long rest = (value << 1) ^ (value >> 63);
-        for (; (rest & ~0x7FL) != 0; rest >>>= 7) {
-            tag((int) rest | 0x80);
-        }
-        tag((int) rest);
+        buffer.checkLimit(length + Varints.BYTES_MAX);
+        length = Varints.write(buffer.byteArray(), length, Varints.zigzag(value));
     }
 
     private void tag(int value) {

@@ -1,5 +1,6 @@
 package io.ternmq.shard.compaction;
 
+import io.ternmq.protocol.codec.Varints;
 import java.util.Arrays;
 
 /**
@@ -11,9 +12,6 @@ import java.util.Arrays;
  */
 final class RetainedOffsets {
     private static final int INITIAL_BYTES = 256;
-    private static final int NUMBER_BYTES_MAX = 10;
-    private static final int SEVEN_BITS = 0x7f;
-    private static final int MORE = 0x80;
 
     private final int bytesMax;
     private byte[] bytes = new byte[INITIAL_BYTES];
@@ -28,10 +26,10 @@ final class RetainedOffsets {
 
     /** Returns false if the list is full. */
     boolean add(int newQueueNo, long newOffset) {
-        if (length > bytesMax - 3 * NUMBER_BYTES_MAX) {
+        if (length > bytesMax - 3 * Varints.BYTES_MAX) {
             return false;
         }
-        if (bytes.length - length < 3 * NUMBER_BYTES_MAX) {
+        if (bytes.length - length < 3 * Varints.BYTES_MAX) {
             bytes = Arrays.copyOf(bytes, Math.min(bytesMax, bytes.length * 2));
         }
         if (newQueueNo != queueNo) {
@@ -46,12 +44,7 @@ final class RetainedOffsets {
     }
 
     private void writeVarLong(long number) {
-        long left = number;
-        while (left > SEVEN_BITS) {
-            bytes[length++] = (byte) ((left & SEVEN_BITS) | MORE);
-            left >>>= 7;
-        }
-        bytes[length++] = (byte) left;
+        length = Varints.write(bytes, length, number);
     }
 
     /** Ends writing; the next {@link #advance} moves to the first entry. */
@@ -77,15 +70,9 @@ final class RetainedOffsets {
     }
 
     private long readVarLong() {
-        long number = 0;
-        int shift = 0;
-        byte part = bytes[next++];
-        while (part < 0) {
-            number |= (long) (part & SEVEN_BITS) << shift;
-            shift += 7;
-            part = bytes[next++];
-        }
-        return number | ((long) part << shift);
+        int start = next;
+        next = Varints.end(bytes, start, length, Varints.BYTES_MAX);
+        return Varints.read(bytes, start, next);
     }
 
     int queueNo() {

@@ -1,5 +1,6 @@
 package io.ternmq.kafka.codec;
 
+import io.ternmq.protocol.codec.Varints;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -13,9 +14,6 @@ public final class WireInput {
 
     /** The most bytes in all strings of one request. They are copied, and most are repeated in the response. */
     private static final int TEXT_BYTES_MAX = 8 << 20;
-
-    private static final int VARINT_BITS = 7;
-    private static final int VARINT_MASK = 0x7f;
 
     private final ByteBuffer bytes;
     private int elements;
@@ -52,15 +50,15 @@ public final class WireInput {
     }
 
     int unsignedVarint() {
-        long value = 0;
-        for (int shift = 0; shift < Integer.SIZE; shift += VARINT_BITS) {
-            byte next = int8();
-            value |= (long) (next & VARINT_MASK) << shift;
-            if (next >= 0 && value <= Integer.MAX_VALUE) {
-                return (int) value;
-            }
+        int start = bytes.arrayOffset() + require(1).position();
+        int end = Varints.end(bytes.array(), start, start + bytes.remaining(), Varints.INT_BYTES_MAX);
+        long value = end < 0 ? -1 : Varints.read(bytes.array(), start, end);
+        if (value < 0 || value > Integer.MAX_VALUE) {
+            throw new MalformedRequestException(
+                    "varint", value < 0 ? "unterminated" : value, "at most " + Integer.MAX_VALUE);
         }
-        throw new MalformedRequestException("varint", value, "at most " + Integer.MAX_VALUE);
+        bytes.position(end - bytes.arrayOffset());
+        return (int) value;
     }
 
     public @Nullable String string(boolean isCompact) {

@@ -2,6 +2,7 @@ package io.ternmq.kafka.codec;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.ternmq.protocol.codec.Varints;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -11,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 /** Writes the primitive types of Kafka's protocol. Not thread-safe. */
 public final class WireOutput {
 
-    private static final int VARINT_BITS = 7;
-    private static final int VARINT_MORE = 0x80;
     private static final int COPIED_BYTES_MAX = 4 * 1024;
 
     private final List<ByteBuffer> parts = new ArrayList<>();
@@ -71,11 +70,7 @@ public final class WireOutput {
     }
 
     void unsignedVarint(int value) {
-        int rest = value;
-        for (; rest >= VARINT_MORE; rest >>>= VARINT_BITS) {
-            out.writeByte(rest | VARINT_MORE);
-        }
-        out.writeByte(rest);
+        Varints.write(this::int8, value);
     }
 
     public void noTaggedFields() {

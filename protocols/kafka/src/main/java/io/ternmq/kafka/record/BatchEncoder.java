@@ -5,6 +5,7 @@ import io.ternmq.protocol.batch.BatchLayout;
 import io.ternmq.protocol.batch.ExtensionHeaders;
 import io.ternmq.protocol.batch.MessageKeyText;
 import io.ternmq.protocol.batch.StoredBatch;
+import io.ternmq.protocol.codec.Varints;
 import io.ternmq.protocol.message.BatchedRecords;
 import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.BodyDecompression;
@@ -32,9 +33,6 @@ import org.jspecify.annotations.Nullable;
 public final class BatchEncoder {
 
     private static final int HEADER_BYTES = BatchLayout.RECORDS;
-
-    private static final int VARINT_BITS = 7;
-    private static final int VARINT_MORE = 0x80;
 
     /** The most bytes of a record's fields other than its key, value and headers. */
     private static final int RECORD_OVERHEAD_BYTES = 36;
@@ -392,11 +390,7 @@ public final class BatchEncoder {
     }
 
     private void varlong(long value) {
-        long rest = zigzag(value);
-        for (; (rest & -VARINT_MORE) != 0; rest >>>= VARINT_BITS) {
-            out[length++] = (byte) (rest | VARINT_MORE);
-        }
-        out[length++] = (byte) rest;
+        length = Varints.write(out, length, Varints.zigzag(value));
     }
 
     private static int bytesSize(byte @Nullable [] value) {
@@ -408,10 +402,6 @@ public final class BatchEncoder {
     }
 
     private static int varlongSize(long value) {
-        return (Long.SIZE - 1 - Long.numberOfLeadingZeros(zigzag(value) | 1)) / VARINT_BITS + 1;
-    }
-
-    private static long zigzag(long value) {
-        return (value << 1) ^ (value >> (Long.SIZE - 1));
+        return Varints.size(Varints.zigzag(value));
     }
 }
