@@ -7,7 +7,8 @@
   <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>TernMQ</name>
-  <description>A lightweight message queue for Java that RocketMQ clients use unchanged.</description>
+  <description>A lightweight message queue for Java: embedded, in a database, or as a server or cluster for Kafka,
+    RocketMQ, MQTT and HTTP clients.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>

@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "tern",
-        description = "TernMQ: a lightweight message queue that RocketMQ clients use unchanged.",
+        description = "TernMQ: a lightweight message queue for Java, Kafka, RocketMQ, MQTT and HTTP clients.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",

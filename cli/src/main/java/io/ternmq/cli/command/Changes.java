@@ -10,7 +10,7 @@ public final class Changes {
 
     private Changes() {}
 
-    /** Describes the differences, for example {@code queues 4 -> 8, type any -> fifo}, or {@code nothing changed}. */
+    /** Describes the differences, for example {@code type any -> fifo, retention 3d -> 90d}, or {@code nothing changed}. */
     public static String text(Map<String, ?> before, Map<String, ?> after) {
         List<String> changes = new ArrayList<>();
         after.forEach((name, value) -> {

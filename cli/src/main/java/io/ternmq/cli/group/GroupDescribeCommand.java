@@ -26,10 +26,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "describe",
         description = {
-            "Shows a group's members, and its committed offset and lag in each queue.",
+            "Shows a group's members, and its committed offset and lag in each partition.",
             "With --json it prints an object: group, members (objects: clientId, address, language, "
                     + "version), queues (objects: topic, partition, broker, queue, end, offset, lag, and reader if members "
-                    + "own queues), settings (an object,"
+                    + "own partitions), settings (an object,"
                     + " named like the options of 'tern group set').",
             "The lag excludes expired messages."
         },

@@ -37,7 +37,10 @@ final class GroupSkipCommand extends QueueCommand {
     @Option(names = "--broker", paramLabel = "NAME", description = "the broker of --queue, if there are several")
     private @Nullable String broker;
 
-    @Option(names = "--queue", paramLabel = "N", description = "its queue, instead of --partition")
+    @Option(
+            names = "--queue",
+            paramLabel = "N",
+            description = "the partition's index in its shard, instead of --partition")
     private @Nullable Integer queueId;
 
     @Option(

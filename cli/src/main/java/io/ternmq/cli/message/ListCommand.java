@@ -47,7 +47,7 @@ final class ListCommand extends QueueCommand {
     @Option(names = "--partition", paramLabel = "N", description = "only this partition, numbered across all shards")
     private @Nullable Integer partition;
 
-    @Option(names = "--queue", paramLabel = "N", description = "only this queue of each shard")
+    @Option(names = "--queue", paramLabel = "N", description = "only the partition with this index in each shard")
     private @Nullable Integer queueId;
 
     @Option(names = "--from-offset", paramLabel = "N", description = "start at this offset in each partition")

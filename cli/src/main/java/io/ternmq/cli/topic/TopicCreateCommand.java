@@ -4,7 +4,6 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.cli.argument.NameArguments;
-import io.ternmq.cli.command.Changes;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.QueueCommand;
 import io.ternmq.cli.terminal.Fields;
@@ -49,7 +48,8 @@ final class TopicCreateCommand extends QueueCommand {
                     : options.create(admin, topic, change, server);
             known.ifPresent(before -> context.err()
                     .println("topic " + topic + " already exists: "
-                            + Changes.text(TopicOptions.fields(admin, before), TopicOptions.fields(admin, after))));
+                            + TopicOptions.changes(
+                                    admin, TopicOptions.fields(admin, before), TopicOptions.fields(admin, after))));
             return print(after, known.isEmpty());
         });
     }
@@ -63,7 +63,7 @@ final class TopicCreateCommand extends QueueCommand {
         if (isSpread) {
             fields.put("partitions", view.totalPartitions());
         }
-        String size = isSpread ? view.totalPartitions() + " partitions" : view.partitions() + " queues";
+        String size = TopicOptions.partitionsText(isSpread ? view.totalPartitions() : view.partitions());
         String purpose = type.map(one -> " for " + one + " messages").orElse("");
         return printResult(fields, "topic " + topic + " has " + size + purpose);
     }

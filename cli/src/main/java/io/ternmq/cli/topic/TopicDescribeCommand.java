@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "describe",
         description = {
-            "Shows each queue's first retained offset, end offset and message count, and the topic's "
+            "Shows each partition's first retained offset, end offset and message count, and the topic's "
                     + "number of pending delayed messages.",
             "With --json it prints an object: topic, permission, waiting, type, cleanup, deduplicate,"
                     + " retention, retentionSize, queues (objects: partition, broker, queue, first, end, messages)."
@@ -76,7 +76,7 @@ final class TopicDescribeCommand extends QueueCommand {
 
     private void printText(ServerAdmin admin, TopicView view, long waiting, Listing queues) {
         context.out()
-                .println("topic " + topic + ": " + queues.size() + " queues, "
+                .println("topic " + topic + ": " + TopicOptions.partitionsText(queues.size()) + ", "
                         + (Lookups.hasSettings(admin) ? TopicOptions.permission(view) + ", " : "")
                         + view.messages() + " messages"
                         + (waiting > 0 ? ", " + waiting + " more are delayed" : "")

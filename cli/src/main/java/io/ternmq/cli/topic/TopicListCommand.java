@@ -36,7 +36,7 @@ final class TopicListCommand extends QueueCommand {
                     queueCounts.merge(topic.name(), topic.readable() ? topic.partitions() : 0, Integer::sum);
                 }
             }
-            var listing = new Listing("topic", "queues", "permission");
+            var listing = new Listing("topic", "queues", "permission").titled("queues", "PARTITIONS");
             topics.forEach((name, topic) -> listing.row(
                     name,
                     hasTotal(topic) ? topic.totalPartitions() : queueCounts.getOrDefault(name, 0),

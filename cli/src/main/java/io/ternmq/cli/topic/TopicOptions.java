@@ -4,6 +4,7 @@ import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.cli.command.Changes;
 import io.ternmq.cli.command.Lookups;
 import io.ternmq.cli.command.ServerOptions;
 import io.ternmq.cli.terminal.Fields;
@@ -45,13 +46,13 @@ final class TopicOptions {
     @Option(
             names = "--queues",
             paramLabel = "N",
-            description = "number of queues on each broker (for a new topic 4, in a database 8)")
+            description = "number of partitions in each shard (for a new topic 4, in a database 8)")
     private @Nullable Integer queueCount;
 
     @Option(
             names = "--type",
             paramLabel = "TYPE",
-            description = "normal, fifo, delay, transaction, priority or any. priority makes each queue one "
+            description = "normal, fifo, delay, transaction, priority or any. priority makes each partition one "
                     + "priority, for all clients. Only gRPC clients are limited to messages of the type")
     private @Nullable String type;
 
@@ -81,7 +82,7 @@ final class TopicOptions {
     @Option(
             names = "--retention-size",
             paramLabel = "SIZE",
-            description = "size of each queue, such as 10g, beyond which its oldest messages are deleted; off "
+            description = "size of each partition, such as 10g, beyond which its oldest messages are deleted; off "
                     + "removes the limit")
     private @Nullable String retentionSize;
 
@@ -130,7 +131,7 @@ final class TopicOptions {
                     case "consumed" -> ", keeps messages until every group has consumed them";
                     default -> ", keeps messages for " + time;
                 };
-        return size == null ? kept : kept + ", keeps " + size + " in each queue";
+        return size == null ? kept : kept + ", keeps " + size + " in each partition";
     }
 
     /** Creates a topic, with the default number of queues unless an option gives a number. */
@@ -187,6 +188,16 @@ final class TopicOptions {
 
     static Optional<String> deduplication(TopicView topic) {
         return Optional.ofNullable(topic.attributes().get(DEDUPLICATION));
+    }
+
+    static String partitionsText(int count) {
+        return count + (count == 1 ? " partition" : " partitions");
+    }
+
+    /** Describes the differences between two results of {@link #fields}. Only JSON and options say "queues". */
+    static String changes(ServerAdmin admin, Map<String, Object> before, Map<String, Object> after) {
+        String label = admin.shards().size() > 1 ? "partitions in each shard" : "partitions";
+        return Changes.text(before, after).replaceFirst("^queues ", label + " ");
     }
 
     /** Returns the settings keyed by their JSON names, which are also the option names. */

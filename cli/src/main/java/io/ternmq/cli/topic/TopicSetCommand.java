@@ -6,7 +6,6 @@ import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.cli.argument.NameArguments;
-import io.ternmq.cli.command.Changes;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.Lookups;
 import io.ternmq.cli.command.QueueCommand;
@@ -20,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "set",
         description = {
-            "Updates an existing topic. Omitted options keep their values. If queues are removed, "
+            "Updates an existing topic. Omitted options keep their values. If partitions are removed, "
                     + "they get no new messages but can still be consumed.",
             "With --json it prints an object: topic, queues, type, permission, cleanup, deduplicate, "
                     + "retention, retentionSize."
@@ -55,7 +54,7 @@ final class TopicSetCommand extends QueueCommand {
             Map<String, Object> now = TopicOptions.fields(admin, options.update(admin, before, change));
             Map<String, Object> json = Fields.of("topic", topic);
             json.putAll(now);
-            return printResult(json, "topic " + topic + ": " + Changes.text(old, now));
+            return printResult(json, "topic " + topic + ": " + TopicOptions.changes(admin, old, now));
         });
     }
 

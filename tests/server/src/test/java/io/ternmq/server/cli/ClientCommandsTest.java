@@ -73,10 +73,10 @@ class ClientCommandsTest {
         assertThat(tern.json().text("type", "")).isEqualTo("fifo");
         assertThat(routes.takenBy("typed")).containsExactly(MessageType.FIFO);
         tern.succeed("topic create typed --queues 3");
-        assertThat(tern.out()).isEqualTo("topic typed has 3 queues\n");
+        assertThat(tern.out()).isEqualTo("topic typed has 3 partitions\n");
         assertThat(routes.takenBy("typed")).containsExactly(MessageType.FIFO);
         tern.succeed("topic create typed --queues 3 --type Delay");
-        assertThat(tern.out()).isEqualTo("topic typed has 3 queues for delay messages\n");
+        assertThat(tern.out()).isEqualTo("topic typed has 3 partitions for delay messages\n");
         assertThat(routes.takenBy("typed")).containsExactly(MessageType.DELAY);
     }
 
@@ -90,7 +90,7 @@ class ClientCommandsTest {
             mq.admin().putTopic("shrunk-in-java", 4);
         }
         tern.succeed("topic set shrunk-in-java --queues 8");
-        assertThat(tern.out()).isEqualTo("topic shrunk-in-java: queues 4 -> 8\n");
+        assertThat(tern.out()).isEqualTo("topic shrunk-in-java: partitions 4 -> 8\n");
     }
 
     @Test
@@ -168,7 +168,7 @@ class ClientCommandsTest {
     @Test
     void looksAfterTopics() {
         tern.succeed("topic create invoices --queues 3");
-        assertThat(tern.out()).isEqualTo("topic invoices has 3 queues\n");
+        assertThat(tern.out()).isEqualTo("topic invoices has 3 partitions\n");
         tern.succeed("topic create invoices --queues 5 --json");
         assertThat(tern.json().number("queues", 0)).isEqualTo(5);
         tern.succeed("topic list");
@@ -176,11 +176,11 @@ class ClientCommandsTest {
         tern.succeed("topic list --all --json");
         assertThat(tern.out()).startsWith("[").contains("\"topic\":\"invoices\",\"queues\":5");
         tern.succeed("topic describe invoices");
-        assertThat(tern.out()).contains("topic invoices: 5 queues, read-write, 0 messages", "BROKER");
+        assertThat(tern.out()).contains("topic invoices: 5 partitions, read-write, 0 messages", "BROKER");
         tern.succeed("topic set invoices --retention 90d --retention-size 10g");
         assertThat(tern.out()).contains("90d", "10g");
         tern.succeed("topic describe invoices");
-        assertThat(tern.out()).contains("keeps messages for 90d, keeps 10g in each queue");
+        assertThat(tern.out()).contains("keeps messages for 90d, keeps 10g in each partition");
         tern.fail("topic set invoices --retention soon");
         assertThat(tern.err()).contains("retention.time: soon (expected: a time");
         tern.succeed("topic set invoices --retention default --retention-size off --json");

@@ -37,7 +37,7 @@ class DatabaseCommandsTest {
         tern.succeed("pub orders --body later --delay 1h --json");
         assertThat(tern.json().text("recallHandle", "")).isNotEmpty();
         tern.succeed("topic describe orders");
-        assertThat(tern.out()).contains("topic orders: 2 queues, 1 messages, 1 more are delayed");
+        assertThat(tern.out()).contains("topic orders: 2 partitions, 1 messages, 1 more are delayed");
         tern.succeed("list orders --key 42 --json");
         assertThat(tern.json().object("properties").text("colour", "")).isEqualTo("red");
         tern.succeed("sub orders --group billing --from earliest --count 1 --wait 30 --json");
@@ -79,11 +79,11 @@ class DatabaseCommandsTest {
     static void reportsTheQueueCountAfterAShrink(ServerCommands tern) {
         tern.succeed("topic create shrunk --queues 8");
         tern.succeed("topic set shrunk --queues 4");
-        assertThat(tern.out()).isEqualTo("topic shrunk: queues 8 -> 4\n");
+        assertThat(tern.out()).isEqualTo("topic shrunk: partitions 8 -> 4\n");
         tern.succeed("topic set shrunk --queues 4");
         assertThat(tern.out()).isEqualTo("topic shrunk: nothing changed\n");
         tern.succeed("topic set shrunk --queues 8");
-        assertThat(tern.out()).isEqualTo("topic shrunk: queues 4 -> 8\n");
+        assertThat(tern.out()).isEqualTo("topic shrunk: partitions 4 -> 8\n");
         tern.succeed("topic delete shrunk");
     }
 
