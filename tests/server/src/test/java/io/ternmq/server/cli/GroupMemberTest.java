@@ -114,6 +114,19 @@ class GroupMemberTest {
     }
 
     @Test
+    void aUserWhoMayOnlyBrowseFollowsWithoutAGroup(@TempDir Path credentials) {
+        tern.succeed("pub T --body visible");
+        Path root = credentials.resolve("root");
+        Path reader = credentials.resolve("reader");
+        tern.succeed("user create root --role admin --save " + root);
+        tern.succeed("user create ada --role reader --save " + reader + " --credentials " + root);
+
+        tern.succeed("sub T --from earliest --count 1 --wait 60 --credentials " + reader);
+
+        assertThat(tern.out()).contains("visible");
+    }
+
+    @Test
     void findsAllLargeMessagesOfAKey() {
         tern.succeed("pub T --key large --size 1MiB --count 6");
 
