@@ -18,6 +18,8 @@
     <!-- Nobody depends on tests. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- A test that takes longer is interrupted, and its output gets a dump of all threads. -->
+    <ternmq.contract.timeout>10m</ternmq.contract.timeout>
   </properties>
 
   <dependencies>
@@ -94,6 +96,8 @@
               junit.jupiter.execution.parallel.mode.classes.default = concurrent
               junit.jupiter.execution.parallel.config.strategy = fixed
               junit.jupiter.execution.parallel.config.fixed.parallelism = 4
+              junit.jupiter.execution.timeout.default = ${ternmq.contract.timeout}
+              junit.jupiter.execution.timeout.threaddump.enabled = true
               jqwik.database =
               jqwik.reporting.onlyfailures = true
             </configurationParameters>

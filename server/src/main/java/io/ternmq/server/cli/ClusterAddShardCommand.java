@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
         name = "add-shard",
         description = {
             "Adds a shard to a running cluster or standalone server. No key moves: new topics use the shard, and "
-                    + "'tern topic set --queues' extends a topic onto it. Safe to repeat.",
+                    + "'tern topic set --partitions' extends a topic onto it. Safe to repeat.",
             "With --json it prints an object: shards, added."
         },
         footer = "  tern cluster add-shard --shards 2")
