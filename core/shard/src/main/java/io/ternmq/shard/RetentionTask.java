@@ -59,6 +59,9 @@ final class RetentionTask {
     /** The most that one step copies to keep up with clients. */
     private static final long STEP_BYTES_MAX = 4 << 20;
 
+    /** How often the holds are looked up while they are unknown. */
+    private static final long HOLDS_POLL_MS = 100;
+
     private static final long NONE = -1;
 
     private final CommitLog log;
@@ -86,6 +89,9 @@ final class RetentionTask {
     private boolean failed;
     private long reportedPosition = NONE;
     private long nextMs;
+    /** While the holds are unknown, when to look again; otherwise 0. */
+    private long holdsPollMs;
+
     private long target = NONE;
     /**
      * The log's end position, recorded once all pending data before {@code target} has been delivered or copied.
@@ -175,7 +181,7 @@ final class RetentionTask {
 
     /** Returns when the next step is due, in epoch milliseconds. */
     long nextMs() {
-        return Math.min(Math.min(nextMs, cleaner.nextMs()), expiry.nextMs());
+        return Math.max(holdsPollMs, Math.min(Math.min(nextMs, cleaner.nextMs()), expiry.nextMs()));
     }
 
     /** Submits commands for the steps that are due, and returns their count. */
@@ -186,6 +192,11 @@ final class RetentionTask {
         if (nowMs < nextMs && nowMs < cleaner.nextMs() && !expiry.isDue(nowMs)) {
             return 0;
         }
+        if (expiry.awaitsHolds(nowMs)) {
+            holdsPollMs = nowMs + HOLDS_POLL_MS;
+            return 0;
+        }
+        holdsPollMs = 0;
         if (target == NONE && !segments.isBusy() && RetentionHold.isActive(state, log, nowMs)) {
             nextMs = nowMs + INTERVAL_MS;
             expiry.postpone(nextMs);

@@ -176,7 +176,10 @@ public final class Shard implements AutoCloseable {
         loop.setPeerGroups(peers);
     }
 
-    /** Makes retention keep the messages that are held at a given time. Call before {@link #start}. */
+    /**
+     * Makes retention keep the messages that are held at a given time, or all of them while the function returns
+     * {@link HeldTopics#UNKNOWN}. Call before {@link #start}.
+     */
     public void setHolds(LongFunction<HeldTopics> holds) {
         loop.setHolds(holds);
     }

@@ -149,6 +149,24 @@ class TopicRetentionTest {
         assertThat(shard.read("commands")).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "retention.time=5m"})
+    void nothingExpiresWhileTheHoldsAreUnknown(String attribute) {
+        shard.ask(ShardFixture.put("commands", 1, attribute.isEmpty() ? Map.of() : Map.of("retention.time", "5m")));
+        shard.shard().setHolds(nowMs -> HeldTopics.UNKNOWN);
+
+        for (int i = 0; i < 4; i++) {
+            fill("commands", 100);
+            shard.run(RetentionSimulation.SERVER_MS / 2);
+        }
+        assertThat(shard.log().startPosition()).isZero();
+        assertThat(shard.read("commands")).hasSize(400);
+
+        shard.shard().setHolds(nowMs -> HeldTopics.NONE);
+        shard.run(MINUTE_MS);
+        assertThat(shard.read("commands")).hasSizeLessThan(400);
+    }
+
     @Test
     void aQuietTopicExpiresOnTimeAndItsNeighbourKeepsWhatItWouldHaveKept() {
         shard.topic("plain", 1);

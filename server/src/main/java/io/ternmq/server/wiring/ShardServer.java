@@ -69,12 +69,13 @@ public final class ShardServer implements AutoCloseable {
             closers.push(settings.subscribe(limits -> shard.setLimits(limits.runningShard())));
             shard.setPeerGroups(FindOtherGroups.peersOf(runtime.node(), plan.number()));
             shard.leases().setPeerProgress(FindUnfinished.peersOf(runtime.node(), plan.number()));
-            if (plan.mqtt() != null) {
-                long expiryMs = plan.mqttSessionExpiryMsMax();
-                shard.setHolds(nowMs -> HomeRows.queuedTopics(
-                                runtime.node().router().metadata().catalog().table())
-                        .held(nowMs - expiryMs));
-            }
+            // The holds apply even if this shard or node does not serve MQTT, because the stored sessions remain.
+            long expiryMs = plan.mqttSessionExpiryMsMax();
+            var holds = new MetadataHolds(runtime.node().router().metadata(), settings, expiryMs);
+            shard.setHolds(
+                    cluster.first() == null
+                            ? MetadataHolds.ofMetadataShard(shard.catalog(), cluster.knowsAllShards(), expiryMs)
+                            : holds);
             shard.start();
             Broker broker = runtime.newBroker(shard, replies);
             closers.push(broker::close);
@@ -87,7 +88,7 @@ public final class ShardServer implements AutoCloseable {
             closers.push(forwarder::close);
             broker.setArrivals(forwarder);
             forwarder.start();
-            return new ShardServer(runtime, plan, broker, cluster, closers);
+            return new ShardServer(runtime, plan, broker, cluster, holds, closers);
         } catch (RuntimeException | Error startFailure) {
             // Closing the shard also releases the data directory, so that the start can be retried.
             closers.forEach(Runnable::run);
@@ -96,7 +97,7 @@ public final class ShardServer implements AutoCloseable {
     }
 
     private ShardServer(
-            NodeRuntime runtime, ShardPlan plan, Broker broker, ClusterView cluster, Deque<Runnable> closers) {
+            NodeRuntime runtime, ShardPlan plan, Broker broker, ClusterView cluster, MetadataHolds holds, Deque<Runnable> closers) {
         this.broker = broker;
         this.closers = closers;
         this.adapters = cluster.adapters().get();
@@ -109,7 +110,7 @@ public final class ShardServer implements AutoCloseable {
         local = runtime.node().lead(plan.number(), broker, identity);
         closers.push(local::close);
         closers.push(() -> adapters.resign(local));
-        initializeMetadata(local.adminExecutor(), runtime, cluster);
+        initializeMetadata(local.adminExecutor(), runtime, cluster, holds);
         adapters.serve(local);
         closers.push(runtime.services().settings().subscribe(adapters::setLimits));
         sweep(); // Run once at startup, so that the JVM's class data sharing archive includes the lambdas of sweep().
@@ -132,11 +133,12 @@ public final class ShardServer implements AutoCloseable {
      * On the metadata shard, creates a new server's initial metadata: the first administrator and the imported
      * definitions. On any other shard, starts copying the metadata from the metadata shard.
      */
-    private void initializeMetadata(AdminExecutor adminExecutor, NodeRuntime runtime, ClusterView cluster) {
+    private void initializeMetadata(AdminExecutor adminExecutor, NodeRuntime runtime, ClusterView cluster, MetadataHolds holds) {
         MetadataShardView first = cluster.first();
         if (first != null) {
+            var replicator = new MetadataReplicator(first, runtime.clock());
             adminExecutor.schedulePeriodic(
-                    MetadataReplicator.EVERY_MS, new MetadataReplicator(first, runtime.clock())::work);
+                    MetadataReplicator.EVERY_MS, admin -> holds.update(() -> replicator.work(admin)));
             return;
         }
         ShardRouter router = runtime.node().router();

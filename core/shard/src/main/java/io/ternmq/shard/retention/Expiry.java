@@ -153,6 +153,14 @@ public final class Expiry {
         holds = newHolds;
     }
 
+    /**
+     * Returns whether nothing may be deleted, because the holds are unknown. A full disk ends the wait: it overrides
+     * all holds anyway, and their source may need the space to respond.
+     */
+    public boolean awaitsHolds(long nowMs) {
+        return !holds.apply(nowMs).isKnown() && log.hasHeadroom(SPARE_BYTES);
+    }
+
     /** Looks up the held topics and retries. They count only after half the retention time, since most end long before. */
     public void updateHeld(long nowMs) {
         HeldTopics wanted = holds.apply(nowMs);

@@ -12,6 +12,13 @@ import java.util.function.Predicate;
 public record HeldTopics(long sinceMs, Predicate<String> topics) {
     public static final HeldTopics NONE = new HeldTopics(Long.MAX_VALUE, topic -> false);
 
+    /** The source of the holds has not responded yet. Retention and compaction wait for it. */
+    public static final HeldTopics UNKNOWN = new HeldTopics(Long.MIN_VALUE, topic -> true);
+
+    boolean isKnown() {
+        return sinceMs != UNKNOWN.sinceMs;
+    }
+
     boolean holds(String topic, long storedMs) {
         return storedMs >= sinceMs && topics.test(topic);
     }

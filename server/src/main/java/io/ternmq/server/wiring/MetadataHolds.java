@@ -1,0 +1,69 @@
+package io.ternmq.server.wiring;
+
+import io.ternmq.broker.admin.MetadataReplicator;
+import io.ternmq.node.ShardHandle;
+import io.ternmq.pubsub.HomeRows;
+import io.ternmq.pubsub.QueuedTopics;
+import io.ternmq.server.settings.LiveSettings;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.retention.HeldTopics;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
+import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a shard's retention what the metadata shard needs it to keep. The metadata shard stores the queues of MQTT
+ * sessions, the retention settings of the server, and those of each topic. Until another shard has read all three from
+ * a current replica, its holds are unknown, and it deletes nothing. Thread-safe.
+ */
+final class MetadataHolds implements LongFunction<HeldTopics> {
+    /** Ten seconds of updates, so that a replica that lags for a moment does not pause retention. */
+    static final long STALE_UPDATES_MAX = 10_000 / MetadataReplicator.EVERY_MS;
+
+    private final ShardHandle metadata;
+    private final LiveSettings settings;
+    private final long sessionExpiryMsMax;
+    private volatile @Nullable QueuedTopics queued;
+    private long staleCount;
+
+    MetadataHolds(ShardHandle metadata, LiveSettings settings, long sessionExpiryMsMax) {
+        this.metadata = metadata;
+        this.settings = settings;
+        this.sessionExpiryMsMax = sessionExpiryMsMax;
+    }
+
+    /**
+     * Returns the holds of the metadata shard itself.
+     *
+     * @param own the shard's catalog. The node's router has it only after the shard has started.
+     * @param knowsAllShards retention asks the other shards for their consumer groups, so it must know them all
+     */
+    static LongFunction<HeldTopics> ofMetadataShard(
+            Catalog own, BooleanSupplier knowsAllShards, long sessionExpiryMsMax) {
+        return nowMs -> knowsAllShards.getAsBoolean()
+                ? HomeRows.queuedTopics(own.table()).held(nowMs - sessionExpiryMsMax)
+                : HeldTopics.UNKNOWN;
+    }
+
+    /** @param copyTopics copies the settings of the topics from this node's replica of the metadata shard */
+    synchronized void update(Runnable copyTopics) {
+        // Checked first, so that everything below reads the current state. A leader of version 0.1 cannot confirm it.
+        boolean isCurrent = metadata.hasCaughtUp() || metadata.isLeaderOutdated();
+        copyTopics.run();
+        if (isCurrent) {
+            settings.refresh(metadata);
+            queued = HomeRows.queuedTopics(metadata.catalog().table());
+            staleCount = 0;
+        } else if (++staleCount > STALE_UPDATES_MAX) {
+            queued = null;
+        }
+    }
+
+    @Override
+    public HeldTopics apply(long nowMs) {
+        QueuedTopics known = queued;
+        return known == null ? HeldTopics.UNKNOWN : known.held(nowMs - sessionExpiryMsMax);
+    }
+}
