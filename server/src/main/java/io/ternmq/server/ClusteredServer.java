@@ -1,5 +1,12 @@
 package io.ternmq.server;
 
+import io.ternmq.server.wiring.cluster.NodeAddresses;
+import io.ternmq.server.settings.StoredNode;
+import io.ternmq.server.settings.NodeStart;
+import io.ternmq.cluster.config.NodeAddress;
+import java.util.Map;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.ternmq.cluster.ClusterNode;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.ShardSpec;
@@ -59,6 +66,7 @@ import org.jspecify.annotations.Nullable;
  * clients of the other shards to their leaders.
  */
 public final class ClusteredServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusteredServer.class);
     private static final long LEADERS_NS_MAX = TimeUnit.SECONDS.toNanos(5);
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final Catalog NO_TOPICS = new Catalog();
@@ -129,7 +137,7 @@ public final class ClusteredServer implements AutoCloseable {
      * elected within five seconds, returns anyway; the ports are then served as soon as a leader is elected.
      *
      * @throws IOException if a directory or port cannot be used
-     * @throws SettingException if settings conflict
+     * @throws SettingException if settings conflict with each other or with the data directory
      */
     public static ClusteredServer start(ServerConfig serverConfig) throws IOException {
         return start(serverConfig, () -> false);
@@ -141,21 +149,18 @@ public final class ClusteredServer implements AutoCloseable {
      * @param stopped polled while waiting for other nodes; true aborts the start with an {@link IOException}
      */
     public static ClusteredServer start(ServerConfig serverConfig, BooleanSupplier stopped) throws IOException {
-        if (serverConfig.get(ServerSetting.SHARDS) > 1) {
-            throw new SettingException(ServerSetting.SHARDS.key() + ": " + serverConfig.get(ServerSetting.SHARDS)
-                    + " (expected: 1 in a cluster, whose shards are set by " + ServerSetting.CLUSTER_SHARDS.key()
-                    + ")");
+        NodeStart start = NodeStart.of(serverConfig, stopped);
+        NodeConfig config = start.config();
+        NodePlan node = start.plan();
+        StoredNode stored = start.stored();
+        if (stored != null) {
+            stored.ignored(serverConfig).forEach(LOG::warn);
+            NodeAddress own = config.cluster().own();
+            if (!own.equals(stored.address())) {
+                LOG.info("This node has moved from {} to {}; no other node relies on its address", stored.address(), own);
+                var unused = NodeAddresses.change(node.dataDirectory(), Map.of(stored.address(), own));
+            }
         }
-        DataFormat.check(Path.of(serverConfig.get(ServerSetting.DATA_DIR)));
-        AdvertisedHostResolver.await(serverConfig, stopped);
-        int configuredShards = Math.max(
-                serverConfig.get(ServerSetting.CLUSTER_SHARDS),
-                DataDirectory.shards(Path.of(serverConfig.get(ServerSetting.DATA_DIR)))
-                        .size());
-        var configuredLayout = new ClusterLayout(configuredShards, serverConfig.get(ServerSetting.CLUSTER_REPLICAS));
-        NodeConfig config = NodeConfig.of(serverConfig, shard(serverConfig, 0, configuredLayout));
-        SettingsByShard.check(serverConfig, configuredShards);
-        NodePlan node = NodePlan.of(config.settings());
         ServerWarmUp.run(config.settings());
         var server = new ClusteredServer(config, node, stopped);
         boolean started = false;
@@ -173,8 +178,7 @@ public final class ClusteredServer implements AutoCloseable {
             for (int number = 1;
                     number < Math.max(server.shard(0).storedShardCount(), server.addition.begunCount());
                     number++) {
-                ServerConfig shardSettings = SettingsByShard.of(config.settings(), number);
-                NodeShard unused = server.add(NodeConfig.of(shardSettings, shard(serverConfig, number, layout)));
+                NodeShard unused = server.add(config.ofShard(number, layout, stored));
             }
             server.gateways = NodeGateways.open(
                     server.runtime,
@@ -216,10 +220,6 @@ public final class ClusteredServer implements AutoCloseable {
 
     private static boolean isLinked(ShardHandle shard) {
         return shard.state() != ShardHandle.State.LEADERLESS || shard.isLeaderOutdated();
-    }
-
-    private static ShardSpec shard(ServerConfig serverConfig, int number, ClusterLayout layout) {
-        return new ShardSpec(number, layout, serverConfig.get(ServerSetting.CLUSTER_BALANCE_DELAY));
     }
 
     private NodeShard add(NodeConfig shardConfig) throws IOException {

@@ -78,7 +78,7 @@ public final class TernServer implements AutoCloseable {
      *     name server uses the broker port.
      * @throws IOException if the data directory is unusable or locked by another process
      * @throws SettingException if a setting refers to a file or address that is missing or unusable
-     * @throws io.ternmq.log.fault.LogOpenException if the log cannot be opened without data loss
+     * @throws io.ternmq.log.fault.LogOpenException if the log cannot be opened without data loss, or belongs to a cluster
      * @throws io.ternmq.protocol.net.CannotListenException if a port is in use
      */
     public static TernServer start(ServerConfig serverConfig) throws IOException {
@@ -86,7 +86,7 @@ public final class TernServer implements AutoCloseable {
     }
 
     static TernServer start(ServerConfig serverConfig, EpochClock clock, NanoClock elapsed) throws IOException {
-        DataFormat.check(Path.of(serverConfig.get(ServerSetting.DATA_DIR)));
+        DataFormat.checkStandalone(Path.of(serverConfig.get(ServerSetting.DATA_DIR)));
         NodePlan node = NodePlan.of(serverConfig);
         List<ShardPlan> plans = SettingsByShard.standalone(serverConfig, node.firstShard());
         var router = new ShardRouter(plans.stream()

@@ -89,7 +89,9 @@ import org.jspecify.annotations.Nullable;
  * every later write throw {@code LogFailedException}; the log must be closed and reopened.
  */
 public final class CommitLog implements AutoCloseable {
-    private static final String LOCK = "lock";
+    /** The file that the process which has the log open keeps locked. */
+    public static final String LOCK = "lock";
+
     private static final String INDEX = "index";
 
     /** A batch that reaches this size is written to the file early, without being fsynced or published. */

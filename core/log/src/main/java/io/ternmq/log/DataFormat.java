@@ -24,9 +24,16 @@ public final class DataFormat {
     /** The file that exists while a forced recovery detaches the shards from their cluster. */
     public static final String RESCUING = "rescue.incomplete";
 
+    /** The file that exists while the stored addresses of a cluster's nodes are replaced. */
+    public static final String CHANGING_ADDRESSES = "set-address.incomplete";
+
+    /** The file in a node's {@code cluster} directory that exists while the node copies the log in order to join. */
+    public static final String COPYING = "copying";
+
     /** The highest format that this version opens. A directory without the file has format 1. */
     public static final int CURRENT = of(FeatureLevel.NEWEST);
 
+    private static final String CLUSTER = "cluster";
     private static final int BYTES_MAX = 16;
 
     private DataFormat() {}
@@ -69,10 +76,39 @@ public final class DataFormat {
         checkForRescue(directory);
     }
 
+    /** Returns whether the directory is that of a cluster's member, or of a node that has asked to become one. */
+    public static boolean belongsToCluster(Path directory) {
+        Path cluster = directory.resolve(CLUSTER);
+        return Files.exists(cluster.resolve("node")) || Files.exists(cluster.resolve("joining"));
+    }
+
+    /**
+     * Like {@link #check}, for a program that writes to the log without a cluster. The cluster would never see those
+     * writes.
+     *
+     * @throws LogOpenException also if the directory is that of a cluster node
+     */
+    public static void checkStandalone(Path directory) throws IOException {
+        check(directory);
+        if (belongsToCluster(directory)) {
+            throw new LogOpenException(directory + " belongs to a node of a cluster, which would never see what is"
+                    + " written without it. Start the node with 'tern server', and connect to it. To take the data out"
+                    + " of the cluster for good, run 'tern cluster rescue --yes'");
+        }
+        if (Files.exists(directory.resolve(CLUSTER).resolve(COPYING))) {
+            throw new LogOpenException(directory + ": its node has not finished joining a cluster. Start it with --join"
+                    + " again, or use an empty directory");
+        }
+    }
+
     /** Like {@link #check}, but accepts an unfinished rescue. */
     public static void checkForRescue(Path directory) throws IOException {
         if (Files.exists(directory.resolve(RESTORING))) {
             throw new LogOpenException(directory + ": its restore has not finished; repeat the 'tern restore' command");
+        }
+        if (Files.exists(directory.resolve(CHANGING_ADDRESSES))) {
+            throw new LogOpenException(
+                    directory + ": its change of addresses has not finished. Repeat 'tern cluster set-address'");
         }
         int format = read(directory);
         if (format > CURRENT) {

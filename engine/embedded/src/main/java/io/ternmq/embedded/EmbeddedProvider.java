@@ -137,7 +137,7 @@ public final class EmbeddedProvider implements EngineProvider {
             return MemoryDirectory.of(settings.memoryBytes() + INDEX_BYTES);
         }
         Path data = FileAddress.directory(address);
-        DataFormat.check(data);
+        DataFormat.checkStandalone(data);
         return DiskDirectory.open(data.resolve(SHARD));
     }
 }

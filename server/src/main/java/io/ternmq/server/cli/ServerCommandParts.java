@@ -44,6 +44,7 @@ final class ServerCommandParts implements ServerParts {
         commands.put("set-replicas", () -> new CommandLine(new ClusterSetReplicasCommand(context)));
         commands.put("transfer", () -> new CommandLine(new ClusterTransferCommand(context)));
         commands.put("remove", () -> new CommandLine(new ClusterRemoveCommand(context)));
+        commands.put("set-address", () -> new CommandLine(new ClusterSetAddressCommand(context)));
         commands.put("rescue", () -> new CommandLine(new ClusterRescueCommand(context)));
         return commands;
     }

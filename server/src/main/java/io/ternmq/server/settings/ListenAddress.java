@@ -1,5 +1,8 @@
 package io.ternmq.server.settings;
 
+import java.net.Socket;
+import java.net.InetSocketAddress;
+import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -19,6 +22,16 @@ public final class ListenAddress {
         } catch (UnknownHostException unknown) {
             throw new SettingException(ServerSetting.HOST.key() + ": '" + host
                     + "' (expected: an address, or a name that resolves to one)");
+        }
+    }
+
+    /** Returns whether this machine can listen on the address. Binds a free port for a moment, without listening. */
+    static boolean canBind(InetAddress address) {
+        try (var socket = new Socket()) {
+            socket.bind(new InetSocketAddress(address, 0));
+            return true;
+        } catch (IOException e) {
+            return false;
         }
     }
 

@@ -1,5 +1,7 @@
 package io.ternmq.server.settings;
 
+import io.ternmq.cluster.config.NodeIdentity;
+import org.jspecify.annotations.Nullable;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.NodeAddress;
@@ -20,11 +22,17 @@ import java.util.List;
  */
 public record NodeConfig(ServerConfig settings, ClusterSettings cluster, String listenHost) {
 
-    /** @throws SettingException if settings conflict */
-    public static NodeConfig of(ServerConfig serverConfig, ShardSpec shard) {
+    /**
+     * Returns the configuration of the metadata shard.
+     *
+     * @param serverConfig as {@link StoredNode#applyTo} returns it
+     * @param stored null if the data directory belongs to no cluster yet
+     * @throws SettingException if settings conflict
+     */
+    public static NodeConfig of(ServerConfig serverConfig, ShardSpec shard, @Nullable StoredNode stored) {
         List<NodeAddress> nodes = bootstrapNodes(serverConfig);
         List<NodeAddress> join = addresses(serverConfig, ServerSetting.CLUSTER_JOIN);
-        if (!nodes.isEmpty() && !join.isEmpty()) {
+        if (stored == null && !nodes.isEmpty() && !join.isEmpty()) {
             throw new SettingException(ServerSetting.CLUSTER_NODES.key() + ", " + ServerSetting.CLUSTER_JOIN.key()
                     + ": both are set (expected: the first to bootstrap a cluster, or the second to join one)");
         }
@@ -32,8 +40,15 @@ public record NodeConfig(ServerConfig settings, ClusterSettings cluster, String 
         if (port == 0) {
             throw new SettingException(ServerSetting.BROKER_PORT.key() + ": '0' (expected: a fixed port in a cluster)");
         }
-        NodeAddress self =
-                nodes.isEmpty() ? new NodeAddress(advertised(serverConfig), port) : findSelf(serverConfig, nodes, port);
+        NodeAddress self;
+        if (stored != null && stored.isAt(serverConfig)) {
+            stored.requireLocal();
+            self = stored.address();
+        } else {
+            self = nodes.isEmpty()
+                    ? new NodeAddress(advertised(serverConfig), port)
+                    : findSelf(serverConfig, nodes, port);
+        }
         InetAddress listen = ListenAddress.of(serverConfig.get(ServerSetting.HOST));
         if (listen.isLoopbackAddress() && !resolve(self.host()).isLoopbackAddress()) {
             throw new SettingException(ServerSetting.HOST.key() + ": '" + serverConfig.get(ServerSetting.HOST)
@@ -41,27 +56,81 @@ public record NodeConfig(ServerConfig settings, ClusterSettings cluster, String 
         }
         Path data = Path.of(serverConfig.get(ServerSetting.DATA_DIR));
         int replicas = shard.layout().replicas();
-        if (shard.number() == 0
-                && replicas > nodes.size()
+        if (replicas > nodes.size()
                 && nodes.size() > 1
                 && !Files.exists(DataDirectory.cluster(data))) {
             throw new SettingException(
                     ServerSetting.CLUSTER_REPLICAS.key() + ": '" + replicas + "' (expected: at most " + nodes.size()
                             + ", the number of nodes; a cluster bootstrapped with one node adds replicas as nodes join)");
         }
-        var cluster = new ClusterSettings(
+        return of(
+                serverConfig.with(ServerSetting.ADVERTISE, self.host()),
                 self,
-                nodes,
-                join,
+                Contacts.of(serverConfig, self, 0, stored),
+                NodeTls.identity(serverConfig),
+                shard,
+                listen.getHostAddress());
+    }
+
+    /**
+     * The nodes with which a shard is bootstrapped, or else those through which it is joined, by their addresses for
+     * the metadata shard.
+     */
+    private record Contacts(List<NodeAddress> nodes, boolean areFounders) {
+        static Contacts of(ServerConfig config, NodeAddress self, int number, @Nullable StoredNode stored) {
+            List<NodeAddress> nodes = bootstrapNodes(config);
+            List<NodeAddress> join = addresses(config, ServerSetting.CLUSTER_JOIN);
+            if (stored == null) {
+                return nodes.isEmpty() ? new Contacts(join, false) : new Contacts(nodes, true);
+            }
+            List<NodeAddress> founders = stored.founders(nodes);
+            if (founders.contains(self)) {
+                return new Contacts(founders, true);
+            }
+            List<NodeAddress> others = stored.contacts(number, nodes.isEmpty() ? join : nodes);
+            return others.isEmpty() ? new Contacts(List.of(self), true) : new Contacts(others, false);
+        }
+    }
+
+    /** @param self the node's address for the metadata shard */
+    private static NodeConfig of(
+            ServerConfig settings,
+            NodeAddress self,
+            Contacts contacts,
+            @Nullable NodeIdentity identity,
+            ShardSpec shard,
+            String listenHost) {
+        Path data = Path.of(settings.get(ServerSetting.DATA_DIR));
+        List<NodeAddress> nodes = contacts.nodes.stream()
+                .map(node -> ShardSpec.address(node, shard.number()))
+                .toList();
+        var cluster = new ClusterSettings(
+                ShardSpec.address(self, shard.number()),
+                contacts.areFounders ? nodes : List.of(),
+                contacts.areFounders ? List.of() : nodes,
                 DataDirectory.cluster(data),
                 DataDirectory.shard(data),
-                ports(serverConfig),
-                NodeTls.identity(serverConfig),
-                serverConfig.get(ServerSetting.CLUSTER_ELECTION_TIMEOUT),
+                ports(settings),
+                identity,
+                settings.get(ServerSetting.CLUSTER_ELECTION_TIMEOUT),
                 shard,
-                serverConfig.get(ServerSetting.NODE_ZONE));
-        return new NodeConfig(
-                serverConfig.with(ServerSetting.ADVERTISE, self.host()), cluster, listen.getHostAddress());
+                settings.get(ServerSetting.NODE_ZONE));
+        return new NodeConfig(settings, cluster, listenHost);
+    }
+
+    /**
+     * Derives the configuration of another shard from that of shard 0.
+     *
+     * @param stored what the data directory had at the start; null if it belonged to no cluster
+     */
+    public NodeConfig ofShard(int number, ClusterLayout layout, @Nullable StoredNode stored) {
+        return of(
+                SettingsByShard.of(settings, number),
+                cluster.own(),
+                Contacts.of(settings, cluster.own(), number, stored),
+                cluster.identity(),
+                new ShardSpec(number, layout, cluster.shard().inSyncMs()),
+                listenHost);
     }
 
     public NewShard newShard() {
@@ -74,22 +143,13 @@ public record NodeConfig(ServerConfig settings, ClusterSettings cluster, String 
      * @param nodes by their addresses for shard 0; the shard's founders if this node is one, otherwise those to join
      */
     public NodeConfig ofAddedShard(int number, ClusterLayout layout, List<NodeAddress> nodes, boolean isFounder) {
-        ServerConfig shard = SettingsByShard.of(settings, number);
-        Path data = Path.of(shard.get(ServerSetting.DATA_DIR));
-        List<NodeAddress> others =
-                nodes.stream().map(node -> ShardSpec.address(node, number)).toList();
-        var added = new ClusterSettings(
-                ShardSpec.address(cluster.own(), number),
-                isFounder ? others : List.of(),
-                isFounder ? List.of() : others,
-                DataDirectory.cluster(data),
-                DataDirectory.shard(data),
-                ports(shard),
+        return of(
+                SettingsByShard.of(settings, number),
+                cluster.own(),
+                new Contacts(nodes, isFounder),
                 cluster.identity(),
-                cluster.electionTimeoutMs(),
                 new ShardSpec(number, layout, cluster.shard().inSyncMs(), isFounder),
-                cluster.zone());
-        return new NodeConfig(shard, added, listenHost);
+                listenHost);
     }
 
     /** Returns the listener ports, in an order that is the same on all nodes. */
@@ -114,7 +174,7 @@ public record NodeConfig(ServerConfig settings, ClusterSettings cluster, String 
         return List.copyOf(ports);
     }
 
-    private static List<NodeAddress> addresses(ServerConfig serverConfig, Setting<String> setting) {
+    static List<NodeAddress> addresses(ServerConfig serverConfig, Setting<String> setting) {
         String text = serverConfig.get(setting);
         try {
             return text.isEmpty()
@@ -130,6 +190,24 @@ public record NodeConfig(ServerConfig settings, ClusterSettings cluster, String 
         return advertise.isEmpty()
                 ? ListenAddress.advertised(ListenAddress.of(serverConfig.get(ServerSetting.HOST)))
                 : advertise;
+    }
+
+    /** Returns this node's entry in {@code cluster.nodes}; null if there is none, or it cannot be told. */
+    static @Nullable NodeAddress listedAddress(ServerConfig serverConfig) {
+        try {
+            return findSelf(serverConfig, bootstrapNodes(serverConfig), serverConfig.get(ServerSetting.BROKER_PORT));
+        } catch (SettingException notListed) {
+            return null;
+        }
+    }
+
+    /** Returns the address that the settings suggest for this node, for error messages. */
+    static String apparentAddress(ServerConfig serverConfig) {
+        NodeAddress listed = listedAddress(serverConfig);
+        int port = serverConfig.get(ServerSetting.BROKER_PORT);
+        return listed != null
+                ? listed.toString()
+                : port == 0 ? advertised(serverConfig) + ":0" : new NodeAddress(advertised(serverConfig), port).toString();
     }
 
     /** Finds this node in the list, by port and then by address. */

@@ -1,5 +1,7 @@
 package io.ternmq.server.settings;
 
+import java.nio.file.Path;
+import io.ternmq.log.DataFormat;
 import io.ternmq.backup.BackupSettings;
 import io.ternmq.cli.text.Quantity;
 import io.ternmq.cli.text.ValueType;
@@ -873,9 +875,12 @@ public final class ServerSetting {
         return Collections.unmodifiableList(ALL);
     }
 
-    /** Returns whether the settings configure a cluster node. A standalone server loads no cluster classes. */
+    /**
+     * Returns whether the settings, or the data directory that they name, are those of a cluster node. A standalone
+     * server loads no cluster classes.
+     */
     public static boolean isInCluster(ServerConfig config) {
-        return !config.get(CLUSTER_NODES).isEmpty() || !config.get(CLUSTER_JOIN).isEmpty();
+        return !config.get(CLUSTER_NODES).isEmpty() || !config.get(CLUSTER_JOIN).isEmpty() || DataFormat.belongsToCluster(Path.of(config.get(DATA_DIR)));
     }
 
     static List<String> keys() {

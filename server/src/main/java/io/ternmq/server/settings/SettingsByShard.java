@@ -106,9 +106,7 @@ public final class SettingsByShard {
                         ServerSetting.CREATE_TOPICS,
                         // Only the metadata shard (shard 0) creates topics; the other shards copy the topic
                         // definitions from it.
-                        false)
-                .with(ServerSetting.CLUSTER_NODES, shiftPort(config.get(ServerSetting.CLUSTER_NODES), portOffset))
-                .with(ServerSetting.CLUSTER_JOIN, shiftPort(config.get(ServerSetting.CLUSTER_JOIN), portOffset));
+                        false);
     }
 
     public static String brokerName(String baseName, int number) {
@@ -122,17 +120,5 @@ public final class SettingsByShard {
 
     private static int shiftPort(int port, int portOffset) {
         return port == 0 ? 0 : port + portOffset;
-    }
-
-    private static String shiftPort(String addresses, int portOffset) {
-        return addresses.isEmpty()
-                ? ""
-                : Arrays.stream(addresses.split(",", -1))
-                        .map(address -> {
-                            int colon = address.lastIndexOf(':') + 1;
-                            return address.substring(0, colon)
-                                    + (Integer.parseInt(address.substring(colon)) + portOffset);
-                        })
-                        .collect(Collectors.joining(","));
     }
 }

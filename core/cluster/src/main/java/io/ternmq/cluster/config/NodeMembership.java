@@ -1,5 +1,6 @@
 package io.ternmq.cluster.config;
 
+import java.util.Map;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;
@@ -94,13 +95,27 @@ public record NodeMembership(RaftPeerId id, RaftGroup group, ClusterLayout layou
         return new NodeMembership(RaftPeerId.valueOf(bootstrapId(own)), others, layout, false);
     }
 
-    /** Returns whether the group has the same member ids, regardless of addresses. */
+    /** Returns whether the group has the same members at the same addresses. */
     public boolean hasSameMembers(RaftGroup other) {
-        return ids(group).equals(ids(other));
+        return addressesById(group).equals(addressesById(other));
     }
 
-    private static Set<RaftPeerId> ids(RaftGroup nodes) {
-        return nodes.getPeers().stream().map(RaftPeer::getId).collect(Collectors.toSet());
+    /** Returns whether the group has one of these members at another address. */
+    public boolean hasMovedMember(RaftGroup other) {
+        Map<RaftPeerId, String> there = addressesById(other);
+        return group.getPeers().stream()
+                .anyMatch(peer -> !there.getOrDefault(peer.getId(), peer.getAddress()).equals(peer.getAddress()));
+    }
+
+    /** For comparing groups. Ratis' own {@code equals} ignores the addresses. */
+    public static Map<RaftPeerId, String> addressesById(RaftGroup nodes) {
+        return nodes.getPeers().stream().collect(Collectors.toMap(RaftPeer::getId, RaftPeer::getAddress));
+    }
+
+    /** Returns the id of the Raft group that these nodes bootstrap. */
+    public static RaftGroupId groupId(List<NodeAddress> bootstrapNodes) {
+        String names = bootstrapNodes.stream().map(NodeAddress::toString).sorted().collect(Collectors.joining(","));
+        return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(names.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Returns the shard-specific client addresses of the replicas. */

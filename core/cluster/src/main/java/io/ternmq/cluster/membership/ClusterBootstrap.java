@@ -1,5 +1,6 @@
 package io.ternmq.cluster.membership;
 
+import org.apache.ratis.protocol.RaftPeerId;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.DifferentSettingsException;
@@ -66,13 +67,8 @@ public final class ClusterBootstrap {
 
     /** Returns the shard's initial Raft group. Its members are final once {@link #findRunning} has returned null, and are then the same on all bootstrap nodes. */
     public RaftGroup initialGroup() {
-        List<String> names = settings.bootstrapNodes().stream()
-                .map(NodeAddress::toString)
-                .sorted()
-                .toList();
-        UUID id = UUID.nameUUIDFromBytes(String.join(",", names).getBytes(StandardCharsets.UTF_8));
         return RaftGroup.valueOf(
-                RaftGroupId.valueOf(id),
+                NodeMembership.groupId(settings.bootstrapNodes()),
                 settings.shard().initialReplicas(settings.bootstrapNodes(), new NodeZones(zones)).stream()
                         .map(node -> NodeMembership.peer(NodeMembership.bootstrapId(node), node))
                         .toList());
@@ -233,6 +229,26 @@ public final class ClusterBootstrap {
         return hasEntries(info) || isWithoutThisNode ? info.getGroup() : null;
     }
 
+    /** Blocks until a node reports the id of the running cluster's log. */
+    public long logId(RaftGroup running) throws IOException {
+        try (var peers = new Peers(running, settings.identity())) {
+            while (!stopped.getAsBoolean()) {
+                for (RaftPeer node : Peers.without(running, settings.own())) {
+                    try {
+                        long id = peers.status(node.getId()).logId();
+                        if (id != 0) { // it is 0 while the node reopens its log
+                            return id;
+                        }
+                    } catch (IOException e) {
+                        LOG.debug("{} has not reported its log", node, e);
+                    }
+                }
+                pause(PAUSE_MS);
+            }
+        }
+        throw new IOException("stopped while waiting for other nodes");
+    }
+
     /**
      * Blocks until a node reports the layout of the running cluster. In a new cluster, no node does so before the
      * first election.
@@ -293,16 +309,17 @@ public final class ClusterBootstrap {
      * Adds this node to the cluster, replacing any member with the same address. Retries while there is no leader or
      * another change is in progress.
      *
+     * @param former the member that this node was before, possibly at another address; null if there is none
      * @param needsVote receives the configuration if a leaderless group already counts this node as a member
      * @return the committed configuration
      * @throws IOException if this node is stopped
      */
-    public RaftGroup join(NodeMembership joining, Consumer<RaftGroup> needsVote) throws IOException {
+    public RaftGroup join(NodeMembership joining, @Nullable RaftPeerId former, Consumer<RaftGroup> needsVote) throws IOException {
         var reconfiguration = new Reconfiguration(settings.identity());
         RaftPeer own = NodeMembership.peer(joining.id().toString(), settings.own());
         for (int tries = 0; !stopped.getAsBoolean(); tries++) {
             try {
-                return reconfiguration.add(joining.group(), own);
+                return reconfiguration.add(reconfiguration.leader(joining.group()), own, former);
             } catch (IOException rejected) {
                 if (rejected instanceof Reconfiguration.NoLeaderException) {
                     Optional.ofNullable(reconfiguration.groupWith(joining.group(), joining.id()))
@@ -334,7 +351,7 @@ public final class ClusterBootstrap {
                 Reconfiguration.Leader leader = reconfiguration.leader(known);
                 known = leader.group();
                 if (Peers.find(known, settings.own()) != null) {
-                    return reconfiguration.add(leader, own); // changes nothing, or only an earlier id of this node
+                    return reconfiguration.add(leader, own, null); // changes nothing, or only an earlier id of this node
                 }
                 if (!isWanted.getAsBoolean()) {
                     reconfiguration.requireSettled(leader);

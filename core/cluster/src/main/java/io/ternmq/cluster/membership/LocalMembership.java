@@ -1,5 +1,8 @@
 package io.ternmq.cluster.membership;
 
+import io.ternmq.log.storage.OpenMode;
+import io.ternmq.log.storage.LogDirectory;
+import io.ternmq.log.DataFormat;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeMembership;
@@ -29,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LocalMembership {
     private static final Logger LOG = LoggerFactory.getLogger(LocalMembership.class);
-    private static final String JOINING = "joining";
+    static final String JOINING = "joining";
     private static final String STAGED = "staged";
 
     private final Path directory;
@@ -58,6 +61,21 @@ public final class LocalMembership {
     /** @return whether the directory has neither a membership nor an unfinished join */
     public static boolean isAbsent(Path directory) {
         return !Files.exists(directory.resolve(NodeMembership.FILE)) && !Files.exists(directory.resolve(JOINING));
+    }
+
+    /** Returns the id under which this node was a member before its current join; null if it was none. */
+    public synchronized @Nullable RaftPeerId formerId() throws IOException {
+        NodeMembership member = NodeMembership.read(directory);
+        return isJoining && member != null && member.hasReplica() ? member.id() : null;
+    }
+
+    /** Records that this node copies the cluster's log, which must then not be served without the cluster. */
+    public void beginCopy() throws IOException {
+        if (find() == null && !Files.exists(directory.resolve(DataFormat.COPYING))) {
+            LogDirectory files = DiskDirectory.open(directory);
+            files.open(DataFormat.COPYING, OpenMode.CREATE).close();
+            files.fsync();
+        }
     }
 
     /** @return null until the node bootstraps or begins to join */
@@ -96,6 +114,7 @@ public final class LocalMembership {
         isJoining = false;
         isStaged = false;
         deleteJoining();
+        Files.deleteIfExists(directory.resolve(DataFormat.COPYING));
     }
 
     private void deleteJoining() throws IOException {
@@ -138,8 +157,12 @@ public final class LocalMembership {
         return isNew;
     }
 
-    /** Stores configuration changes, so that a restart knows the current members. */
-    public synchronized void update(RaftGroup group) throws IOException {
+    /**
+     * Stores configuration changes, so that a restart knows the current members.
+     *
+     * @return whether a member has a new address
+     */
+    public synchronized boolean update(RaftGroup group) throws IOException {
         NodeMembership before = current;
         if (before != null
                 && before.hasReplica()
@@ -147,7 +170,9 @@ public final class LocalMembership {
                 && !before.hasSameMembers(group)
                 && group.getPeer(before.id()) != null) {
             store(before.with(group));
+            return before.hasMovedMember(group);
         }
+        return false;
     }
 
     /**
@@ -163,7 +188,7 @@ public final class LocalMembership {
                 RaftGroup.valueOf(member.group().getGroupId(), ProtoUtils.toRaftPeers(configuration.getPeersList()));
         if (!isJoining || group.getPeer(member.id()) != null) {
             configurationFile.store(group.getGroupId(), index, configuration);
-            update(group);
+            boolean unused = update(group);
         }
     }
 

@@ -137,11 +137,13 @@ public final class Reconfiguration {
      * @return the committed configuration
      */
     public RaftGroup add(RaftGroup known, RaftPeer node) throws IOException {
-        return add(leader(known), node);
+        return add(leader(known), node, null);
     }
 
-    RaftGroup add(Leader leader, RaftPeer node) throws IOException {
+    /** @param former another member that the node replaces, wherever it is; null for none */
+    RaftGroup add(Leader leader, RaftPeer node, @Nullable RaftPeerId former) throws IOException {
         List<RaftPeer> members = new ArrayList<>(Peers.without(leader.group(), NodeMembership.address(node)));
+        members.removeIf(member -> member.getId().equals(former));
         members.add(node);
         change(leader, members);
         return RaftGroup.valueOf(leader.group().getGroupId(), members);

@@ -213,7 +213,8 @@ public final class RemoteShard implements AutoCloseable {
         for (NodeAddress node : nodes) {
             try {
                 RaftGroup found = ClusterBootstrap.running(node, settings.identity());
-                if (found != null) {
+                // The address may be that of another cluster's node.
+                if (found != null && found.getGroupId().equals(nodeMembership.group().getGroupId())) {
                     return found;
                 }
             } catch (IOException e) {

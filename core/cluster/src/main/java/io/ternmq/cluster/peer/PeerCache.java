@@ -1,5 +1,6 @@
 package io.ternmq.cluster.peer;
 
+import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.config.NodeIdentity;
 import java.io.IOException;
 import org.apache.ratis.protocol.RaftGroup;
@@ -29,7 +30,7 @@ public final class PeerCache {
 
     synchronized Peers of(RaftGroup nodes, long responseTimeoutMs) {
         Peers known = peers;
-        if (known != null && nodes.equals(group) && responseTimeoutMs == peersTimeoutMs) {
+        if (known != null && isCached(nodes) && responseTimeoutMs == peersTimeoutMs) {
             return known;
         }
         disconnect();
@@ -38,6 +39,13 @@ public final class PeerCache {
         peersTimeoutMs = responseTimeoutMs;
         group = nodes;
         return created;
+    }
+
+    private boolean isCached(RaftGroup nodes) {
+        RaftGroup known = group;
+        return known != null
+                && known.getGroupId().equals(nodes.getGroupId())
+                && NodeMembership.addressesById(known).equals(NodeMembership.addressesById(nodes));
     }
 
     /** Closes the connections; the next use reopens them. */

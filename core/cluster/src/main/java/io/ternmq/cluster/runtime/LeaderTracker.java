@@ -47,7 +47,10 @@ public final class LeaderTracker implements AutoCloseable {
         this.state = local.state();
         this.replica = local.replica();
         ClusterSettings settings = local.settings();
-        this.locator = new LeaderLocator(local.ratis(), clock, settings.identity(), this::failIfRescuedElsewhere);
+        this.locator = new LeaderLocator(local.ratis(), clock, settings.identity(), () -> {
+            failIfRescuedElsewhere();
+            raft.rejoinIfMoved();
+        });
         this.diskStall = new StallDetector(clock, StallDetector.STALLED_TIMEOUTS_MAX * settings.electionTimeoutMs());
         this.divergence = new StallDetector(clock, DIVERGED_MS_MIN);
         this.takeover = new UpgradeTakeover(clock);

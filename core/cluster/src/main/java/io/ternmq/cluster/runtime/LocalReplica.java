@@ -1,5 +1,10 @@
 package io.ternmq.cluster.runtime;
 
+import org.apache.ratis.protocol.RaftPeer;
+import io.ternmq.cluster.peer.Peers;
+import io.ternmq.cluster.membership.Reconfiguration;
+import io.ternmq.cluster.config.NodeMembership;
+import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.DifferentSettingsException;
 import io.ternmq.cluster.config.FollowerView;
@@ -48,6 +53,34 @@ public record LocalReplica(
         } catch (IOException | IllegalStateException e) {
             return null;
         }
+    }
+
+    /**
+     * Returns the address at which the shard's leader lists this node's id; null if there is no leader, or it does not
+     * list that id. Asks the other members, and blocks while they do not respond.
+     */
+    @Nullable
+    NodeAddress addressAtLeader() {
+        NodeMembership known = membership.get();
+        try {
+            RaftPeer own = new Reconfiguration(settings.identity())
+                    .leader(known.group())
+                    .group()
+                    .getPeer(known.id());
+            return own == null ? null : NodeMembership.address(own);
+        } catch (Reconfiguration.NoLeaderException e) {
+            return null;
+        }
+    }
+
+    /**
+     * Returns whether this node must rejoin under a new id in order to be reached. Ratis cannot change the address of a
+     * running group's member, but it can replace the member, if the others have a quorum without it.
+     */
+    boolean mustRejoin(@Nullable NodeAddress atLeader) {
+        return atLeader != null
+                && !atLeader.equals(settings.own())
+                && Peers.without(membership.get().group(), settings.own()).size() > 1;
     }
 
     /**

@@ -1,5 +1,8 @@
 package io.ternmq.cluster.runtime;
 
+import java.util.stream.IntStream;
+import io.ternmq.cluster.membership.StoredShard;
+import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.DifferentSettingsException;
@@ -139,6 +142,9 @@ public final class NodeStartup implements AutoCloseable {
             return false;
         }
         membership.checkRaftState(local.appliedIndex().flushed().index());
+        if (!membership.isJoining() && StoredShard.hasMoved(settings.directory())) {
+            announceMove(known);
+        }
         if (membership.isJoining()) {
             state.toJoining(known.layout());
         } else {
@@ -151,6 +157,22 @@ public final class NodeStartup implements AutoCloseable {
         }
         raft.serve();
         return true;
+    }
+
+    /** If the other nodes have kept running since this node's address was changed, it replaces its former self. */
+    private void announceMove(NodeMembership known) throws IOException {
+        NodeAddress atLeader = local.addressAtLeader();
+        if (local.mustRejoin(atLeader)) {
+            LOG.info("This node has moved from {} to {}, and rejoins under a new id", atLeader, settings.own());
+            membership.beginJoin(known.group(), known.layout(), false);
+        } else if (settings.own().equals(atLeader)) {
+            StoredShard.confirmMove(settings.directory());
+        } else if (known.group().getPeers().size() > 1) {
+            LOG.info(
+                    "This node has moved to {}. If the other nodes cannot elect a leader without it, each of them needs"
+                            + " the same 'tern cluster set-address' command",
+                    settings.own());
+        }
     }
 
     /**
@@ -167,7 +189,7 @@ public final class NodeStartup implements AutoCloseable {
             var bootstrap = new ClusterBootstrap(settings, () -> stopped.getAsBoolean() || replica.isFailed());
             NodeMembership joining = membership.get();
             RaftGroup members =
-                    membership.isStaged() ? awaitAddition(bootstrap, joining) : bootstrap.join(joining, this::voteIn);
+                    membership.isStaged() ? awaitAddition(bootstrap, joining) : bootstrap.join(joining, membership.formerId(), this::voteIn);
             if (stopped.getAsBoolean()) {
                 throw new IOException("stopped while joining the cluster");
             }
@@ -233,6 +255,7 @@ public final class NodeStartup implements AutoCloseable {
             ratis.bootstrap(nodes);
         } else {
             ratis.close();
+            requireNoOtherMessages(running, clusterBootstrap);
             beginJoin(running, layout, false);
         }
         return true;
@@ -259,6 +282,30 @@ public final class NodeStartup implements AutoCloseable {
             throw new DifferentSettingsException(settings.shardDirectory() + ": has messages, and the shard is on "
                     + NodeMembership.addresses(nodes.getPeers())
                     + "; join with an empty directory, since a server with messages must bootstrap a cluster alone");
+        }
+    }
+
+    /** Rejects a log of another server that holds messages, because the join would replace it by the cluster's. */
+    private void requireNoOtherMessages(RaftGroup running, ClusterBootstrap bootstrap) throws IOException {
+        if (!Files.exists(settings.shardDirectory().resolve("log"))) {
+            return;
+        }
+        long clusterLogId = bootstrap.logId(running);
+        try (ShardLog own = local.host().open(clusterLogId)) {
+            own.publishAll();
+            CommitLog log = own.log();
+            if (log.logId() != clusterLogId
+                    && own.catalog().topics().stream()
+                            .flatMapToInt(topic -> IntStream.of(topic.queueNos()))
+                            .anyMatch(queueNo -> log.nextOffset(queueNo) > 0)) {
+                throw new DifferentSettingsException(settings.shardDirectory()
+                        + ": has the messages of another server than the cluster on "
+                        + NodeMembership.addresses(running.getPeers())
+                        + ", which cannot take them over. Join with an empty data directory. To serve these messages,"
+                        + " start without --cluster and --join");
+            }
+        } catch (LogOpenException e) {
+            LOG.debug("The log cannot be opened; the join moves it aside", e);
         }
     }
 
@@ -345,6 +392,7 @@ public final class NodeStartup implements AutoCloseable {
      * {@link #startReplication} completes the join.
      */
     private void beginJoin(RaftGroup running, ClusterLayout layout, boolean isStaged) throws IOException {
+        membership.beginCopy();
         copyLog(running);
         ratis.close();
         membership.beginJoin(running, layout, isStaged);

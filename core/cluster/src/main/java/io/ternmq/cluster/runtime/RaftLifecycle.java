@@ -1,5 +1,7 @@
 package io.ternmq.cluster.runtime;
 
+import io.ternmq.cluster.membership.StoredShard;
+import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.leader.LeaderLog;
@@ -155,15 +157,27 @@ public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
         }
     }
 
+    /** Rejoins if the leader sends its heartbeats to this node's former address. Blocks while it asks the leader. */
+    void rejoinIfMoved() {
+        NodeAddress atLeader = StoredShard.hasMoved(settings.directory()) ? local.addressAtLeader() : null;
+        if (local.mustRejoin(atLeader)) {
+            replica.execute(() -> rejoin(new IOException("The leader knows this node by its former address " + atLeader)));
+        }
+    }
+
     /** Stores a new id, with which the next start joins. The commit log stays, because it has only committed entries. */
-    private void rejoin(LostEntriesException cause) {
+    private void rejoin(IOException cause) {
         if (state.isStopping() || replica.isFailed()) {
             return;
         }
-        LOG.error(
-                "{} is an older copy, or its disk has lost writes: {}. This node rejoins under a new id",
-                settings.directory(),
-                cause.getMessage());
+        if (cause instanceof LostEntriesException) {
+            LOG.error(
+                    "{} is an older copy, or its disk has lost writes: {}. This node rejoins under a new id",
+                    settings.directory(),
+                    cause.getMessage());
+        } else {
+            LOG.info("{}. This node rejoins under a new id", cause.getMessage());
+        }
         NodeMembership known = membership.get();
         try {
             replica.closeRaft(ratis::close);

@@ -122,7 +122,11 @@ public final class ReplicaLoop {
         }
         membersStoredMs = nowMs;
         try {
-            local.membership().update(ratis.nodes());
+            if (local.membership().update(ratis.nodes())) {
+                // Ratis keeps calling a member at the first address that it has learned.
+                LOG.info("Other nodes have new addresses: {}", local.membership().get().addresses());
+                ratis.leave(); // the supervisor then restarts Ratis
+            }
         } catch (IOException | IllegalStateException e) {
             LOG.debug(
                     "Failed to persist the membership, retrying later", e); // Ratis is restarting, or the disk is full

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * replica thread, or to the starting thread before that.
  */
 public final class ConfigurationFile {
-    private static final String NAME = "raft-meta.conf";
+    static final String NAME = "raft-meta.conf";
     private static final String TEMPORARY = NAME + ".copied";
 
     private final Path clusterDirectory;

@@ -1,5 +1,13 @@
 package io.ternmq.cluster.storage;
 
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import java.util.zip.CheckedOutputStream;
+import java.util.zip.CRC32C;
+import java.util.function.UnaryOperator;
+import java.nio.ByteBuffer;
+import java.io.DataOutputStream;
+import java.io.ByteArrayOutputStream;
 import io.ternmq.log.storage.DiskDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -116,6 +124,64 @@ public final class RaftStorageFiles {
                     .filter(Files::exists)
                     .toList();
         }
+    }
+
+    /** Receives the new content of a file. */
+    @FunctionalInterface
+    public interface Rewriter {
+        void rewrite(Path file, byte[] content) throws IOException;
+    }
+
+    /**
+     * Passes on each file that has a configuration with a changed address. Changes nothing itself.
+     *
+     * @param moved maps an inter-node address to its replacement, or to itself
+     */
+    public void replaceAddresses(UnaryOperator<String> moved, Rewriter files) throws IOException {
+        for (Path vote : voteFiles()) {
+            Path file = vote.resolveSibling(ConfigurationFile.NAME);
+            if (Files.exists(file)) {
+                files.rewrite(file, withAddresses(LogEntryProto.parseFrom(Files.readAllBytes(file)), moved).toByteArray());
+            }
+        }
+        for (LogSegmentPath segment : segments()) {
+            // Rewriting a corrupt segment would cut it short, and hide the corruption from the next start.
+            if (!RaftSegmentCheck.isCorrupt(segment.getPath())) {
+                List<LogEntryProto> entries = new ArrayList<>();
+                read(segment, entries::add);
+                List<LogEntryProto> changed =
+                        entries.stream().map(entry -> withAddresses(entry, moved)).toList();
+                if (!changed.equals(entries)) {
+                    files.rewrite(segment.getPath(), encode(changed));
+                }
+            }
+        }
+    }
+
+    private static LogEntryProto withAddresses(LogEntryProto entry, UnaryOperator<String> moved) {
+        if (!entry.hasConfigurationEntry()) {
+            return entry;
+        }
+        RaftConfigurationProto.Builder members = entry.getConfigurationEntry().toBuilder();
+        Stream.concat(members.getPeersBuilderList().stream(), members.getOldPeersBuilderList().stream())
+                .forEach(peer -> peer.setAddress(moved.apply(peer.getAddress())));
+        return entry.toBuilder().setConfigurationEntry(members).build();
+    }
+
+    /** Returns a segment in the format that {@link RaftSegmentCheck} describes. */
+    private static byte[] encode(List<LogEntryProto> entries) throws IOException {
+        var segment = new ByteArrayOutputStream();
+        var out = new DataOutputStream(segment);
+        ByteBuffer header = SegmentedRaftLogFormat.getHeaderBytebuffer();
+        while (header.hasRemaining()) {
+            out.write(header.get());
+        }
+        for (LogEntryProto entry : entries) {
+            var checksum = new CRC32C();
+            entry.writeDelimitedTo(new CheckedOutputStream(out, checksum));
+            out.writeInt((int) checksum.getValue());
+        }
+        return segment.toByteArray();
     }
 
     /** Renames the Raft state to {@code raft.replaced}, so that Ratis starts with empty storage. */
