@@ -1,6 +1,7 @@
 package io.ternmq.admin;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of a server. A change is stored in the log and applies to every shard and node. A changed value
@@ -12,10 +13,19 @@ public interface SettingAdmin {
     String LIVE = "live";
 
     /**
+     * @param value a duration always has its unit
      * @param source {@code default}, a flag, the name of a file or registry, or {@link #LIVE}
      * @param expected describes the valid values
+     * @param warning why the value is probably a mistake, such as a missing unit; null if it is plausible
      */
-    record SettingView(String key, String value, String source, String doc, String expected, boolean isLive) {}
+    record SettingView(
+            String key,
+            String value,
+            String source,
+            String doc,
+            String expected,
+            boolean isLive,
+            @Nullable String warning) {}
 
     /** Returns the settings of the node that leads the metadata shard, in the order in which they are documented. */
     List<SettingView> list();

@@ -1,16 +1,8 @@
 package io.ternmq.server;
 
-import io.ternmq.server.wiring.cluster.NodeAddresses;
-import io.ternmq.server.settings.StoredNode;
-import io.ternmq.server.settings.NodeStart;
-import io.ternmq.cluster.config.NodeAddress;
-import java.util.Map;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.ternmq.cluster.ClusterNode;
 import io.ternmq.cluster.config.ClusterLayout;
-import io.ternmq.cluster.config.ShardSpec;
-import io.ternmq.log.DataFormat;
+import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
@@ -18,25 +10,25 @@ import io.ternmq.node.discovery.ListenerDirectory;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.registry.RegistryRegistration;
-import io.ternmq.server.settings.AdvertisedHostResolver;
-import io.ternmq.server.settings.DataDirectory;
 import io.ternmq.server.settings.EngineSettings;
 import io.ternmq.server.settings.LiveSettings;
 import io.ternmq.server.settings.NodeConfig;
 import io.ternmq.server.settings.NodePlan;
+import io.ternmq.server.settings.NodeStart;
 import io.ternmq.server.settings.NodeTls;
 import io.ternmq.server.settings.RegistrationPlan;
 import io.ternmq.server.settings.ReplicaPlan;
 import io.ternmq.server.settings.ServerConfig;
-import io.ternmq.server.settings.ServerSetting;
 import io.ternmq.server.settings.SettingException;
 import io.ternmq.server.settings.SettingsByShard;
+import io.ternmq.server.settings.StoredNode;
 import io.ternmq.server.wiring.BrokerReplicas;
 import io.ternmq.server.wiring.KafkaListener;
 import io.ternmq.server.wiring.NodeGateways;
 import io.ternmq.server.wiring.NodeRuntime;
 import io.ternmq.server.wiring.cluster.ClusterKeys;
 import io.ternmq.server.wiring.cluster.KeyHolders;
+import io.ternmq.server.wiring.cluster.NodeAddresses;
 import io.ternmq.server.wiring.cluster.NodeHttp;
 import io.ternmq.server.wiring.cluster.NodeRescue;
 import io.ternmq.server.wiring.cluster.NodeShard;
@@ -46,6 +38,7 @@ import io.ternmq.shard.catalog.Catalog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +53,8 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A server that runs as a cluster node. It hosts replicas of some or all shards, is the leader of some, and proxies
@@ -90,7 +85,7 @@ public final class ClusteredServer implements AutoCloseable {
         this.config = config;
         this.stopped = stopped;
         this.brokerName = plan.firstShard().remoting().brokerName();
-        NodeTls.logWarnings(config);
+        NodeTls.warning(config).ifPresent(LOG::warn);
         this.keys = new ClusterKeys(
                 plan.keys(),
                 NodeTls.isRequired(config.settings()),
@@ -157,7 +152,10 @@ public final class ClusteredServer implements AutoCloseable {
             stored.ignored(serverConfig).forEach(LOG::warn);
             NodeAddress own = config.cluster().own();
             if (!own.equals(stored.address())) {
-                LOG.info("This node has moved from {} to {}; no other node relies on its address", stored.address(), own);
+                LOG.info(
+                        "This node has moved from {} to {}; no other node relies on its address",
+                        stored.address(),
+                        own);
                 var unused = NodeAddresses.change(node.dataDirectory(), Map.of(stored.address(), own));
             }
         }

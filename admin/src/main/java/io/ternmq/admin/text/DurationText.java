@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 public final class DurationText {
     public static final String UNITS = "ms, s, m, h, d, w, mo, y";
 
+    private static final long SECOND_MS = 1_000;
     private static final long DAY_MS = 86_400_000;
     private static final int MONTH_DAYS = 30;
     private static final int YEAR_DAYS = 365;
@@ -95,6 +96,31 @@ public final class DurationText {
         return PORTABLE.matcher(text).matches()
                 ? text
                 : parseStored(text).map(value -> format(value.toMillis())).orElse(text);
+    }
+
+    /** Returns a number without a unit with the unit that it stands for, and any other text unchanged. */
+    public static String withUnit(String text) {
+        return NUMBER.matcher(text.strip()).matches() && !text.strip().matches("0+")
+                ? format(Long.parseLong(text.strip()))
+                : text;
+    }
+
+    /**
+     * Returns a warning if the text is a number without a unit that was probably meant as seconds, as in the options of
+     * commands. That is assumed if it would be nearer to the usual value, by ratio, as seconds than as milliseconds.
+     *
+     * @param name the setting, for the warning
+     * @param usualMs the setting's default; if that is 0, any number that is not a whole second is implausible
+     */
+    public static Optional<String> implausible(String name, String text, long usualMs) {
+        String value = text.strip();
+        long ms = NUMBER.matcher(value).matches() ? Long.parseLong(value) : 0;
+        boolean isImplausible = usualMs == 0 ? ms % SECOND_MS != 0 : ms > 0 && ms < usualMs / Math.sqrt(SECOND_MS);
+        return isImplausible
+                ? Optional.of(name + ": " + value + " has no unit, so it means " + format(ms)
+                        + (usualMs == 0 ? "" : " (the default is " + format(usualMs) + ")") + ". For seconds, write "
+                        + value + "s")
+                : Optional.empty();
     }
 
     /** Formats milliseconds in the largest unit that divides them evenly, up to days. */

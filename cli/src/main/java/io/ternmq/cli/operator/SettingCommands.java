@@ -39,6 +39,7 @@ final class SettingCommands extends HelpOption {
                     boolean onlyLive) {
         List<SettingView> all =
                 server.administer(context, admin -> admin.settings().list());
+        all.forEach(this::warn);
         return context.print(
                 common,
                 listing(all.stream()
@@ -57,7 +58,10 @@ final class SettingCommands extends HelpOption {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "KEY", description = "one of 'tern settings list --live'") String key,
-            @Parameters(paramLabel = "VALUE", description = "as in a configuration file") String value) {
+            @Parameters(
+                            paramLabel = "VALUE",
+                            description = "as in a configuration file; a duration without a unit is in milliseconds")
+                    String value) {
         return print(server.administer(context, admin -> admin.settings().set(key, value)), common);
     }
 
@@ -72,7 +76,15 @@ final class SettingCommands extends HelpOption {
         return print(server.administer(context, admin -> admin.settings().reset(key)), common);
     }
 
+    private void warn(SettingView setting) {
+        if (setting.warning() != null) {
+            context.console().err().println("Warning: " + setting.warning());
+            context.console().err().flush();
+        }
+    }
+
     private int print(SettingView setting, CommonOptions common) {
+        warn(setting);
         return context.print(
                 common,
                 listing(List.of(setting)).objects().get(0),

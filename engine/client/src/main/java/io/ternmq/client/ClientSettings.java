@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.slf4j.LoggerFactory;
 
 /**
  * The options of {@code TernMQ.at(…).set(name, value)}. See {@code docs/clients/client.md}.
@@ -103,6 +104,8 @@ record ClientSettings(
         }
 
         long milliseconds(String name, long defaultValue, long max) {
+            DurationText.implausible(name, settings.getOrDefault(name, ""), defaultValue)
+                    .ifPresent(LoggerFactory.getLogger(ClientSettings.class)::warn);
             return inRange(
                     name,
                     defaultValue,

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.slf4j.LoggerFactory;
 
 /**
  * The settings of an embedded queue, as given to {@link io.ternmq.TernMQBuilder#set}.
@@ -179,6 +180,8 @@ record EmbeddedSettings(
         if (value == null) {
             return defaultValue;
         }
+        DurationText.implausible(name, value, defaultValue.toMillis())
+                .ifPresent(LoggerFactory.getLogger(EmbeddedSettings.class)::warn);
         return Quantities.time(value)
                 .filter(time -> time.compareTo(DURATION_MIN) >= 0 && time.compareTo(DURATION_MAX) <= 0)
                 .orElseThrow(() -> new IllegalArgumentException(

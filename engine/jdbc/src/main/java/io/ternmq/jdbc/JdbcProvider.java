@@ -67,6 +67,11 @@ public final class JdbcProvider implements EngineProvider {
         }
     }
 
+    /** @throws IllegalArgumentException if {@link #openForServer} would reject a setting */
+    public static void checkSettings(Map<String, String> settings) {
+        var unused = JdbcSettings.of(settings);
+    }
+
     /**
      * Opens the queue for a server. The server always applies per-topic retention. It applies the default retention
      * only if {@code retention.time} is set, because it cannot know which value the applications use.

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.slf4j.LoggerFactory;
 
 /**
  * The settings of a database queue, from {@link io.ternmq.TernMQBuilder#set}.
@@ -92,6 +93,9 @@ record JdbcSettings(
     private static Duration time(
             Map<String, String> settings, String name, String otherwise, Duration min, Duration max) {
         String value = settings.getOrDefault(name, otherwise);
+        DurationText.parseStored(otherwise)
+                .flatMap(usual -> DurationText.implausible(name, value, usual.toMillis()))
+                .ifPresent(LoggerFactory.getLogger(JdbcSettings.class)::warn);
         return DurationText.parse(value, max)
                 .filter(time -> time.compareTo(min) >= 0 && time.compareTo(max) <= 0)
                 .orElseThrow(() -> new IllegalArgumentException(

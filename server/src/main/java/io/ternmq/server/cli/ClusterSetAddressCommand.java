@@ -1,8 +1,8 @@
 package io.ternmq.server.cli;
 
-import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.LeafCommand;
+import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.server.wiring.cluster.NodeAddresses;
 import java.io.IOException;
@@ -33,7 +33,10 @@ final class ClusterSetAddressCommand extends LeafCommand {
             description = "data directory of the node, which must be stopped (default: data)")
     private Path data = Path.of("data");
 
-    @Parameters(paramLabel = "OLD=NEW", arity = "1..*", description = "a node's old and new broker address, as HOST:PORT")
+    @Parameters(
+            paramLabel = "OLD=NEW",
+            arity = "1..*",
+            description = "a node's old and new broker address, as HOST:PORT")
     private List<String> pairs = List.of();
 
     ClusterSetAddressCommand(CommandContext context) {
@@ -55,7 +58,8 @@ final class ClusterSetAddressCommand extends LeafCommand {
         String ignored = changed.unknown().isEmpty()
                 ? ""
                 : "\nIgnored " + changed.unknown() + ": no node with a replica had that address";
-        return printResult(fields, "This node is now " + changed.own() + ", in the cluster of " + changed.nodes() + ignored);
+        return printResult(
+                fields, "This node is now " + changed.own() + ", in the cluster of " + changed.nodes() + ignored);
     }
 
     private Map<NodeAddress, NodeAddress> moves() {

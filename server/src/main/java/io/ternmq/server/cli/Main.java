@@ -49,7 +49,7 @@ public final class Main {
     static int run(List<String> arguments, Console console) {
         List<String> words = resolveAliases(arguments);
         if (!words.isEmpty() && words.get(0).equals("server")) {
-            return new ServerCommand(console).run(words.subList(1, words.size()));
+            return new ServerCommand(console, SystemEpochClock.INSTANCE).run(words.subList(1, words.size()));
         }
         var context = new CommandContext(
                 console, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE, new ServerCommandParts());

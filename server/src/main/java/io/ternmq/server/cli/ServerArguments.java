@@ -15,8 +15,9 @@ import java.util.Set;
  * start.
  *
  * @param help whether only help was requested
+ * @param check whether the settings are only to be validated
  */
-record ServerArguments(boolean help, boolean json, ServerConfig settings) {
+record ServerArguments(boolean help, boolean check, boolean json, ServerConfig settings) {
 
     /**
      * Parses the arguments. Regardless of their order, flags override {@code --set}, and {@code --set} overrides
@@ -33,6 +34,7 @@ record ServerArguments(boolean help, boolean json, ServerConfig settings) {
         List<Runnable> flags = new ArrayList<>();
         boolean help = false;
         boolean json = false;
+        boolean check = false;
         for (Iterator<String> rest = arguments.iterator(); rest.hasNext(); ) {
             String argument = rest.next();
             int equals = argument.startsWith("--") ? argument.indexOf('=') : -1;
@@ -43,6 +45,10 @@ record ServerArguments(boolean help, boolean json, ServerConfig settings) {
             }
             if (argument.equals("--json")) {
                 json = true;
+                continue;
+            }
+            if (argument.equals("--check")) {
+                check = true;
                 continue;
             }
             ServerFlag known = ServerFlag.find(flag);
@@ -61,7 +67,7 @@ record ServerArguments(boolean help, boolean json, ServerConfig settings) {
         }
         sets.forEach(Runnable::run);
         flags.forEach(Runnable::run);
-        return new ServerArguments(help, json, (help ? new SettingsReader() : files).settings());
+        return new ServerArguments(help, check, json, (help ? new SettingsReader() : files).settings());
     }
 
     private static String next(Iterator<String> rest, String flag) {

@@ -4,8 +4,10 @@ import io.ternmq.cli.terminal.Console;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.StopSignal;
 import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.client.json.JsonText;
 import io.ternmq.log.fault.LogOpenException;
 import io.ternmq.protocol.net.CannotListenException;
+import io.ternmq.server.SettingsCheck;
 import io.ternmq.server.TernServer;
 import io.ternmq.server.settings.AdvertisedHostResolver;
 import io.ternmq.server.settings.ServerConfig;
@@ -13,16 +15,22 @@ import io.ternmq.server.settings.ServerSetting;
 import io.ternmq.server.settings.SettingException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
+import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /** {@code tern server}: runs until the process receives a stop signal. */
 final class ServerCommand {
 
     private final Console console;
+    private final EpochClock clock;
     private @Nullable ServerConfig settings;
 
-    ServerCommand(Console console) {
+    ServerCommand(Console console, EpochClock clock) {
+        this.clock = clock;
         this.console = console;
     }
 
@@ -43,7 +51,7 @@ final class ServerCommand {
                 console.out().flush();
                 return ExitStatus.OK;
             }
-            return serve(parsed);
+            return parsed.check() ? check(parsed) : serve(parsed);
         } catch (UsageException | SettingException invalid) {
             console.err().println("tern server: " + invalid.getMessage());
             console.err().println("Try 'tern server --help'.");
@@ -67,6 +75,20 @@ final class ServerCommand {
     private static String reason(Exception unusable) {
         boolean isBare = unusable instanceof FileSystemException file && file.getReason() == null;
         return unusable.getMessage() + (isBare ? ": " + unusable.getClass().getSimpleName() : "");
+    }
+
+    private int check(ServerArguments parsed) throws IOException {
+        SettingsCheck result = SettingsCheck.run(parsed.settings(), Instant.ofEpochMilli(clock.time()));
+        result.warnings().forEach(warning -> console.err().println("Warning: " + warning));
+        console.err().flush();
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("starts", result.starts());
+        fields.put("warnings", result.warnings());
+        console.out()
+                .println(
+                        parsed.json() ? JsonText.line(fields) : "The settings are valid, and start " + result.starts());
+        console.out().flush();
+        return ExitStatus.OK;
     }
 
     private int serve(ServerArguments parsed) throws IOException {

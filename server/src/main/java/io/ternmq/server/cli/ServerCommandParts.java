@@ -31,7 +31,8 @@ final class ServerCommandParts implements ServerParts {
                     .type(String.class)
                     .build());
         }
-        return server.addOption(OptionSpec.builder("--json").build())
+        return server.addOption(OptionSpec.builder("--check").build())
+                .addOption(OptionSpec.builder("--json").build())
                 .addOption(OptionSpec.builder("--help", "-h").build());
     }
 

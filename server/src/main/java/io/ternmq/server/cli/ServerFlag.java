@@ -104,6 +104,6 @@ enum ServerFlag {
                 .findFirst()
                 .orElseThrow(() -> new UsageException("unknown option '" + flag + "' (expected: "
                         + Arrays.stream(values()).map(ServerFlag::flag).collect(Collectors.joining(", "))
-                        + ", --json or --help)"));
+                        + ", --check, --json or --help)"));
     }
 }

@@ -21,6 +21,7 @@ final class ServerHelp {
         for (ServerFlag flag : ServerFlag.values()) {
             lines.add(String.format("  %-18s %s", flag.flag() + " " + flag.valueName(), flag.doc()));
         }
+        lines.add(String.format("  %-18s %s", "--check", "validate the settings against the data directory, and exit"));
         lines.add(
                 String.format("  %-18s %s", "--json", "print the addresses and recovery summary as one line of JSON"));
         lines.add(String.format("  %-18s %s", "--help, -h", "show this help"));
@@ -35,7 +36,7 @@ final class ServerHelp {
             lines.addAll(wrap("Expected: " + setting.type().expectation() + "."));
         }
         lines.add("");
-        lines.add("Exit codes: 0 stopped normally, 1 failed, 2 invalid option or value");
+        lines.add("Exit codes: 0 stopped normally or valid, 1 failed, 2 invalid option or value");
         lines.add("");
         lines.add("Examples:");
         lines.add("  tern server");

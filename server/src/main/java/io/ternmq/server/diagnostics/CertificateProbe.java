@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Describes the certificates that a server uses. After a rejected renewal, they are not those in its files. */
-final class CertificateProbe {
+public final class CertificateProbe {
     private final ServerConfig config;
     private final Instant now;
     private final List<CertificateExpiry> found = new ArrayList<>();
@@ -33,7 +33,7 @@ final class CertificateProbe {
         this.now = now;
     }
 
-    static List<CertificateExpiry> inspect(ServerConfig config, Instant now) {
+    public static List<CertificateExpiry> inspect(ServerConfig config, Instant now) {
         var probe = new CertificateProbe(config, now);
         probe.addAll();
         return probe.found;

@@ -52,13 +52,22 @@ public final class AdvertisedHostResolver {
                 .awaitResolved(serverConfig, stopped);
     }
 
+    /** Like {@link #await}, but does not wait. */
+    public static void check(ServerConfig serverConfig) throws IOException {
+        new AdvertisedHostResolver(InetAddress::getByName, () -> {}).awaitResolved(serverConfig, () -> false, 0);
+    }
+
     void awaitResolved(ServerConfig serverConfig, BooleanSupplier stopped) throws IOException {
+        awaitResolved(serverConfig, stopped, TRIES_MAX);
+    }
+
+    private void awaitResolved(ServerConfig serverConfig, BooleanSupplier stopped, int triesMax) throws IOException {
         for (int tries = 0; ; tries++) {
             Missing missing = missing(serverConfig);
-            if (missing == null || (tries == TRIES_MAX && missing.resolves)) {
+            if (missing == null || (tries == triesMax && missing.resolves)) {
                 return;
             }
-            if (tries == TRIES_MAX) {
+            if (tries == triesMax) {
                 throw new SettingException(missing.what + " (expected: an address, or a name that resolves to one)");
             }
             if (stopped.getAsBoolean()) {

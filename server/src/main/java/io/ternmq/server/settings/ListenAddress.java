@@ -1,11 +1,11 @@
 package io.ternmq.server.settings;
 
-import java.net.Socket;
-import java.net.InetSocketAddress;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
+import java.net.Socket;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.stream.Stream;

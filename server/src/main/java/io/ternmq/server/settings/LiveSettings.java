@@ -49,6 +49,7 @@ public final class LiveSettings {
         if (configured.isSet(ServerSetting.LOGGING_LEVEL)) {
             LogLevel.apply(configured);
         }
+        configured.warnings().forEach(LOG::warn);
     }
 
     static StateKey<String> storedKey(Setting<?> setting) {
@@ -154,7 +155,12 @@ public final class LiveSettings {
         for (Setting<?> setting : ServerSetting.live()) {
             ServerConfig.RawValue value = after.rawValue(setting);
             if (!value.text().equals(before.rawValue(setting).text())) {
-                LOG.info("Setting {} is now {} (source: {})", setting.key(), value.text(), value.source());
+                LOG.info(
+                        "Setting {} is now {} (source: {})",
+                        setting.key(),
+                        setting.type().shown(value.text()),
+                        value.source());
+                after.warning(setting).ifPresent(LOG::warn);
             }
         }
         if (!after.rawValue(ServerSetting.LOGGING_LEVEL).equals(before.rawValue(ServerSetting.LOGGING_LEVEL))) {
@@ -168,13 +174,15 @@ public final class LiveSettings {
     }
 
     SettingView view(Setting<?> setting) {
-        ServerConfig.RawValue value = current.rawValue(setting);
+        ServerConfig config = current;
+        ServerConfig.RawValue value = config.rawValue(setting);
         return new SettingView(
                 setting.key(),
-                value.text(),
+                setting.type().shown(value.text()),
                 value.source(),
                 setting.doc(),
                 setting.type().expectation(),
-                hasLog && ServerSetting.live().contains(setting));
+                hasLog && ServerSetting.live().contains(setting),
+                config.warning(setting).orElse(null));
     }
 }

@@ -1,10 +1,9 @@
 package io.ternmq.server.settings;
 
-import io.ternmq.cluster.config.NodeIdentity;
-import org.jspecify.annotations.Nullable;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.config.NodeIdentity;
 import io.ternmq.cluster.config.ShardSpec;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -13,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's configuration for one shard of its cluster.
@@ -56,9 +56,7 @@ public record NodeConfig(ServerConfig settings, ClusterSettings cluster, String 
         }
         Path data = Path.of(serverConfig.get(ServerSetting.DATA_DIR));
         int replicas = shard.layout().replicas();
-        if (replicas > nodes.size()
-                && nodes.size() > 1
-                && !Files.exists(DataDirectory.cluster(data))) {
+        if (replicas > nodes.size() && nodes.size() > 1 && !Files.exists(DataDirectory.cluster(data))) {
             throw new SettingException(
                     ServerSetting.CLUSTER_REPLICAS.key() + ": '" + replicas + "' (expected: at most " + nodes.size()
                             + ", the number of nodes; a cluster bootstrapped with one node adds replicas as nodes join)");
@@ -207,7 +205,9 @@ public record NodeConfig(ServerConfig settings, ClusterSettings cluster, String 
         int port = serverConfig.get(ServerSetting.BROKER_PORT);
         return listed != null
                 ? listed.toString()
-                : port == 0 ? advertised(serverConfig) + ":0" : new NodeAddress(advertised(serverConfig), port).toString();
+                : port == 0
+                        ? advertised(serverConfig) + ":0"
+                        : new NodeAddress(advertised(serverConfig), port).toString();
     }
 
     /** Finds this node in the list, by port and then by address. */

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param config the configuration of the metadata shard
  * @param stored null if the data directory belongs to no cluster yet
  */
-public record NodeStart(NodeConfig config, NodePlan plan, @Nullable StoredNode stored) {
+public record NodeStart(
+        NodeConfig config, NodePlan plan, @Nullable StoredNode stored) {
     /**
      * Compares the settings with the data directory, and waits for DNS. Writes nothing.
      *
@@ -22,6 +23,20 @@ public record NodeStart(NodeConfig config, NodePlan plan, @Nullable StoredNode s
      * @throws SettingException if settings conflict with each other or with the directory
      */
     public static NodeStart of(ServerConfig given, BooleanSupplier stopped) throws IOException {
+        return plan(given, settings -> AdvertisedHostResolver.await(settings, stopped));
+    }
+
+    /** Like {@link #of}, but does not wait for DNS. */
+    public static NodeStart check(ServerConfig given) throws IOException {
+        return plan(given, AdvertisedHostResolver::check);
+    }
+
+    @FunctionalInterface
+    private interface Resolver {
+        void resolve(ServerConfig settings) throws IOException;
+    }
+
+    private static NodeStart plan(ServerConfig given, Resolver resolver) throws IOException {
         if (given.get(ServerSetting.SHARDS) > 1) {
             throw new SettingException(ServerSetting.SHARDS.key() + ": " + given.get(ServerSetting.SHARDS)
                     + " (expected: 1 in a cluster, whose shards are set by " + ServerSetting.CLUSTER_SHARDS.key()
@@ -31,7 +46,7 @@ public record NodeStart(NodeConfig config, NodePlan plan, @Nullable StoredNode s
         DataFormat.check(data);
         StoredNode stored = StoredNode.read(data);
         ServerConfig settings = stored == null ? given : stored.applyTo(given);
-        AdvertisedHostResolver.await(settings, stopped);
+        resolver.resolve(settings);
         int shards = Math.max(
                 stored == null ? settings.get(ServerSetting.CLUSTER_SHARDS) : stored.shardCount(),
                 DataDirectory.shards(data).size());

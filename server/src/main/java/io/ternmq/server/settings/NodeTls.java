@@ -8,23 +8,22 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads the settings for mutual TLS between nodes. */
 public final class NodeTls {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
-
     private NodeTls() {}
 
-    public static void logWarnings(NodeConfig node) {
-        if (!isRequired(node.settings()) && !ListenAddress.of(node.listenHost()).isLoopbackAddress()) {
-            LOG.warn(
-                    "Anyone who can reach the inter-node port {} can read messages and change the cluster. Set "
-                            + "cluster.secret-file, and end with cluster.tls-mode=required; see docs/operate/cluster-tls.md",
-                    node.cluster().own().peerAddress());
-        }
+    /** Returns a warning if other machines can reach the inter-node port without being authenticated. */
+    public static Optional<String> warning(NodeConfig node) {
+        return isRequired(node.settings())
+                        || ListenAddress.of(node.listenHost()).isLoopbackAddress()
+                ? Optional.empty()
+                : Optional.of("Anyone who can reach the inter-node port "
+                        + node.cluster().own().peerAddress()
+                        + " can read messages and change the cluster. Set cluster.secret-file, and end with"
+                        + " cluster.tls-mode=required; see docs/operate/cluster-tls.md");
     }
 
     /** Returns whether the inter-node port rejects callers that are not nodes of this cluster. */

@@ -83,6 +83,20 @@ public final class ServerConfig {
         return certificates;
     }
 
+    /** Returns a warning if a setting's value is valid, but probably not what its author meant. */
+    Optional<String> warning(Setting<?> setting) {
+        return isSet(setting)
+                ? setting.type().warning(setting.key(), rawValue(setting).text(), setting.defaultText())
+                : Optional.empty();
+    }
+
+    /** Returns the {@linkplain #warning warnings} of all settings. */
+    public List<String> warnings() {
+        return ServerSetting.all().stream()
+                .flatMap(setting -> warning(setting).stream())
+                .toList();
+    }
+
     public boolean isSet(Setting<?> setting) {
         return rawValueByKey.containsKey(setting.key());
     }

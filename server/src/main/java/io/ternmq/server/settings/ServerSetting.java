@@ -1,12 +1,11 @@
 package io.ternmq.server.settings;
 
-import java.nio.file.Path;
-import io.ternmq.log.DataFormat;
 import io.ternmq.backup.BackupSettings;
 import io.ternmq.cli.text.Quantity;
 import io.ternmq.cli.text.ValueType;
 import io.ternmq.cluster.config.NodeTlsMode;
 import io.ternmq.http.auth.TrustedProxies;
+import io.ternmq.log.DataFormat;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.protocol.limit.MemoryBudget;
@@ -14,6 +13,7 @@ import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.pubsub.TopicRules;
 import io.ternmq.tls.ClientAuthentication;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -880,7 +880,9 @@ public final class ServerSetting {
      * server loads no cluster classes.
      */
     public static boolean isInCluster(ServerConfig config) {
-        return !config.get(CLUSTER_NODES).isEmpty() || !config.get(CLUSTER_JOIN).isEmpty() || DataFormat.belongsToCluster(Path.of(config.get(DATA_DIR)));
+        return !config.get(CLUSTER_NODES).isEmpty()
+                || !config.get(CLUSTER_JOIN).isEmpty()
+                || DataFormat.belongsToCluster(Path.of(config.get(DATA_DIR)));
     }
 
     static List<String> keys() {

@@ -6,9 +6,7 @@ import io.ternmq.log.storage.OwnerOnly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -44,13 +42,12 @@ public final class SettingsByShard {
     }
 
     /**
-     * Returns the settings of each shard of a server without a cluster. If the server is new, also creates the shards'
-     * directories.
+     * Returns the number of shards of a server without a cluster. Changes nothing.
      *
      * @throws SettingException if there are several shards and the broker or gRPC port is not fixed, or if the data
      *     directory has fewer shards than configured
      */
-    public static List<ShardPlan> standalone(ServerConfig config, ShardPlan first) throws IOException {
+    public static int standaloneCount(ServerConfig config) {
         int configured = config.get(ServerSetting.SHARDS);
         Path data = Path.of(config.get(ServerSetting.DATA_DIR));
         int stored = DataDirectory.shards(data).size();
@@ -63,7 +60,19 @@ public final class SettingsByShard {
             throw new SettingException(ServerSetting.SHARDS.key() + ": " + configured + " (expected: " + stored
                     + ", the number of shards in " + data + "; to add one, run 'tern cluster add-shard')");
         }
-        for (int number = stored; number < count; number++) {
+        return count;
+    }
+
+    /**
+     * Returns the settings of each shard of a server without a cluster. If the server is new, also creates the shards'
+     * directories.
+     *
+     * @throws SettingException as {@link #standaloneCount} does
+     */
+    public static List<ShardPlan> standalone(ServerConfig config, ShardPlan first) throws IOException {
+        int count = standaloneCount(config);
+        Path data = Path.of(config.get(ServerSetting.DATA_DIR));
+        for (int number = DataDirectory.shards(data).size(); number < count; number++) {
             OwnerOnly.createDirectories(DataDirectory.ofShard(data, number));
         }
         return IntStream.range(0, count)

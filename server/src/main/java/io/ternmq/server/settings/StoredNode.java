@@ -66,8 +66,9 @@ public final class StoredNode {
     public List<NodeAddress> nodes() {
         return Stream.concat(
                         Stream.of(address),
-                        shards.entrySet().stream().flatMap(shard -> shard.getValue().membership().addresses().stream()
-                                .map(member -> base(member, shard.getKey()))))
+                        shards.entrySet().stream()
+                                .flatMap(shard -> shard.getValue().membership().addresses().stream()
+                                        .map(member -> base(member, shard.getKey()))))
                 .distinct()
                 .sorted(NodeAddress.ORDER)
                 .toList();
@@ -107,7 +108,8 @@ public final class StoredNode {
         NodeAddress owner = base(shard.address(), number);
         if (shard.isReplicatedWithOthers() && !owner.equals(address)) {
             throw new SettingException(DataDirectory.ofShard(data, number) + " belongs to the node " + owner
-                    + ", but the rest of the data directory to " + address + ". Give each node its own directories back");
+                    + ", but the rest of the data directory to " + address
+                    + ". Give each node its own directories back");
         }
     }
 
@@ -185,8 +187,9 @@ public final class StoredNode {
                     .filter(node -> !node.equals(address))
                     .toList();
             if (!named.isEmpty() && named.stream().noneMatch(nodes()::contains)) {
-                ignored.add(setting.key() + ": " + named + " is ignored, because " + data
-                        + " belongs to the cluster of " + nodes() + ". Only an empty directory can join another cluster");
+                ignored.add(
+                        setting.key() + ": " + named + " is ignored, because " + data + " belongs to the cluster of "
+                                + nodes() + ". Only an empty directory can join another cluster");
             }
         }
         int configured = config.get(ServerSetting.CLUSTER_SHARDS);

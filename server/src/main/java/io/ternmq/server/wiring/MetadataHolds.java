@@ -7,10 +7,8 @@ import io.ternmq.pubsub.QueuedTopics;
 import io.ternmq.server.settings.LiveSettings;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.retention.HeldTopics;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
-import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**

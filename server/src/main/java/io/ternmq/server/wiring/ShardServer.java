@@ -20,7 +20,6 @@ import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.messaging.FindUnfinished;
 import io.ternmq.node.messaging.ForwardTransport;
-import io.ternmq.pubsub.HomeRows;
 import io.ternmq.server.settings.DataDirectory;
 import io.ternmq.server.settings.LiveSettings;
 import io.ternmq.server.settings.NodePlan;
@@ -97,7 +96,12 @@ public final class ShardServer implements AutoCloseable {
     }
 
     private ShardServer(
-            NodeRuntime runtime, ShardPlan plan, Broker broker, ClusterView cluster, MetadataHolds holds, Deque<Runnable> closers) {
+            NodeRuntime runtime,
+            ShardPlan plan,
+            Broker broker,
+            ClusterView cluster,
+            MetadataHolds holds,
+            Deque<Runnable> closers) {
         this.broker = broker;
         this.closers = closers;
         this.adapters = cluster.adapters().get();
@@ -133,7 +137,8 @@ public final class ShardServer implements AutoCloseable {
      * On the metadata shard, creates a new server's initial metadata: the first administrator and the imported
      * definitions. On any other shard, starts copying the metadata from the metadata shard.
      */
-    private void initializeMetadata(AdminExecutor adminExecutor, NodeRuntime runtime, ClusterView cluster, MetadataHolds holds) {
+    private void initializeMetadata(
+            AdminExecutor adminExecutor, NodeRuntime runtime, ClusterView cluster, MetadataHolds holds) {
         MetadataShardView first = cluster.first();
         if (first != null) {
             var replicator = new MetadataReplicator(first, runtime.clock());

@@ -3,7 +3,6 @@ package io.ternmq.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.server.NodePorts;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.pubsub.HomeRows;
 import io.ternmq.pubsub.QueuedTopics;
@@ -16,14 +15,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.SystemNanoClock;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Messages that wait for an offline MQTT session outlive the retention time, whatever happens to the server. */
+@SuppressWarnings("try") // the restarted servers are only held
 class RetentionHoldsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final List<String> BROKERS = List.of("broker-a", "broker-a-shard-1");
@@ -32,6 +36,7 @@ class RetentionHoldsTest {
     @TempDir
     private Path folder;
 
+    private final AtomicLong aheadMs = new AtomicLong();
     private int round;
 
     @Test
@@ -39,11 +44,11 @@ class RetentionHoldsTest {
     void everyShardKeepsThemThroughARestartEvenWithoutMqtt() throws Exception {
         int port = NodePorts.find(1).get(0);
         var api = new HttpApi(port - 3, "");
-        try (TernServer server = TernServer.start(settings("data", port, "server.shards=2"))) {
+        try (TernServer server = startHurried(settings("data", port, "server.shards=2"))) {
             queueCommands(api, port, server.node().router().metadata());
             expireTheRest(api);
         }
-        try (var unused = TernServer.start(settings("data", port, "mqtt.enabled=false"))) {
+        try (var unused = startHurried(settings("data", port, "mqtt.enabled=false"))) {
             expireTheRest(api);
         }
     }
@@ -55,7 +60,7 @@ class RetentionHoldsTest {
         var api = new HttpApi(port - 3, "");
         var tern = new CommandRun();
         String backups = folder.resolve("backups").toString();
-        try (TernServer server = TernServer.start(settings("data", port, "server.shards=2"))) {
+        try (TernServer server = startHurried(settings("data", port, "server.shards=2"))) {
             queueCommands(api, port, server.node().router().metadata());
             expireTheRest(api);
             assertThat(tern.run("backup", backups, "--connect=127.0.0.1:" + port, "--timeout=120"))
@@ -65,7 +70,7 @@ class RetentionHoldsTest {
         assertThat(tern.run("restore", backups, "--without-key", "--hold=0s", "--data=" + folder.resolve("restored")))
                 .as(tern::err)
                 .isZero();
-        try (var unused = TernServer.start(settings("restored", port))) {
+        try (var unused = startHurried(settings("restored", port))) {
             expireTheRest(api);
         }
     }
@@ -86,12 +91,21 @@ class RetentionHoldsTest {
             start(ports, nodes);
             expireTheRest(api);
 
-            int leader = nodes.get(0).ledShards().contains(1) ? 0 : nodes.get(1).ledShards().contains(1) ? 1 : 2;
+            int leader = nodes.get(0).ledShards().contains(1)
+                    ? 0
+                    : nodes.get(1).ledShards().contains(1) ? 1 : 2;
             nodes.get(leader).close();
             expireTheRest(new HttpApi(ports.get((leader + 1) % 3) - 3, ""));
         } finally {
             nodes.forEach(ClusteredServer::close);
         }
+    }
+
+    private TernServer startHurried(ServerConfig config) throws IOException {
+        return TernServer.start(
+                config,
+                () -> SystemEpochClock.INSTANCE.time() + aheadMs.get(),
+                () -> SystemNanoClock.INSTANCE.nanoTime() + TimeUnit.MILLISECONDS.toNanos(aheadMs.get()));
     }
 
     private void start(List<Integer> ports, List<ClusteredServer> nodes) {
@@ -131,6 +145,7 @@ class RetentionHoldsTest {
     /** Leaves a persistent session whose queue has commands in both shards, and then shortens the retention time. */
     private static void queueCommands(HttpApi api, int port, ShardHandle metadata) throws Exception {
         patiently(() -> api.text("PUT", "topics/commands", "{\"partitions\": 1}"));
+        patiently(() -> api.text("PUT", "topics/ticks", "{\"partitions\": 1}"));
         try (var device = new MqttPackets(port - 4, 60_000)) {
             device.send(MqttPackets.packet(MqttPackets.CONNECT, "MQTT", 4, 0, 0, 0, "device"));
             assertThat(device.answer()).isEqualTo(new MqttPackets.Answer(MqttPackets.CONNACK, 0));
@@ -158,7 +173,11 @@ class RetentionHoldsTest {
             }
         }
         for (String broker : BROKERS) {
-            patiently(() -> assertThat(messages(api, topic, broker)).isLessThan(count));
+            patiently(() -> {
+                aheadMs.addAndGet(2_000);
+                send(api, "ticks", broker, 1); // wakes the shard, which then sees the time
+                assertThat(messages(api, topic, broker)).isLessThan(count);
+            });
             assertThat(messages(api, "commands", broker)).as(broker).isGreaterThanOrEqualTo(COMMANDS);
         }
     }
@@ -172,6 +191,10 @@ class RetentionHoldsTest {
     }
 
     private static void patiently(ThrowingRunnable step) {
-        await().atMost(PATIENCE).pollDelay(Duration.ZERO).pollInSameThread().ignoreExceptions().untilAsserted(step);
+        await().atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .ignoreExceptions()
+                .untilAsserted(step);
     }
 }

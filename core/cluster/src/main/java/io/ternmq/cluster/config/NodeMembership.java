@@ -1,6 +1,5 @@
 package io.ternmq.cluster.config;
 
-import java.util.Map;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;
@@ -15,8 +14,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
-import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.apache.ratis.protocol.RaftGroup;
@@ -104,7 +103,8 @@ public record NodeMembership(RaftPeerId id, RaftGroup group, ClusterLayout layou
     public boolean hasMovedMember(RaftGroup other) {
         Map<RaftPeerId, String> there = addressesById(other);
         return group.getPeers().stream()
-                .anyMatch(peer -> !there.getOrDefault(peer.getId(), peer.getAddress()).equals(peer.getAddress()));
+                .anyMatch(peer ->
+                        !there.getOrDefault(peer.getId(), peer.getAddress()).equals(peer.getAddress()));
     }
 
     /** For comparing groups. Ratis' own {@code equals} ignores the addresses. */
@@ -114,7 +114,8 @@ public record NodeMembership(RaftPeerId id, RaftGroup group, ClusterLayout layou
 
     /** Returns the id of the Raft group that these nodes bootstrap. */
     public static RaftGroupId groupId(List<NodeAddress> bootstrapNodes) {
-        String names = bootstrapNodes.stream().map(NodeAddress::toString).sorted().collect(Collectors.joining(","));
+        String names =
+                bootstrapNodes.stream().map(NodeAddress::toString).sorted().collect(Collectors.joining(","));
         return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(names.getBytes(StandardCharsets.UTF_8)));
     }
 

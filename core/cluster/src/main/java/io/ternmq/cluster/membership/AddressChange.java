@@ -56,11 +56,14 @@ public final class AddressChange {
         }
         for (int number = 0; number < directories.size(); number++) {
             int shard = number;
-            prepare(directories.get(number), address -> moves.entrySet().stream()
-                    .filter(move -> ShardSpec.address(move.getKey(), shard).equals(address))
-                    .map(move -> ShardSpec.address(move.getValue(), shard))
-                    .findFirst()
-                    .orElse(address));
+            prepare(
+                    directories.get(number),
+                    address -> moves.entrySet().stream()
+                            .filter(move ->
+                                    ShardSpec.address(move.getKey(), shard).equals(address))
+                            .map(move -> ShardSpec.address(move.getValue(), shard))
+                            .findFirst()
+                            .orElse(address));
         }
         LogDirectory root = DiskDirectory.open(data);
         root.open(DataFormat.CHANGING_ADDRESSES, OpenMode.CREATE).close();

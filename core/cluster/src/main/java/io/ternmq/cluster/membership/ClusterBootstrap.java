@@ -1,6 +1,5 @@
 package io.ternmq.cluster.membership;
 
-import org.apache.ratis.protocol.RaftPeerId;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.DifferentSettingsException;
@@ -14,7 +13,6 @@ import io.ternmq.cluster.peer.ZoneQuery;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogEnd;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,14 +23,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogInfoProto;
 import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.RaftGroup;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -314,7 +311,8 @@ public final class ClusterBootstrap {
      * @return the committed configuration
      * @throws IOException if this node is stopped
      */
-    public RaftGroup join(NodeMembership joining, @Nullable RaftPeerId former, Consumer<RaftGroup> needsVote) throws IOException {
+    public RaftGroup join(NodeMembership joining, @Nullable RaftPeerId former, Consumer<RaftGroup> needsVote)
+            throws IOException {
         var reconfiguration = new Reconfiguration(settings.identity());
         RaftPeer own = NodeMembership.peer(joining.id().toString(), settings.own());
         for (int tries = 0; !stopped.getAsBoolean(); tries++) {
@@ -351,7 +349,8 @@ public final class ClusterBootstrap {
                 Reconfiguration.Leader leader = reconfiguration.leader(known);
                 known = leader.group();
                 if (Peers.find(known, settings.own()) != null) {
-                    return reconfiguration.add(leader, own, null); // changes nothing, or only an earlier id of this node
+                    return reconfiguration.add(
+                            leader, own, null); // changes nothing, or only an earlier id of this node
                 }
                 if (!isWanted.getAsBoolean()) {
                     reconfiguration.requireSettled(leader);

@@ -1,8 +1,5 @@
 package io.ternmq.cluster.membership;
 
-import io.ternmq.log.storage.OpenMode;
-import io.ternmq.log.storage.LogDirectory;
-import io.ternmq.log.DataFormat;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeMembership;
@@ -10,7 +7,10 @@ import io.ternmq.cluster.peer.Peers;
 import io.ternmq.cluster.storage.AppliedIndex;
 import io.ternmq.cluster.storage.ConfigurationFile;
 import io.ternmq.cluster.storage.RaftStorageFiles;
+import io.ternmq.log.DataFormat;
 import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.log.storage.LogDirectory;
+import io.ternmq.log.storage.OpenMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -31,14 +31,17 @@ public record StoredShard(NodeAddress address, NodeMembership membership) {
             NodeMembership known = joining == null ? NodeMembership.read(directory) : joining;
             return known == null ? null : new StoredShard(address(directory, known), known);
         } catch (IllegalArgumentException | IndexOutOfBoundsException corrupt) {
-            throw new IOException(directory + ": the node's membership is corrupt: " + corrupt.getMessage()
-                    + ". Start the node with an empty data directory and --join", corrupt);
+            throw new IOException(
+                    directory + ": the node's membership is corrupt: " + corrupt.getMessage()
+                            + ". Start the node with an empty data directory and --join",
+                    corrupt);
         }
     }
 
     private static NodeAddress address(Path directory, NodeMembership known) throws IOException {
         if (hasMoved(directory)) {
-            return NodeAddress.parse(Files.readString(directory.resolve(ADDRESS)).strip());
+            return NodeAddress.parse(
+                    Files.readString(directory.resolve(ADDRESS)).strip());
         }
         RaftPeer own = known.group().getPeer(known.id());
         if (own != null) {
@@ -49,7 +52,8 @@ public record StoredShard(NodeAddress address, NodeMembership membership) {
         String text = known.hasReplica() ? id.substring(0, id.lastIndexOf('_')) : id;
         int port = text.lastIndexOf('_');
         String host = text.substring(0, port);
-        return NodeAddress.parse((host.startsWith("[") ? host.replace('_', ':') : host) + ":" + text.substring(port + 1));
+        return NodeAddress.parse(
+                (host.startsWith("[") ? host.replace('_', ':') : host) + ":" + text.substring(port + 1));
     }
 
     /** Returns whether the node has a new address that the shard's leader may not know. */

@@ -214,7 +214,8 @@ public final class RemoteShard implements AutoCloseable {
             try {
                 RaftGroup found = ClusterBootstrap.running(node, settings.identity());
                 // The address may be that of another cluster's node.
-                if (found != null && found.getGroupId().equals(nodeMembership.group().getGroupId())) {
+                if (found != null
+                        && found.getGroupId().equals(nodeMembership.group().getGroupId())) {
                     return found;
                 }
             } catch (IOException e) {

@@ -1,7 +1,7 @@
 package io.ternmq.cluster.peer;
 
-import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.config.NodeIdentity;
+import io.ternmq.cluster.config.NodeMembership;
 import java.io.IOException;
 import org.apache.ratis.protocol.RaftGroup;
 import org.jspecify.annotations.Nullable;

@@ -1,17 +1,16 @@
 package io.ternmq.cluster.runtime;
 
-import org.apache.ratis.protocol.RaftPeer;
-import io.ternmq.cluster.peer.Peers;
-import io.ternmq.cluster.membership.Reconfiguration;
-import io.ternmq.cluster.config.NodeMembership;
-import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.DifferentSettingsException;
 import io.ternmq.cluster.config.FollowerView;
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.leader.ClockMonitor;
 import io.ternmq.cluster.leader.DiskMonitor;
 import io.ternmq.cluster.membership.LocalMembership;
+import io.ternmq.cluster.membership.Reconfiguration;
 import io.ternmq.cluster.membership.RescuedNodes;
+import io.ternmq.cluster.peer.Peers;
 import io.ternmq.cluster.raft.RatisNode;
 import io.ternmq.cluster.replica.Replica;
 import io.ternmq.cluster.replica.ShardHost;
@@ -20,6 +19,7 @@ import io.ternmq.cluster.storage.AppliedIndexTracker;
 import io.ternmq.log.CommitLog;
 import java.io.IOException;
 import java.util.List;
+import org.apache.ratis.protocol.RaftPeer;
 import org.jspecify.annotations.Nullable;
 
 /**

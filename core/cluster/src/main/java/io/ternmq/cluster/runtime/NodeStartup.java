@@ -1,15 +1,14 @@
 package io.ternmq.cluster.runtime;
 
-import java.util.stream.IntStream;
-import io.ternmq.cluster.membership.StoredShard;
-import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.DifferentSettingsException;
+import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.membership.ClusterBootstrap;
 import io.ternmq.cluster.membership.LocalMembership;
 import io.ternmq.cluster.membership.RescuedNodes;
+import io.ternmq.cluster.membership.StoredShard;
 import io.ternmq.cluster.observer.RemoteShard;
 import io.ternmq.cluster.peer.Peers;
 import io.ternmq.cluster.peer.StagingRequest;
@@ -32,6 +31,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.agrona.concurrent.EpochClock;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
@@ -188,8 +188,9 @@ public final class NodeStartup implements AutoCloseable {
         if (isJoining) {
             var bootstrap = new ClusterBootstrap(settings, () -> stopped.getAsBoolean() || replica.isFailed());
             NodeMembership joining = membership.get();
-            RaftGroup members =
-                    membership.isStaged() ? awaitAddition(bootstrap, joining) : bootstrap.join(joining, membership.formerId(), this::voteIn);
+            RaftGroup members = membership.isStaged()
+                    ? awaitAddition(bootstrap, joining)
+                    : bootstrap.join(joining, membership.formerId(), this::voteIn);
             if (stopped.getAsBoolean()) {
                 throw new IOException("stopped while joining the cluster");
             }

@@ -1,13 +1,13 @@
 package io.ternmq.cluster.runtime;
 
-import io.ternmq.cluster.membership.StoredShard;
-import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.ClusterSettings;
+import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.leader.LeaderLog;
 import io.ternmq.cluster.leader.LeadershipTransfer;
 import io.ternmq.cluster.membership.LocalMembership;
 import io.ternmq.cluster.membership.Reconfiguration;
+import io.ternmq.cluster.membership.StoredShard;
 import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.peer.Peers;
 import io.ternmq.cluster.raft.LogStateMachine;
@@ -161,7 +161,8 @@ public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
     void rejoinIfMoved() {
         NodeAddress atLeader = StoredShard.hasMoved(settings.directory()) ? local.addressAtLeader() : null;
         if (local.mustRejoin(atLeader)) {
-            replica.execute(() -> rejoin(new IOException("The leader knows this node by its former address " + atLeader)));
+            replica.execute(
+                    () -> rejoin(new IOException("The leader knows this node by its former address " + atLeader)));
         }
     }
 

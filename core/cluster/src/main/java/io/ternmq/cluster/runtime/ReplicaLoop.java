@@ -124,7 +124,9 @@ public final class ReplicaLoop {
         try {
             if (local.membership().update(ratis.nodes())) {
                 // Ratis keeps calling a member at the first address that it has learned.
-                LOG.info("Other nodes have new addresses: {}", local.membership().get().addresses());
+                LOG.info(
+                        "Other nodes have new addresses: {}",
+                        local.membership().get().addresses());
                 ratis.leave(); // the supervisor then restarts Ratis
             }
         } catch (IOException | IllegalStateException e) {

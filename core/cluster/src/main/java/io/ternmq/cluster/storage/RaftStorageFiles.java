@@ -1,29 +1,29 @@
 package io.ternmq.cluster.storage;
 
-import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
-import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
-import java.util.zip.CheckedOutputStream;
-import java.util.zip.CRC32C;
-import java.util.function.UnaryOperator;
-import java.nio.ByteBuffer;
-import java.io.DataOutputStream;
-import java.io.ByteArrayOutputStream;
 import io.ternmq.log.storage.DiskDirectory;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 
@@ -141,7 +141,10 @@ public final class RaftStorageFiles {
         for (Path vote : voteFiles()) {
             Path file = vote.resolveSibling(ConfigurationFile.NAME);
             if (Files.exists(file)) {
-                files.rewrite(file, withAddresses(LogEntryProto.parseFrom(Files.readAllBytes(file)), moved).toByteArray());
+                files.rewrite(
+                        file,
+                        withAddresses(LogEntryProto.parseFrom(Files.readAllBytes(file)), moved)
+                                .toByteArray());
             }
         }
         for (LogSegmentPath segment : segments()) {
@@ -149,8 +152,9 @@ public final class RaftStorageFiles {
             if (!RaftSegmentCheck.isCorrupt(segment.getPath())) {
                 List<LogEntryProto> entries = new ArrayList<>();
                 read(segment, entries::add);
-                List<LogEntryProto> changed =
-                        entries.stream().map(entry -> withAddresses(entry, moved)).toList();
+                List<LogEntryProto> changed = entries.stream()
+                        .map(entry -> withAddresses(entry, moved))
+                        .toList();
                 if (!changed.equals(entries)) {
                     files.rewrite(segment.getPath(), encode(changed));
                 }

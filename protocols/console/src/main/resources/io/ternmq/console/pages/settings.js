@@ -71,8 +71,8 @@ function edit(one, done) {
     action: t('Save'),
     async submit(values, { value }) {
       if (value === undefined) return; // saving would turn the configured value into an override
-      await put(path`settings/${one.key}`, { value });
-      say(t('Saved {name}', { name: one.key }));
+      const saved = await put(path`settings/${one.key}`, { value });
+      say(saved.warning ?? t('Saved {name}', { name: one.key }));
       done();
     },
   });

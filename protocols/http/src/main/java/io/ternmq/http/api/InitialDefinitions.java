@@ -11,6 +11,7 @@ import io.ternmq.http.call.ProblemException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /**
  * Seeds an empty server with the topics, groups, schedules and alerts of a file in the format of
@@ -33,11 +34,24 @@ public final class InitialDefinitions {
                         .isEmpty()) {
             return false;
         }
-        try {
-            DefinitionResource.Document document =
-                    Json.read(Files.readAllBytes(file), DefinitionResource.Document.class);
+        read(file, document -> {
             DefinitionAdmin.Imported unused = document.load(admin.definitions());
-            return true;
+        });
+        return true;
+    }
+
+    /**
+     * Checks that the file can be read and has the structure of a definitions document.
+     *
+     * @throws IllegalArgumentException if not
+     */
+    public static void check(Path file) {
+        read(file, document -> {});
+    }
+
+    private static void read(Path file, Consumer<DefinitionResource.Document> reader) {
+        try {
+            reader.accept(Json.read(Files.readAllBytes(file), DefinitionResource.Document.class));
         } catch (IOException e) {
             throw new IllegalArgumentException(file + ": " + e + " (expected: a readable file)", e);
         } catch (ProblemException | AdminException | IllegalArgumentException wrong) {

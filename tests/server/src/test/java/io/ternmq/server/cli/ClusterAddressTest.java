@@ -108,7 +108,8 @@ class ClusterAddressTest {
     private DocumentedCluster start(int shards, String options) throws Exception {
         var cluster = new DocumentedCluster(directory, shards);
         for (int node = 1; node <= 3; node++) {
-            cluster.start("tern server --data n" + node + " --port 1" + (node - 1) + "911 --cluster " + NODES + options);
+            cluster.start(
+                    "tern server --data n" + node + " --port 1" + (node - 1) + "911 --cluster " + NODES + options);
         }
         for (int node = 1; node <= 3; node++) {
             cluster.node(node).awaitReady();

@@ -26,6 +26,15 @@ class SettingCommandsTest {
                         .containsPattern("log.retention-time +7d +live")
                         .doesNotContain("broker.port");
 
+                assertThat(tern.run("settings", "set", "log.retention-time", "3600", connect))
+                        .isZero();
+                assertThat(tern.out()).isEqualToIgnoringNewLines("log.retention-time = 3600ms (live)");
+                assertThat(tern.err()).contains("Warning: log.retention-time: 3600 has no unit", "write 3600s");
+                assertThat(tern.run("settings", "set", "log.retention-time", "604800000", connect))
+                        .isZero();
+                assertThat(tern.out()).isEqualToIgnoringNewLines("log.retention-time = 7d (live)");
+                assertThat(tern.err()).isEmpty();
+
                 assertThat(tern.run("settings", "set", "connection.count-max", "0", connect))
                         .isNotZero();
                 assertThat(tern.err()).contains("connection.count-max: '0' (expected: a number, 1..");

@@ -69,7 +69,8 @@ class StoredNodeTest {
         ClusterLayout layout = start.config().cluster().shard().layout();
         assertThat(layout.shards()).isEqualTo(2);
         // The first start was interrupted before the second shard, which must not end up in another cluster.
-        ClusterSettings missing = start.config().ofShard(1, layout, start.stored()).cluster();
+        ClusterSettings missing =
+                start.config().ofShard(1, layout, start.stored()).cluster();
         assertThat(missing.bootstrapNodes()).isEqualTo(ofShard(1));
     }
 
@@ -164,12 +165,17 @@ class StoredNodeTest {
         store(SECOND, 0, 2);
         store(SECOND, 1, 2);
         var fourth = NodeAddress.parse("127.0.0.1:13911");
-        new AddressChange(data, DataDirectory.shards(data).stream().map(DataDirectory::cluster).toList())
+        new AddressChange(
+                        data,
+                        DataDirectory.shards(data).stream()
+                                .map(DataDirectory::cluster)
+                                .toList())
                 .begin(Map.of(SECOND, THIRD, THIRD, fourth));
         assertThatThrownBy(() -> start("--port 12911")).hasMessageContaining("Repeat 'tern cluster set-address'");
 
         for (int run = 0; run < 2; run++) {
-            assertThat(setAddress(SECOND + "=" + THIRD + " " + THIRD + "=" + fourth)).isZero();
+            assertThat(setAddress(SECOND + "=" + THIRD + " " + THIRD + "=" + fourth))
+                    .isZero();
             assertThat(Objects.requireNonNull(start("--port 12911").stored()).nodes())
                     .containsExactly(FIRST, THIRD, fourth);
         }
@@ -179,9 +185,11 @@ class StoredNodeTest {
     @Tag("slow")
     void theOnlyNodeTakesANewAddressAndAServerWithMessagesCannotJoinIt() throws Exception {
         try (var cluster = new DocumentedCluster(data, 1)) {
-            cluster.start("tern server --data n1 --port 10911 --cluster " + FIRST).awaitReady();
+            cluster.start("tern server --data n1 --port 10911 --cluster " + FIRST)
+                    .awaitReady();
             cluster.check();
-            assertThat(cluster.run("tern cluster set-address --data n1 " + FIRST + "=" + THIRD)).isOne();
+            assertThat(cluster.run("tern cluster set-address --data n1 " + FIRST + "=" + THIRD))
+                    .isOne();
             assertThat(cluster.output()).contains("is locked by process");
             cluster.stop(1);
             cluster.start("tern server --data n1 --port 12911").awaitReady();
@@ -190,7 +198,8 @@ class StoredNodeTest {
             try (var single = ServerFixture.start(cluster.data(2))) {
                 cluster.succeed("tern pub own --body kept --connect " + single.address());
             }
-            assertThat(cluster.start("tern server --data n2 --port 11911 --join " + THIRD).awaitFailure())
+            assertThat(cluster.start("tern server --data n2 --port 11911 --join " + THIRD)
+                            .awaitFailure())
                     .contains("has the messages of another server");
             try (var single = ServerFixture.start(cluster.data(2))) {
                 cluster.succeed("tern list own --connect " + single.address());

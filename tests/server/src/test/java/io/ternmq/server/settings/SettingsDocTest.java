@@ -49,6 +49,18 @@ class SettingsDocTest {
         file, quotes around a value, a comment after a value, and two different values for one key. Write `\\#` for a `#` that
         would look like the start of a comment.
 
+        ## Check before a restart
+
+        ```bash
+        tern server --config ternmq.properties --check
+        ```
+
+        With `--check`, the server validates its settings, prints what it would start, and exits with the status that a failed
+        start would have, or with 0. It reads the certificates, keys and other files that the settings name, and compares the
+        settings with [the data directory](../operate/nodes.md#settings-that-contradict-the-data-directory). It changes nothing,
+        so it can run beside the running server; run it as the same user. It does not test whether the ports are free, and
+        connects to no other node, database or backup destination.
+
         ## Sizes and durations
 
         Settings, commands, REST, topic attributes, and the settings of Java and Spring share one notation.
@@ -60,6 +72,8 @@ class SettingsDocTest {
 
         - Numbers are whole. A duration without a unit is in milliseconds, except in
           [options of commands](command-line.md#values). Topic attributes need a unit.
+        - A setting is always shown with its unit. If a number without one is implausibly small, such as a retention time of
+          `3600`, then `tern settings`, `--check`, the console and the log warn of it. The value still applies.
         - The case of letters does not matter, in `TRUE` and `Async` neither. **The exception is `6M`.** Where it could mean
           six months, as in a retention time, it is rejected: write `6m` or `6mo`. Elsewhere it means minutes.
         - Topic attributes and live settings are stored in units up to days, so `6mo` is shown as `180d`.

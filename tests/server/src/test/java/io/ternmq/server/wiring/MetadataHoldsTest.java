@@ -1,13 +1,13 @@
 package io.ternmq.server.wiring;
 
-import io.ternmq.protocol.request.Callback;
-import io.ternmq.node.ShardRequest;
-import io.ternmq.node.Caller;
-import io.ternmq.node.Cancellable;
-import io.ternmq.node.ShardLeader;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.node.Caller;
+import io.ternmq.node.Cancellable;
 import io.ternmq.node.ShardHandle;
+import io.ternmq.node.ShardLeader;
+import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.request.Callback;
 import io.ternmq.server.settings.LiveSettings;
 import io.ternmq.server.settings.SettingsReader;
 import io.ternmq.shard.catalog.Catalog;
