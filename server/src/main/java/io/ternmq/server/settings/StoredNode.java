@@ -1,7 +1,6 @@
 package io.ternmq.server.settings;
 
 import io.ternmq.cluster.config.NodeAddress;
-import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.config.ShardSpec;
 import io.ternmq.cluster.membership.StoredShard;
 import java.io.IOException;
@@ -160,9 +159,7 @@ public final class StoredNode {
      */
     List<NodeAddress> founders(List<NodeAddress> configured) {
         return Stream.of(configured, nodes())
-                .filter(nodes -> nodes.contains(address)
-                        && NodeMembership.groupId(nodes)
-                                .equals(first.membership().group().getGroupId()))
+                .filter(nodes -> nodes.contains(address) && first.membership().wasFoundedBy(nodes))
                 .findFirst()
                 .orElse(List.of());
     }

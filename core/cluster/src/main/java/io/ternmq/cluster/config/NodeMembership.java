@@ -112,6 +112,11 @@ public record NodeMembership(RaftPeerId id, RaftGroup group, ClusterLayout layou
         return nodes.getPeers().stream().collect(Collectors.toMap(RaftPeer::getId, RaftPeer::getAddress));
     }
 
+    /** Returns whether exactly these nodes have bootstrapped the group. */
+    public boolean wasFoundedBy(List<NodeAddress> nodes) {
+        return groupId(nodes).equals(group.getGroupId());
+    }
+
     /** Returns the id of the Raft group that these nodes bootstrap. */
     public static RaftGroupId groupId(List<NodeAddress> bootstrapNodes) {
         String names =
