@@ -2,6 +2,8 @@ package io.ternmq.admin.common;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.JobAdmin;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Runs long admin jobs step by step, rate-limited. Jobs do not survive a restart. Thread-safe.
  */
 public final class Jobs implements JobAdmin {
-    static final int RUNNING_MAX = 16;
+    static final int RUNNING_MAX = LimitKind.ADMIN_JOBS.max();
     static final int ENDED_MAX = 100;
     static final int FAILURES_MAX = 20;
     /** The maximum number of step outcomes kept per job. The outcomes of later steps are not recorded. */
@@ -37,6 +39,7 @@ public final class Jobs implements JobAdmin {
     private final LongSupplier newId;
     private final Function<RuntimeException, @Nullable String> rejection;
     private final BiConsumer<String, Throwable> errorLog;
+    private final Limits limits;
 
     /**
      * @param clockMs epoch milliseconds
@@ -50,7 +53,9 @@ public final class Jobs implements JobAdmin {
             LongSupplier newId,
             Supplier<@Nullable String> label,
             Function<RuntimeException, @Nullable String> rejection,
-            BiConsumer<String, Throwable> errorLog) {
+            BiConsumer<String, Throwable> errorLog,
+            Limits limits) {
+        this.limits = limits;
         this.rejection = rejection;
         this.errorLog = errorLog;
         this.newId = newId;
@@ -84,6 +89,7 @@ public final class Jobs implements JobAdmin {
         long running =
                 runs.values().stream().filter(run -> run.state == State.RUNNING).count();
         if (running >= RUNNING_MAX) {
+            limits.hit(LimitKind.ADMIN_JOBS, "");
             throw new AdminException(
                     AdminException.Kind.BUSY,
                     "busy",

@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /**
  * Every limit that rejects, drops or pauses. Its code is public, because it is the subject of problems and a label of
- * metrics, so a constant must not be renamed.
+ * metrics, so a constant must not be renamed. The page {@code docs/reference/limits.md} is generated from it.
  */
 public enum LimitKind {
     MEMORY_METADATA("topics, groups, offsets, stored settings, persistent sessions and retained messages"),
@@ -14,51 +14,568 @@ public enum LimitKind {
     MEMORY_SUBSCRIPTIONS("subscriptions, group members and wills"),
     MEMORY_WAITING("waiting requests"),
     MEMORY_REQUESTS("requests in progress"),
-    MEMORY_DELIVERIES("messages being delivered");
+    MEMORY_DELIVERIES("messages being delivered"),
+
+    // Connections and requests
+    CONNECTIONS(
+            Effect.SHARED,
+            Unit.COUNT,
+            "connections of one protocol",
+            Size.setting("connection.count-max"),
+            "New connections are closed.",
+            "raise connection.count-max, or find the client that does not close its connections"),
+    CONNECTION_REQUESTS(
+            Effect.PAUSES_CLIENT,
+            Unit.COUNT,
+            "requests in flight on one RocketMQ or TernMQ connection",
+            Size.setting("connection.requests-max"),
+            "The server stops reading from the connection. A gateway responds with \"busy\".",
+            "use more connections, or raise connection.requests-max"),
+    CONNECTION_PIPELINE(
+            Effect.PAUSES_CLIENT,
+            Unit.COUNT,
+            "sends in flight on one Kafka or MQTT connection",
+            Size.described("16 requests or 8 MiB for Kafka, 1,000 messages or 4 MiB for MQTT"),
+            "The server stops reading from the connection.",
+            "use more connections"),
+    CONNECTION_LONG_POLLS(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "long polls of one RocketMQ or TernMQ connection",
+            Size.setting("connection.waiting-pulls-max"),
+            "Further long polls are rejected.",
+            "raise connection.waiting-pulls-max, or consume fewer partitions in one process"),
+    CONNECTION_SEND_RATE(
+            Effect.PAUSES_CLIENT,
+            Unit.COUNT,
+            "the send rate of one connection",
+            Size.setting("connection.send-rate"),
+            "The connection is slowed down. gRPC rejects the sends that are over a second ahead.",
+            "raise connection.send-rate or connection.send-byte-rate"),
+    CONNECTION_GROUPS(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "groups and subscriptions of one connection",
+            Size.described("1,024 groups, 2 MiB"),
+            "The client cannot join further groups.",
+            "spread the groups over several clients"),
+    CONNECTION_STALL(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "the time for which a client leaves data unread",
+            Size.setting("connection.stall-timeout"),
+            "The connection is closed, after as little as 3 s if memory for responses is scarce. HTTP allows 2 minutes.",
+            "fix the client or its network, or raise connection.stall-timeout"),
+    RESPONSE_MEMORY(
+            Effect.PAUSES_CLIENT,
+            Unit.BYTES,
+            "memory for responses that clients have yet to read",
+            Size.described("a quarter of TERN_DIRECT, and a share of it for each client"),
+            "Reads get smaller, and then wait. HTTP and admin requests are rejected as busy.",
+            "raise TERN_DIRECT if consumers fall behind"),
+    IN_FLIGHT_BYTES(
+            Effect.OVERLOAD,
+            Unit.BYTES,
+            "the size of the sends in flight",
+            Size.setting("memory.in-flight-size"),
+            "Sends are rejected as busy. gRPC has a fixed limit of 24 MiB. Kafka and MQTT pause instead, when the memory budget has no room for a request, and MQTT also at 48 MiB.",
+            "send more slowly, or raise memory.in-flight-size and TERN_HEAP"),
+    UNPARSED_BYTES(
+            Effect.OVERLOAD,
+            Unit.BYTES,
+            "the size of partially received requests",
+            Size.setting("memory.unparsed-size"),
+            "The connection that exceeds the limit is closed. gRPC has a fixed limit of 32 MiB.",
+            "send smaller batches, or raise memory.unparsed-size"),
+    MESSAGE_SIZE(
+            Effect.REJECTS_CLIENT,
+            Unit.BYTES,
+            "the size of a message or batch",
+            Size.described("4 MiB for a body, or the topic's max.message.bytes"),
+            "The send is rejected.",
+            "send smaller batches, or store large contents elsewhere and send a reference"),
+    REQUEST_SIZE(
+            Effect.REJECTS_CLIENT,
+            Unit.BYTES,
+            "the size of a Kafka, HTTP or gRPC request",
+            Size.described("8 MiB; for Kafka's Produce, 100 MiB or 40 % of the memory budget"),
+            "The request is rejected. Kafka's connection is closed.",
+            "send smaller requests"),
+
+    // Queues of work
+    SHARD_QUEUE(
+            Effect.OVERLOAD,
+            Unit.COUNT,
+            "requests that wait for a shard",
+            Size.described("16,384 requests or 32 MiB"),
+            "Requests are delayed, or rejected as busy.",
+            "send more slowly, use a faster disk, or add a shard"),
+    READ_QUEUE(
+            Effect.OVERLOAD,
+            Unit.COUNT,
+            "reads that wait for the disk",
+            Size.fixed(16_384),
+            "Reads are rejected as busy.",
+            "use a faster disk, or leave more memory to the page cache"),
+    ADMIN_QUEUE(
+            Effect.OVERLOAD,
+            Unit.COUNT,
+            "admin requests and logins that wait for a thread",
+            Size.fixed(1_024),
+            "Further ones are rejected as busy. A gateway allows 64 for each connection.",
+            "make tools and scripts ask less often"),
+    FORWARDED_BYTES(
+            Effect.OVERLOAD,
+            Unit.BYTES,
+            "the size of the requests that a node forwards to a shard's leader",
+            Size.fixed(16 << 20),
+            "Requests are delayed, or rejected as busy.",
+            "send more slowly, or check the network between the nodes"),
+    EMBEDDED_CALLBACKS(
+            Effect.OVERLOAD,
+            Unit.COUNT,
+            "completed futures of an embedded queue whose callbacks have yet to run",
+            Size.fixed(16_384),
+            "Calls block, and then throw BusyException.",
+            "do not block in the callbacks of futures"),
+
+    // Consumers
+    LONG_POLLS(
+            Effect.SHARED,
+            Unit.COUNT,
+            "long polls of one shard",
+            Size.fixed(200_000),
+            "Further long polls are rejected.",
+            "run fewer consumers, or add a shard"),
+    GROUP_OPEN_MESSAGES(
+            Effect.PAUSES_CLIENT,
+            Unit.COUNT,
+            "unacknowledged messages of a group",
+            Size.setting("group.open-messages-max"),
+            "The group gets no new messages. One group may have half of what the others leave free.",
+            "acknowledge messages sooner, or raise group.open-messages-max and TERN_HEAP"),
+    PARTITION_OPEN_MESSAGES(
+            Effect.PAUSES_CLIENT,
+            Unit.COUNT,
+            "unacknowledged messages of a group in one partition",
+            Size.described("8,192, or 4,096 in a database"),
+            "The group gets no new messages from the partition.",
+            "acknowledge messages sooner, or add partitions"),
+    GROUP_RATE(
+            Effect.PAUSES_CLIENT,
+            Unit.COUNT,
+            "the rate limit of a group or of its members",
+            Size.described("the group's attributes; none by default"),
+            "Receives and fetches wait.",
+            "raise the group's rate limit if its lag grows"),
+    GROUP_LANES(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "lanes of a group in one topic, and their members",
+            Size.described("64 lanes of 10,000 members"),
+            "Consumers of further lanes are rejected.",
+            "stop the consumers of lanes that are no longer needed"),
+    MEMBER_BYTES(
+            Effect.SHARED,
+            Unit.BYTES,
+            "memory for the members and subscriptions of one shard",
+            Size.described("follows the heap, at least 16 MiB"),
+            "Clients cannot join further groups.",
+            "raise TERN_HEAP, or use shorter filters"),
+    PARTITION_LOCKS(
+            Effect.SHARED,
+            Unit.COUNT,
+            "partitions that ordered consumers have locked in one shard",
+            Size.fixed(16_384),
+            "Further locks are rejected.",
+            "use fewer partitions for ordered consumers, or add a shard"),
+    REDRIVEN_DEAD_LETTERS(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "dead letters of a group that are redriven before an older one",
+            Size.fixed(1_000),
+            "Further ones cannot be redriven individually.",
+            "redrive the oldest dead letter, or all of them"),
+
+    // Stored state
+    PENDING_TRANSACTIONS(
+            Effect.SHARED,
+            Unit.COUNT,
+            "pending transactional messages of one shard",
+            Size.setting("transaction.undecided-max"),
+            "Further transactional messages are rejected.",
+            "make the producers commit or roll back, or raise transaction.undecided-max"),
+    DEDUPLICATION_IDS(
+            Effect.SHARED,
+            Unit.COUNT,
+            "deduplication ids of one shard",
+            Size.described("follows the heap"),
+            "Sends to topics with a deduplication window are rejected.",
+            "shorten the topics' deduplication.window, or raise TERN_HEAP"),
+    RESCHEDULED_MESSAGES(
+            Effect.SHARED,
+            Unit.COUNT,
+            "waiting timed messages of one shard that were rescheduled",
+            Size.fixed(50_000),
+            "No further message can be rescheduled.",
+            "cancel the message and send it again"),
+    TABLE_ENTRIES(
+            Effect.SHARED,
+            Unit.COUNT,
+            "entries in a shard's internal table of users, locks, Kafka's groups and in-memory MQTT state",
+            Size.fixed(200_000),
+            "No entry is added. The last tenth is reserved for users, schedules and other settings.",
+            "delete groups, users and MQTT sessions that are no longer needed"),
+    TABLE_BYTES(
+            Effect.SHARED,
+            Unit.BYTES,
+            "the size of a shard's internal table",
+            Size.fixed(32 << 20),
+            "No entry is added or enlarged. The last tenth is reserved for users, schedules and other settings.",
+            "delete groups, users and MQTT sessions that are no longer needed"),
+    INDEX_ROWS(
+            Effect.SHARED,
+            Unit.COUNT,
+            "partitions and in-memory persistent MQTT sessions of one shard",
+            Size.described("half of TERN_DIRECT at 40 bytes each, which is 1.2 million with 96 MB"),
+            "New topics, partitions and persistent sessions are rejected.",
+            "raise TERN_DIRECT, or delete topics that are no longer needed"),
+    CREATED_PARTITIONS(
+            Effect.SHARED,
+            Unit.COUNT,
+            "partitions and persistent MQTT sessions that one shard has ever created",
+            Size.fixed(2_000_000_000),
+            "New topics, partitions and persistent sessions are rejected.",
+            "copy the data to a new server with tern copy"),
+    SCHEDULES(
+            Effect.SHARED,
+            Unit.COUNT,
+            "schedules",
+            Size.fixed(1_000),
+            "New schedules are rejected. So are bodies beyond 8 MiB in all.",
+            "delete schedules that are no longer needed"),
+
+    // Users and administration
+    USERS(
+            Effect.SHARED,
+            Unit.COUNT,
+            "users",
+            Size.fixed(10_000),
+            "New users are rejected.",
+            "delete users that are no longer needed, or log devices in by certificate"),
+    TOKENS(
+            Effect.SHARED,
+            Unit.COUNT,
+            "access tokens",
+            Size.fixed(10_000),
+            "New tokens are rejected.",
+            "revoke tokens that are no longer needed"),
+    FAILED_LOGINS(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "failed logins of one name from one address",
+            Size.described("10 in a row"),
+            "Further logins are rejected unchecked, for a time that grows from 1 s to a minute.",
+            "correct the credentials of the client, or block its address"),
+    SIGN_OUTS(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "sign-outs from sessions that have not expired yet",
+            Size.described("32 for each user, 1,000 in all"),
+            "A further sign-out ends all sessions of its user.",
+            "use an access token in scripts, instead of signing in and out"),
+    ADMIN_JOBS(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "running jobs, such as redrives",
+            Size.fixed(16),
+            "Further jobs are rejected.",
+            "wait for a job to end, or cancel one"),
+    ALERT_DEFINITIONS(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "alert rules, channels or silences",
+            Size.fixed(100),
+            "Further ones are rejected.",
+            "delete those that are no longer needed"),
+    ALERTS(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "pending and firing alerts",
+            Size.fixed(1_000),
+            "Further alerts do not start, and are not notified.",
+            "raise the thresholds of rules that match many topics or groups"),
+
+    // Kafka
+    KAFKA_GROUP_SIZE(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "the size of one Kafka group",
+            Size.described("1,000 members, 1 MiB of subscriptions or assignments, 4 MiB of state"),
+            "Joins fail with GROUP_MAX_SIZE_REACHED.",
+            "split the group"),
+    KAFKA_SHARE_PARTITIONS(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "partitions of one member of a Kafka share group",
+            Size.fixed(16_384),
+            "Fetches fail with SHARE_SESSION_LIMIT_REACHED.",
+            "subscribe to fewer topics in one consumer"),
+    KAFKA_PRODUCERS(
+            Effect.SHARED,
+            Unit.COUNT,
+            "pairs of an idempotent Kafka producer and a partition",
+            Size.described("400,000 in each part of a shard's table"),
+            "Batches of new producers are rejected.",
+            "reuse producers instead of creating new ones, or add a shard"),
+    KAFKA_TRANSACTIONAL_IDS(
+            Effect.SHARED,
+            Unit.COUNT,
+            "Kafka's transactional ids",
+            Size.described("50,000, or fewer with a small heap"),
+            "New ids are rejected.",
+            "reuse transactional ids, or raise TERN_HEAP"),
+    KAFKA_OPEN_TRANSACTIONS(
+            Effect.SHARED,
+            Unit.COUNT,
+            "Kafka's open transactions",
+            Size.fixed(10_000),
+            "New transactions wait.",
+            "make the producers commit sooner"),
+    KAFKA_TRANSACTION_PARTITIONS(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "partitions in one Kafka transaction",
+            Size.fixed(10_000),
+            "Further partitions are rejected.",
+            "use smaller transactions"),
+
+    // gRPC and HTTP
+    GRPC_CALLS(
+            Effect.SHARED,
+            Unit.COUNT,
+            "gRPC calls in flight, including long polls",
+            Size.fixed(20_000),
+            "Further calls are rejected.",
+            "run fewer consumers, or add a shard"),
+    GRPC_CLIENTS(
+            Effect.SHARED,
+            Unit.COUNT,
+            "gRPC clients of one shard",
+            Size.described("16,384, with 8 million characters of names and filters"),
+            "New clients are rejected.",
+            "share clients within a process"),
+    HTTP_EVENT_STREAMS(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "event streams, of which each open page of the console has one",
+            Size.fixed(64),
+            "Further streams get status 429. A user without the role reader may have 8.",
+            "close pages of the console"),
+
+    // MQTT
+    MQTT_SESSIONS(
+            Effect.SHARED,
+            Unit.COUNT,
+            "persistent MQTT sessions",
+            Size.setting("mqtt.sessions-max"),
+            "Clients that ask for a new persistent session are rejected.",
+            "raise mqtt.sessions-max, or lower mqtt.session-expiry-max"),
+    MQTT_RETAINED(
+            Effect.SHARED,
+            Unit.COUNT,
+            "retained MQTT messages",
+            Size.setting("mqtt.retained-max"),
+            "Retained messages for further topics are rejected.",
+            "raise mqtt.retained-max, or delete retained messages"),
+    MQTT_WILLS(
+            Effect.SHARED,
+            Unit.BYTES,
+            "the size of stored MQTT wills",
+            Size.setting("mqtt.wills-size-max"),
+            "Further wills are not stored, so a restart loses them. From half the limit, a will of over 4 KiB is rejected.",
+            "raise mqtt.wills-size-max, or use smaller wills"),
+    MQTT_SUBSCRIPTIONS(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "subscriptions of one MQTT client",
+            Size.setting("mqtt.subscriptions-max"),
+            "Further subscriptions are rejected.",
+            "subscribe with wildcards, or raise mqtt.subscriptions-max"),
+    MQTT_FILTERS_LENGTH(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "characters in the filters of one MQTT client",
+            Size.setting("mqtt.filters-length-max"),
+            "Further subscriptions are rejected.",
+            "subscribe with wildcards, or raise mqtt.filters-length-max"),
+    MQTT_SESSION_MESSAGES(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "messages queued for one MQTT client",
+            Size.setting("mqtt.session-messages-max"),
+            "Messages are dropped, the oldest first if the session is persistent.",
+            "make the client read faster or connect more often, or raise mqtt.session-messages-max"),
+    MQTT_SESSION_EXPIRY(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "the time for which an offline MQTT session keeps its messages",
+            Size.setting("mqtt.session-expiry-max"),
+            "The session ends, and its queued messages are dropped.",
+            "make the client ask for a longer expiry, or raise mqtt.session-expiry-max"),
+    MQTT_SLOW_SUBSCRIBER(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "the lag of an MQTT subscriber while memory for deliveries is short",
+            Size.described("5 s"),
+            "Its QoS 0 messages are dropped.",
+            "make the client read faster, or raise TERN_HEAP"),
+    MQTT_IN_FLIGHT(
+            Effect.PAUSES_CLIENT,
+            Unit.COUNT,
+            "unacknowledged messages to one MQTT client",
+            Size.setting("mqtt.in-flight-max"),
+            "Further messages wait. A client may ask for a lower limit.",
+            "raise the client's Receive Maximum, or mqtt.in-flight-max"),
+    MQTT_RECEIVE(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "unacknowledged messages from one MQTT 5 client",
+            Size.setting("mqtt.receive-max"),
+            "The connection is closed.",
+            "make the client respect the server's Receive Maximum, or raise mqtt.receive-max"),
+    MQTT_PACKET_SIZE(
+            Effect.REJECTS_CLIENT,
+            Unit.BYTES,
+            "the size of a packet from an MQTT client",
+            Size.setting("mqtt.packet-size-max"),
+            "The connection is closed.",
+            "send smaller messages, or raise mqtt.packet-size-max"),
+    MQTT_HEADER_SIZE(
+            Effect.REJECTS_CLIENT,
+            Unit.BYTES,
+            "the size of an MQTT packet without its payload",
+            Size.setting("mqtt.header-size-max"),
+            "The connection is closed.",
+            "send fewer filters or properties in one packet, or raise mqtt.header-size-max"),
+    MQTT_PROPERTIES_SIZE(
+            Effect.REJECTS_CLIENT,
+            Unit.BYTES,
+            "the size of an MQTT message's topic name and properties",
+            Size.setting("mqtt.properties-size-max"),
+            "The message is rejected.",
+            "move data from the properties to the payload"),
+    MQTT_CLIENT_PACKET_SIZE(
+            Effect.REJECTS_CLIENT,
+            Unit.BYTES,
+            "the size of a packet to an MQTT 5 client",
+            Size.described("the client's Maximum Packet Size"),
+            "The message is skipped for that client.",
+            "raise the client's Maximum Packet Size"),
+
+    // A queue in a database
+    DATABASE_SENDS(
+            Effect.OVERLOAD,
+            Unit.COUNT,
+            "messages that wait to be written to the database",
+            Size.fixed(20_000),
+            "Sends throw BusyException. They also do at 64 MiB.",
+            "send more slowly, or check the database's load"),
+    DATABASE_REQUESTS(
+            Effect.OVERLOAD,
+            Unit.COUNT,
+            "requests that wait for one connection to the database",
+            Size.fixed(10_000),
+            "Calls throw BusyException.",
+            "check the database's load"),
+    DATABASE_HTTP_GROUPS(
+            Effect.SHARED,
+            Unit.COUNT,
+            "pairs of a group and a topic that one server consumes for HTTP clients",
+            Size.fixed(1_024),
+            "Receives of further pairs get status 429.",
+            "run more servers");
 
     /** Who shares a limit, and what happens when it is reached. */
     public enum Effect {
-        /** All clients share the limit, so any of them may be rejected or delayed. */
-        SHARED(ProblemKind.LIMIT_REACHED),
-        /** Each client, group or session has its own limit. Beyond it, requests are rejected or messages dropped. */
-        REJECTS_CLIENT(ProblemKind.CLIENT_LIMITED),
+        /** All clients share the limit, so any of them may be rejected until an operator acts. */
+        SHARED(ProblemKind.LIMIT_NEAR, ProblemKind.LIMIT_REACHED),
+        /** All clients share a queue of work, which drains by itself. A healthy server at full load can fill it. */
+        OVERLOAD(ProblemKind.OVERLOADED, ProblemKind.OVERLOADED),
+        /** Only the client, group or session that exceeds the limit has requests rejected or messages dropped. */
+        REJECTS_CLIENT(ProblemKind.CLIENT_LIMITED, ProblemKind.CLIENT_LIMITED),
         /** Each client has its own limit, and waits when it reaches it. This is ordinary flow control. */
-        PAUSES_CLIENT(ProblemKind.CLIENT_PAUSED);
+        PAUSES_CLIENT(ProblemKind.CLIENT_PAUSED, ProblemKind.CLIENT_PAUSED);
 
-        private final ProblemKind problem;
+        private final ProblemKind whenNear;
+        private final ProblemKind whenReached;
 
-        Effect(ProblemKind problem) {
-            this.problem = problem;
+        Effect(ProblemKind whenNear, ProblemKind whenReached) {
+            this.whenNear = whenNear;
+            this.whenReached = whenReached;
         }
 
-        public ProblemKind problem() {
-            return problem;
+        ProblemKind whenNear() {
+            return whenNear;
+        }
+
+        public ProblemKind whenReached() {
+            return whenReached;
         }
     }
 
+    private enum Unit {
+        COUNT,
+        BYTES
+    }
+
+    /** Where the size of a limit comes from. Exactly one component is set. */
+    private record Size(String setting, int fixed, String text) {
+        static Size setting(String key) {
+            return new Size(key, 0, "");
+        }
+
+        static Size fixed(int max) {
+            return new Size("", max, "");
+        }
+
+        static Size described(String text) {
+            return new Size("", 0, text);
+        }
+    }
+
+    private static final int KIB = 1024;
+    private static final int MIB = KIB * KIB;
+
     private final Effect effect;
+    private final Unit unit;
     private final String description;
     private final String setting;
+    private final int fixedMax;
+    private final String sizeText;
+    private final String consequence;
     private final String remedy;
-    private final boolean isBytes;
 
     /** A category of the memory budget. */
     LimitKind(String content) {
         this(
                 Effect.SHARED,
+                Unit.BYTES,
                 "memory for " + content,
-                "memory.budget-size",
-                "raise TERN_HEAP, which the budget follows, or delete what is no longer needed",
-                true);
+                Size.setting("memory.budget-size"),
+                "Requests that need more are rejected.",
+                "raise TERN_HEAP, which the budget follows, or delete what is no longer needed");
     }
 
-    /** @param setting empty if the limit is fixed */
-    LimitKind(Effect effect, String description, String setting, String remedy, boolean isBytes) {
+    LimitKind(Effect effect, Unit unit, String description, Size size, String consequence, String remedy) {
         this.effect = effect;
+        this.unit = unit;
         this.description = description;
-        this.setting = setting;
+        this.setting = size.setting();
+        this.fixedMax = size.fixed();
+        this.sizeText = size.text();
+        this.consequence = consequence;
         this.remedy = remedy;
-        this.isBytes = isBytes;
     }
 
     public String code() {
@@ -73,8 +590,27 @@ public enum LimitKind {
         return description;
     }
 
+    /** Returns the key of the setting that changes the limit; empty if there is none. */
     public String setting() {
         return setting;
+    }
+
+    /** Returns the size of a limit that is one fixed number. The code that enforces the limit takes it from here. */
+    public int max() {
+        if (fixedMax == 0) {
+            throw new IllegalStateException(code() + " has no fixed size");
+        }
+        return fixedMax;
+    }
+
+    /** Returns the size for the manual; empty if a {@link #setting} decides it. */
+    public String sizeText() {
+        return fixedMax == 0 ? sizeText : format(fixedMax);
+    }
+
+    /** Returns sentences that say what happens at the limit. */
+    public String consequence() {
+        return consequence;
     }
 
     public String remedy() {
@@ -83,6 +619,9 @@ public enum LimitKind {
 
     /** Formats an amount in this limit's unit. */
     String format(long amount) {
-        return isBytes ? amount / 1024 + " KiB" : Long.toString(amount);
+        if (unit == Unit.COUNT) {
+            return String.format(Locale.ROOT, "%,d", amount);
+        }
+        return amount > 0 && amount % MIB == 0 ? amount / MIB + " MiB" : amount / KIB + " KiB";
     }
 }

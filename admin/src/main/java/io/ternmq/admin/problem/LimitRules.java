@@ -3,6 +3,7 @@ package io.ternmq.admin.problem;
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.common.MetricFamilies;
+import io.ternmq.admin.problem.Limit.Reading;
 import io.ternmq.admin.problem.Limit.State;
 import io.ternmq.admin.problem.Limit.Use;
 import java.util.Collection;
@@ -27,23 +28,26 @@ public final class LimitRules {
 
     private static Optional<HealthProblem> problem(State state) {
         LimitKind kind = state.kind();
-        Use use = state.use();
-        String detail = kind.description()
-                + (use == null ? "" : ", " + kind.format(use.used()) + " of " + kind.format(use.max()) + " in use")
-                + (use == null || use.largestUsers().isEmpty() ? "" : ", mostly by " + names(use.largestUsers()));
-        HealthProblem problem;
-        if (state.recentHits() > 0) {
-            String times = state.recentHits() == 1 ? "once" : state.recentHits() + " times";
-            problem =
-                    kind.effect().problem().at(kind.code(), "limit reached " + times + clients(state) + ": " + detail);
-        } else if (use != null && use.share() >= NEAR_SHARE && kind.effect() != LimitKind.Effect.PAUSES_CLIENT) {
-            boolean isShared = kind.effect() == LimitKind.Effect.SHARED;
-            problem = (isShared ? ProblemKind.LIMIT_NEAR : ProblemKind.CLIENT_LIMITED)
-                    .at(kind.code(), "limit nearly reached: " + detail);
-        } else {
+        Reading fullest = state.fullest();
+        boolean isNear = fullest != null && fullest.use().share() >= NEAR_SHARE;
+        if (state.recentHits() == 0 && !isNear) {
             return Optional.empty();
         }
+        String detail = kind.description() + (fullest == null ? "" : ", " + describe(kind, fullest));
+        String times = state.recentHits() == 1 ? "once" : state.recentHits() + " times";
+        HealthProblem problem = state.recentHits() == 0
+                ? kind.effect().whenNear().at(kind.code(), "limit nearly reached: " + detail)
+                : kind.effect()
+                        .whenReached()
+                        .at(kind.code(), "limit reached " + times + clients(state) + ": " + detail);
         return Optional.of(problem.withRemedy(kind.remedy()));
+    }
+
+    private static String describe(LimitKind kind, Reading reading) {
+        Use use = reading.use();
+        return kind.format(use.used()) + " of " + kind.format(use.max()) + " in use"
+                + (reading.place().isEmpty() ? "" : " (" + reading.place() + ")")
+                + (use.largestUsers().isEmpty() ? "" : ", mostly by " + names(use.largestUsers()));
     }
 
     private static String clients(State state) {
@@ -65,11 +69,13 @@ public final class LimitRules {
         states.forEach(
                 state -> metrics.value(state.hits(), "limit", state.kind().code()));
         metrics.gauge("ternmq_limit_used", "The current use of a limit");
-        states.forEach(state -> Optional.ofNullable(state.use())
+        states.forEach(state -> Optional.ofNullable(state.fullest())
+                .map(Reading::use)
                 .ifPresent(
                         use -> metrics.value(use.used(), "limit", state.kind().code())));
         metrics.gauge("ternmq_limit_max", "The current size of a limit");
-        states.forEach(state -> Optional.ofNullable(state.use())
+        states.forEach(state -> Optional.ofNullable(state.fullest())
+                .map(Reading::use)
                 .ifPresent(use -> metrics.value(use.max(), "limit", state.kind().code())));
         return metrics.list();
     }
@@ -86,13 +92,13 @@ public final class LimitRules {
     }
 
     private static State sum(State one, State other) {
-        Use first = one.use();
-        Use second = other.use();
+        Reading first = one.fullest();
+        Reading second = other.fullest();
         Map<String, Long> clients = new HashMap<>(one.recentClients());
         other.recentClients().forEach((client, count) -> clients.merge(client, count, Long::sum));
         return new State(
                 one.kind(),
-                first == null || (second != null && second.share() > first.share()) ? second : first,
+                first == null || (second != null && Reading.BY_SHARE.compare(second, first) > 0) ? second : first,
                 one.hits() + other.hits(),
                 one.recentHits() + other.recentHits(),
                 clients);

@@ -20,6 +20,11 @@ public final class Limits {
         return Objects.requireNonNull(byKind.get(kind));
     }
 
+    /** A short form of {@link Limit#hit}. */
+    public void hit(LimitKind kind, String client) {
+        get(kind).hit(client);
+    }
+
     Collection<Limit> all() {
         return byKind.values();
     }

@@ -140,6 +140,7 @@ public enum ProblemKind {
     // Limits and resources
     LIMIT_NEAR(Weight.DEGRADING, "limits", "clients will be rejected when the limit is reached", ""),
     LIMIT_REACHED(Weight.CRITICAL, "limits", "any client may be rejected or delayed", ""),
+    OVERLOADED(Weight.WARNING, "limits", "clients are slowed down, or must retry their requests", ""),
     CLIENT_LIMITED(
             Weight.WARNING, "limits", "only the client that exceeds the limit is rejected, or loses messages", ""),
     CLIENT_PAUSED(Weight.ADVICE, "limits", "only the client that reaches the limit is slowed down", ""),

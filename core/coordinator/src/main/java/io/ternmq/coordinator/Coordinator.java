@@ -1,5 +1,6 @@
 package io.ternmq.coordinator;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.broker.member.CoordinatedMembers;
@@ -347,7 +348,9 @@ public final class Coordinator implements AutoCloseable {
             try {
                 step.apply(group, this::respond, nowMs);
             } catch (GroupException rejection) {
-                respond(rejection.toReply());
+                GroupReply<T> reply = rejection.toReply();
+                countIfTooLarge(reply.error());
+                respond(reply);
             }
         }
 
@@ -387,6 +390,7 @@ public final class Coordinator implements AutoCloseable {
 
         @Override
         public void onRejected(ErrorCode errorCode, String detail) {
+            countIfTooLarge(errorOf(errorCode));
             if (request != null) {
                 request.complete(GroupReply.failed(errorOf(errorCode), detail));
             }
@@ -402,6 +406,12 @@ public final class Coordinator implements AutoCloseable {
             caused.forEach(response -> response.request.fail(
                     isAssignment && response.request.isJoin ? errorOf(errorCode) : GroupError.COORDINATOR_NOT_AVAILABLE,
                     detail));
+        }
+
+        private void countIfTooLarge(GroupError error) {
+            if (error == GroupError.GROUP_MAX_SIZE_REACHED) {
+                shard.memory().limits().hit(LimitKind.KAFKA_GROUP_SIZE, name);
+            }
         }
 
         private GroupError errorOf(ErrorCode errorCode) {

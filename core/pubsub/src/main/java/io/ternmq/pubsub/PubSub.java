@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PubSub implements AutoCloseable {
     private final PubSubContext context;
-    private final AdminThreads logins = AdminThreads.forLogins("tern-mqtt-login");
+    private final AdminThreads logins;
     private final StateStore state;
     private final TopicDirectory topics;
     private final TopicMapping mapping;
@@ -48,6 +48,8 @@ public final class PubSub implements AutoCloseable {
             boolean isExposed,
             TopicRules rules,
             @Nullable UpgradeCheck upgradeCheck) {
+        this.logins =
+                AdminThreads.forLogins("tern-mqtt-login", metadata.memory().limits());
         this.access = new MqttAccess(metadata.broker().authentication(), isExposed);
         this.context = new PubSubContext(messaging, metadata, loop);
         this.state = new StateStore(context, upgradeCheck);

@@ -1,6 +1,7 @@
 package io.ternmq.pubsub;
 
 import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.CountedReaders;
 import io.ternmq.broker.core.PeerShardReader;
 import io.ternmq.broker.core.Readers;
 import io.ternmq.broker.core.RemoteReaders;
@@ -29,7 +30,7 @@ final class PubSubContext implements Caller {
     private final Client client;
     private final Messaging messaging;
     private final ShardBindings bindings = new ShardBindings();
-    private final Readers remoteReaders = new RemoteReaders();
+    private final Readers remoteReaders;
 
     /** Unlimited, because readers process each result before reading more. */
     private final MemoryLimit.Share memory = new MemoryLimit(Long.MAX_VALUE, Long.MAX_VALUE).newShare();
@@ -39,6 +40,8 @@ final class PubSubContext implements Caller {
 
     PubSubContext(Messaging messaging, LocalShard shard, ScheduledExecutorService eventLoop) {
         this.shard = shard;
+        this.remoteReaders =
+                new CountedReaders(new RemoteReaders(), shard.memory().limits(), "reads from other nodes");
         this.eventLoop = eventLoop;
         this.loop = new CallerLoop(task -> eventLoop.execute(unlessStopped(task)), this::schedule, () -> {});
         this.messaging = messaging;

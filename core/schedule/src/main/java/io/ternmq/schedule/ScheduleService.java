@@ -2,6 +2,9 @@ package io.ternmq.schedule;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.ScheduleAdmin;
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -22,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ScheduleService implements ScheduleAdmin, AutoCloseable {
 
-    private static final int WAITING_MAX = 1_024;
+    private static final int WAITING_MAX = LimitKind.ADMIN_QUEUE.max();
     private static final int TIMES_MAX = 100;
     private static final long REQUEST_MS_MAX = 30_000;
 
@@ -41,6 +44,7 @@ public final class ScheduleService implements ScheduleAdmin, AutoCloseable {
 
     private final ScheduleStore store;
     private final ScheduleTable table;
+    private final Limit queueLimit;
     private final LongSupplier clock;
     private final Alarm alarm;
     private final ScheduledThreadPoolExecutor thread;
@@ -54,9 +58,10 @@ public final class ScheduleService implements ScheduleAdmin, AutoCloseable {
      * @param clock returns epoch milliseconds
      * @param alarm the timer of a manual clock; null to use system time
      */
-    public ScheduleService(ScheduleStore store, LongSupplier clock, @Nullable Alarm alarm) {
+    public ScheduleService(ScheduleStore store, LongSupplier clock, @Nullable Alarm alarm, Limits limits) {
+        this.queueLimit = limits.get(LimitKind.ADMIN_QUEUE);
         this.store = store;
-        this.table = new ScheduleTable(store);
+        this.table = new ScheduleTable(store, limits.get(LimitKind.SCHEDULES));
         this.clock = clock;
         this.thread = new ScheduledThreadPoolExecutor(1, work -> {
             Thread created = new Thread(work, "tern-schedule");
@@ -150,6 +155,7 @@ public final class ScheduleService implements ScheduleAdmin, AutoCloseable {
     private <T> T call(LongFunction<T> request) {
         try {
             if (thread.getQueue().size() >= WAITING_MAX) {
+                queueLimit.hit("");
                 throw busy();
             }
             return thread.submit(() -> execute(request)).get(REQUEST_MS_MAX, TimeUnit.MILLISECONDS);

@@ -2,6 +2,8 @@ package io.ternmq.schedule;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.ScheduleAdmin.Status;
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.schedule.ScheduleStore.Stored;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,13 +21,14 @@ final class ScheduleTable {
 
     static final long RETRY_MS = 1_000;
 
-    private static final int COUNT_MAX = 1_000;
+    private static final int COUNT_MAX = LimitKind.SCHEDULES.max();
 
     private static final long BODIES_BYTES_MAX = 8L * 1024 * 1024;
 
     private static final Logger LOG = LoggerFactory.getLogger(ScheduleTable.class);
 
     private final ScheduleStore store;
+    private final Limit limit;
     private final Map<String, ActiveSchedule> running = new TreeMap<>();
 
     /** The schedules that could not be loaded, so that each is logged only once. */
@@ -40,8 +43,10 @@ final class ScheduleTable {
         }
     }
 
-    ScheduleTable(ScheduleStore store) {
+    ScheduleTable(ScheduleStore store, Limit limit) {
         this.store = store;
+        this.limit = limit;
+        limit.measure(() -> new Limit.Use(running.size(), COUNT_MAX));
     }
 
     void refresh(long nowMs) {
@@ -133,6 +138,7 @@ final class ScheduleTable {
         running.forEach((name, active) -> bodyBytes.put(name, active.schedule().body().length));
         definitions.forEach(definition -> bodyBytes.put(definition.name(), definition.body().length));
         if (bodyBytes.size() > Math.max(COUNT_MAX, running.size())) {
+            limit.hit("");
             throw new AdminException(
                     AdminException.Kind.BUSY,
                     "busy",
@@ -140,6 +146,7 @@ final class ScheduleTable {
         }
         long bytes = bodyBytes.values().stream().mapToLong(Integer::longValue).sum();
         if (bytes > BODIES_BYTES_MAX) {
+            limit.hit("");
             throw new AdminException(
                     AdminException.Kind.INVALID,
                     "too-large",

@@ -1,5 +1,7 @@
 package io.ternmq.shard;
 
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogPin;
 import io.ternmq.log.LogReader;
@@ -92,6 +94,7 @@ public final class Shard implements AutoCloseable {
         this.mailbox = mailbox;
         this.catalog = catalog;
         this.thread = new Thread(this::run, "tern-shard");
+        memory.limits().get(LimitKind.SHARD_QUEUE).measure(() -> new Limit.Use(mailbox.count(), mailbox.countMax()));
     }
 
     /** Opens the log in the directory and calls {@link #lead}. */
@@ -208,7 +211,11 @@ public final class Shard implements AutoCloseable {
      * @return false if the mailbox is full
      */
     public boolean enqueue(Command command) {
-        if (closing || !mailbox.offer(command)) {
+        if (closing) {
+            return false;
+        }
+        if (!mailbox.offer(command)) {
+            memory.limits().hit(LimitKind.SHARD_QUEUE, "");
             return false;
         }
         if (finished) { // the shard closed concurrently

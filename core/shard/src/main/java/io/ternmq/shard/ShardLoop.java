@@ -1,5 +1,8 @@
 package io.ternmq.shard;
 
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.log.CommitLog;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.upgrade.FeatureLevel;
@@ -150,12 +153,17 @@ final class ShardLoop {
         this.clockRecorder = new ClockRecorder(this.clock, state, log.lastTimeMs(), nowMs);
         this.claims = new QueueClaims(settings.queueLockMs());
         this.progress = new PendingProgress(state.progress(), claims);
-        this.waiters = new Waiters();
+        Limits limits = opened.memory().limits();
+        this.waiters = new Waiters(limits.get(LimitKind.LONG_POLLS));
         DueDelivery due = new DueDelivery(listener::delayedMessageDropped, listener::delayedMessageUndelivered);
         this.delayed = new DelayedDelivery(log, state, due);
         this.timed = new TimedDelivery(log, state, due);
         this.transactions = new Transactions(settings.transactions(), log, state, listener::halfMessageLost, nowMs);
-        this.leases = new Leases(log, state, progress, claims, settings.openMessagesMax(), retriedSends != null);
+        limits.get(LimitKind.PENDING_TRANSACTIONS)
+                .measure(() -> new Limit.Use(state.halfMessages().count(), transactions.undecidedMax()));
+        state.settings().reportTo(limits);
+        this.leases =
+                new Leases(log, state, progress, claims, settings.openMessagesMax(), retriedSends != null, limits);
         log.setRetention(settings.log().retention());
         this.clockJumps = new ClockJumps(
                 () -> log.retention().ageMs(),

@@ -2,6 +2,7 @@ package io.ternmq.embedded;
 
 import io.ternmq.BusyException;
 import io.ternmq.ClosedException;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.runtime.CallbackThread;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.command.Command;
@@ -139,6 +140,9 @@ final class EmbeddedShardAccess implements AutoCloseable {
     private boolean submitBlocking(Command command) {
         if (mustNotWait()) {
             return shard.submit(command);
+        }
+        if (callbacks.isFull()) {
+            shard.memory().limits().hit(LimitKind.EMBEDDED_CALLBACKS, "");
         }
         for (int polls = 0; polls < POLLS_MAX && !closed; polls++) {
             LockSupport.parkNanos(POLL_NANOS);

@@ -9,6 +9,8 @@ import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
 import io.ternmq.admin.MonitorAdmin.Health;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.problem.LimitRules;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.admin.problem.ProblemList;
 import io.ternmq.engine.DaemonThreads;
 import io.ternmq.engine.Engine;
@@ -118,6 +120,7 @@ public final class JdbcEngine implements Engine {
     private final DatabaseSchedules schedules;
     private final JdbcRecalls recalls;
     private final ProblemList problems;
+    private final Limits limits;
     private final DatabaseHealth health;
     private final JdbcRetention jdbcRetention;
     private final AdminParts adminParts;
@@ -141,12 +144,14 @@ public final class JdbcEngine implements Engine {
 
         PooledConnections shared = database.isPooled() ? new PooledConnections(database.source(), nanoTime) : null;
         this.pool = shared;
+        this.limits = new Limits(clock::millis);
         Function<String, Session> session = name -> new Session(
                 name,
                 shared != null ? shared : new DedicatedConnection(database.source(), nanoTime),
                 dialect,
                 failures,
-                nanoTime);
+                nanoTime,
+                limits);
         this.appending = session.apply("ternmq-append");
         this.reading = session.apply("ternmq-read");
         this.checkpointing = session.apply("ternmq-checkpoint");
@@ -186,6 +191,7 @@ public final class JdbcEngine implements Engine {
                 settings.heartbeat());
         this.lag = new GroupLag(checkpointing, topics, log, consumers, databaseClock);
         this.problems = new ProblemList(clock::millis, new ProblemLog());
+        problems.watch(() -> LimitRules.check(List.of(limits)));
         this.health = new DatabaseHealth(
                 appending, checkpointing, dialect, failures, database.setup(), consumers::surplusProcesses, problems);
         problems.watch(database.setup()::problems);
@@ -482,6 +488,11 @@ public final class JdbcEngine implements Engine {
     @Override
     public CompletableFuture<Lag> lag(String group, String topic) {
         return lag.of(group, topic);
+    }
+
+    /** Returns the engine's own limits, which are already in its {@link #problems}. */
+    public Limits limits() {
+        return limits;
     }
 
     /** Returns the list to which the engine, and a server that uses it, report what is wrong. */

@@ -1,5 +1,6 @@
 package io.ternmq.runtime;
 
+import io.ternmq.admin.problem.LimitKind;
 import java.lang.invoke.VarHandle;
 import java.util.List;
 import java.util.Queue;
@@ -21,7 +22,7 @@ public final class CallbackThread implements Executor, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CallbackThread.class);
     private static final long CLOSE_SECONDS = 5;
 
-    private static final int QUEUED_MAX = 16_384;
+    private static final int QUEUED_MAX = LimitKind.EMBEDDED_CALLBACKS.max();
 
     /** How many callbacks run between updates of the completed count that other threads read. */
     private static final int REPORT_EVERY = 256;

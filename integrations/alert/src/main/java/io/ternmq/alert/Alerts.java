@@ -7,6 +7,9 @@ import io.ternmq.admin.ChannelKind;
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.alert.channel.AlertNotification;
 import io.ternmq.alert.channel.Channel;
 import io.ternmq.alert.channel.DeliveryException;
@@ -49,7 +52,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
     public static final long EVERY_MS = 15_000;
 
     /** Maximum number of rules, of channels and of silences. */
-    public static final int COUNT_MAX = 100;
+    public static final int COUNT_MAX = LimitKind.ALERT_DEFINITIONS.max();
 
     private static final int THREADS = 2;
     private static final int WAITING_MAX = 256;
@@ -69,7 +72,8 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
     private final RuleEvaluator evaluator = new RuleEvaluator();
     private final NotificationSender sender;
     private final ThreadPoolExecutor threads;
-    private final ActiveAlerts active = new ActiveAlerts();
+    private final ActiveAlerts active;
+    private final Limit definitions;
     private final Map<String, AlertRule> rules = new TreeMap<>();
     private final Map<String, ChannelNotifier> notifiers = new TreeMap<>();
     /**
@@ -96,14 +100,15 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
             SettingStore settings,
             Authentication authentication,
             EpochClock clock,
-            Predicate<AlertMetric> isStorable) {
-        this(server, settings, authentication, clock, isStorable, true);
+            Predicate<AlertMetric> isStorable,
+            Limits limits) {
+        this(server, settings, authentication, clock, isStorable, true, limits);
     }
 
     /** Returns alerts that neither load nor store what the channels were notified of, so the store may be read-only. */
     static Alerts withoutHistory(
-            String server, SettingStore settings, Authentication authentication, EpochClock clock) {
-        return new Alerts(server, settings, authentication, clock, metric -> false, false);
+            String server, SettingStore settings, Authentication authentication, EpochClock clock, Limits limits) {
+        return new Alerts(server, settings, authentication, clock, metric -> false, false, limits);
     }
 
     private Alerts(
@@ -112,7 +117,13 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
             Authentication authentication,
             EpochClock clock,
             Predicate<AlertMetric> isStorable,
-            boolean hasHistory) {
+            boolean hasHistory,
+            Limits limits) {
+        this.active = new ActiveAlerts(limits.get(LimitKind.ALERTS));
+        this.definitions = limits.get(LimitKind.ALERT_DEFINITIONS);
+        definitions.measure("rules", () -> new Limit.Use(rules.size(), COUNT_MAX));
+        definitions.measure("channels", () -> new Limit.Use(notifiers.size(), COUNT_MAX));
+        definitions.measure("silences", () -> new Limit.Use(silences.size(), COUNT_MAX));
         this.isStorable = isStorable;
         this.hasHistory = hasHistory;
         this.server = server;
@@ -570,16 +581,18 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
         }
     }
 
-    private static void checkLimit(String kind, Map<String, ?> existing, String name) {
+    private void checkLimit(String kind, Map<String, ?> existing, String name) {
         if (existing.size() >= COUNT_MAX && !existing.containsKey(name)) {
+            definitions.hit("");
             throw new RejectedException(
                     ErrorCode.BUSY, kind + ": " + existing.size() + " (expected: at most " + COUNT_MAX + ")");
         }
     }
 
-    private static void checkLimit(String kind, Map<String, ?> existing, Collection<String> names) {
+    private void checkLimit(String kind, Map<String, ?> existing, Collection<String> names) {
         long added = names.stream().filter(name -> !existing.containsKey(name)).count();
         if (added > 0 && existing.size() + added > COUNT_MAX) {
+            definitions.hit("");
             throw new RejectedException(
                     ErrorCode.ILLEGAL,
                     kind + ": " + (existing.size() + added) + " (expected: at most " + COUNT_MAX + ")");

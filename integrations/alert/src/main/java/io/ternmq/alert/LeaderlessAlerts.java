@@ -41,7 +41,12 @@ public final class LeaderlessAlerts implements AutoCloseable {
         }
         Alerts current = alerts;
         if (current == null) {
-            current = Alerts.withoutHistory(name, new ReplicaSettings(metadata), node.authentication(), node.clock());
+            current = Alerts.withoutHistory(
+                    name,
+                    new ReplicaSettings(metadata),
+                    node.authentication(),
+                    node.clock(),
+                    node.memory().limits());
             alerts = current;
         }
         current.evaluateProblems(isLeaderless ? problems : List.of());

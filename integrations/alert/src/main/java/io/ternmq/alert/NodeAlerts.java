@@ -21,7 +21,8 @@ public final class NodeAlerts {
                 case TRANSACTION_AGE -> shard.broker().catalog().featureLevel().has(Feature.KAFKA_TRANSACTIONS);
                 case HEALTH -> shard.broker().catalog().featureLevel().has(Feature.HEALTH_RULES);
                 default -> true;
-            }));
+            },
+            shard.memory().limits()));
 
     private NodeAlerts() {}
 

@@ -3,6 +3,7 @@ package io.ternmq.alert;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.protocol.access.SettingStore;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
@@ -15,7 +16,8 @@ class AlertsTest {
 
     @Test
     void aSilenceThatCannotBeStoredSuppressesNothing() {
-        try (var alerts = new Alerts("broker-a", new UnwritableStore(), null, () -> 1_000, metric -> true)) {
+        try (var alerts =
+                new Alerts("broker-a", new UnwritableStore(), null, () -> 1_000, metric -> true, new Limits(() -> 0))) {
             assertThatThrownBy(() -> alerts.silence("*", "*", Duration.ofHours(1), ""))
                     .isInstanceOf(RejectedException.class);
             assertThat(alerts.silences()).isEmpty();

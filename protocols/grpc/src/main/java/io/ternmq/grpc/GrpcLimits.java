@@ -1,5 +1,7 @@
 package io.ternmq.grpc;
 
+import io.ternmq.admin.problem.LimitKind;
+
 /**
  * The limits of the gRPC server.
  *
@@ -34,7 +36,17 @@ public record GrpcLimits(
     private static final int MIB = 1024 * 1024;
 
     public static final GrpcLimits DEFAULT = new GrpcLimits(
-            4_096, 4_096, 20_000, 8 * MIB, 16 * 1024, 32L * MIB, 24L * MIB, 16L * MIB, 16_384, 8L * MIB, 30_000,
+            4_096,
+            4_096,
+            LimitKind.GRPC_CALLS.max(),
+            8 * MIB,
+            16 * 1024,
+            32L * MIB,
+            24L * MIB,
+            16L * MIB,
+            16_384,
+            8L * MIB,
+            30_000,
             120_000);
 
     public GrpcLimits {

@@ -14,6 +14,8 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.grpc.call.CallLimiter;
 import io.ternmq.grpc.call.CallLoop;
 import io.ternmq.grpc.call.ConnectionAttributes;
@@ -108,7 +110,14 @@ public final class GrpcServer implements AutoCloseable {
                 new TlsContexts(settings.tls(), node.clock()), settings.tls().isRequired(), node::offload);
         GrpcLimits limits = settings.limits();
         this.inbound = new InboundBytes(limits.inboundBytesMax(), limits.busyBytesMax(), node.memory());
+        String place = "gRPC port " + settings.port();
+        inbound.measure(place);
+        node.memory()
+                .limits()
+                .get(LimitKind.CONNECTIONS)
+                .measure(place, () -> new Limit.Use(connectionCount.get(), connectionsMax));
         this.calls = new CallLimiter(limits.callsMax(), node.memory());
+        calls.measure(place);
         this.server = NettyServerBuilder.forAddress(new InetSocketAddress(settings.host(), settings.port()))
                 .bossEventLoopGroup(eventLoops.group())
                 .workerEventLoopGroup(eventLoops.group())
@@ -265,8 +274,13 @@ public final class GrpcServer implements AutoCloseable {
     private void onNewConnection(Channel channel) {
         CallLoop loop = Objects.requireNonNull(loops.get(channel.eventLoop()));
         ClientThrottles throttles = new ClientThrottles(sendRate, node.clock().time());
-        GrpcConnection connection =
-                new GrpcConnection(channel, loop, throttles, memory.newShare(), node.authentication());
+        GrpcConnection connection = new GrpcConnection(
+                channel,
+                loop,
+                throttles,
+                memory.newShare(),
+                node.authentication(),
+                node.memory().limits());
         channel.pipeline().addFirst(connection.newWriteObserver());
         connections.put(connection, true);
         // set the rate again, in case it has just changed
@@ -275,7 +289,10 @@ public final class GrpcServer implements AutoCloseable {
         if (!isCharged) {
             connection.close();
         }
-        if (connectionCount.incrementAndGet() > connectionsMax || !isAccepting) {
+        if (connectionCount.incrementAndGet() > connectionsMax) {
+            connection.hit(LimitKind.CONNECTIONS, "");
+            connection.close();
+        } else if (!isAccepting) {
             connection.close();
         }
         channel.closeFuture().addListener(closed -> {

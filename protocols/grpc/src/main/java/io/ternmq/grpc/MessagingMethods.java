@@ -4,6 +4,7 @@ import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.MessagingServiceGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.grpc.call.BoundedRequestMarshaller;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.InboundBytes;
@@ -28,7 +29,9 @@ final class MessagingMethods {
 
     ServerServiceDefinition define(GrpcSettings settings, Messaging messaging, LocalShard shard, InboundBytes inbound) {
         var sessions = new ClientSessions(
-                settings.limits().sessionsMax(), settings.limits().roleCharsMax());
+                settings.limits().sessionsMax(),
+                settings.limits().roleCharsMax(),
+                shard.memory().limits().get(LimitKind.GRPC_CLIENTS));
         HeartbeatHandlers presence = new HeartbeatHandlers(messaging, shard, sessions);
         service.addMethod(
                 BoundedRequestMarshaller.of(MessagingServiceGrpc.getTelemetryMethod()),

@@ -88,7 +88,7 @@ final class BodyReader {
 
     private void checkLength(long bytes) {
         if (bytes > bytesMax) {
-            throw ProblemException.tooLarge("body: more than " + bytesMax + " bytes (expected: at most that size)");
+            throw memory.tooLarge("body: more than " + bytesMax + " bytes (expected: at most that size)");
         }
     }
 

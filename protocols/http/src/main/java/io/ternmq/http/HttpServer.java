@@ -3,6 +3,7 @@ package io.ternmq.http;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelPipeline;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.http.api.AdminCallResource;
 import io.ternmq.http.api.AlertResource;
 import io.ternmq.http.api.AuditResource;
@@ -54,6 +55,7 @@ import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.net.CannotListenException;
 import io.ternmq.protocol.net.EventLoops;
+import io.ternmq.protocol.net.ProxyProtocol;
 import io.ternmq.tls.TlsDetector;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -225,7 +227,10 @@ public final class HttpServer implements AutoCloseable {
         }
         return new HttpRoutes(
                         new HttpRoutes.Access(crossSiteFilter, httpAuthenticator, settings.proxies()),
-                        new AdminRequests(backend.admin(), backend.time()::time),
+                        new AdminRequests(
+                                backend.admin(),
+                                backend.time()::time,
+                                backend.memory().limits()),
                         httpCallers,
                         PageRoute.ofClassPath(),
                         memory)
@@ -246,7 +251,7 @@ public final class HttpServer implements AutoCloseable {
         all.addAll(SettingResource.operations(settings.settings()));
         all.addAll(new CompatibilityRoutes(settings.identity(), sends).operations());
         Stream.of(
-                        new EventResource().operations(),
+                        new EventResource(backend.memory().limits().get(LimitKind.HTTP_EVENT_STREAMS)).operations(),
                         HistoryResource.operations(),
                         TopicResource.operations(),
                         TraceResource.operations(),
@@ -363,7 +368,7 @@ public final class HttpServer implements AutoCloseable {
     private boolean tryCharge(Channel connection, int bytes) {
         MemoryAccount memory = backend.memory();
         if (!memory.tryCharge(MemoryUse.CONNECTIONS, bytes)) {
-            String unused = memory.reportRejection(MemoryUse.CONNECTIONS);
+            String unused = memory.reportRejection(MemoryUse.CONNECTIONS, ProxyProtocol.clientName(connection));
             return false;
         }
         connection.closeFuture().addListener(closed -> memory.release(MemoryUse.CONNECTIONS, bytes));

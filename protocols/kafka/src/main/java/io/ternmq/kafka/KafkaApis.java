@@ -61,7 +61,10 @@ final class KafkaApis {
         table.add(OffsetForLeaderEpochApi.API, new OffsetForLeaderEpochHandler(messaging, topics));
         AdminApis.addTo(table, backend.admin(), topics, brokers, settings.newTopicPartitions());
         AccessApis.addTo(table, backend.admin(), messaging.node().authentication());
-        SaslHandler.addTo(table, messaging.node().authentication());
+        SaslHandler.addTo(
+                table,
+                messaging.node().authentication(),
+                messaging.node().memory().limits());
         GroupApis.addTo(table, messaging, backend.admin(), brokers, shareMembers::isActive);
         ShareApis.addTo(table, messaging, topics, brokers, shareMembers);
         table.markBrief(

@@ -87,6 +87,7 @@ public final class RemotingServer implements AutoCloseable {
 
     private void bindAll() {
         brokerPort = listen(settings.brokerPort());
+        admissionControl.measure("port " + brokerPort);
         listen(brokerPort - VIP_PORT_OFFSET);
         if (nameServerPort() != brokerPort && nameServerPort() != brokerPort - VIP_PORT_OFFSET) {
             listen(nameServerPort());

@@ -6,6 +6,9 @@ import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.Acl;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Role;
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.broker.legacy.AccessTokenText;
 import io.ternmq.broker.legacy.AccountText;
 import io.ternmq.protocol.access.PasswordHashing;
@@ -15,6 +18,7 @@ import io.ternmq.protocol.access.SettingStore;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.state.StateType;
 import io.ternmq.protocol.upgrade.Feature;
 import java.io.UncheckedIOException;
@@ -41,8 +45,9 @@ public final class AccountRecords {
             StateType.of(StateKind.ACCESS_TOKEN, AccessToken.class, new AccessTokenText());
 
     /** The maximum number of users. The same limit applies separately to tokens. */
-    public static final int COUNT_MAX = 10_000;
+    public static final int COUNT_MAX = LimitKind.USERS.max();
 
+    private final Limits limits;
     private final SecretKeys keys;
     private final PasswordHashing hashing;
     private final EpochClock clock;
@@ -52,7 +57,13 @@ public final class AccountRecords {
      * @param fingerprint supplies the fingerprint of the key that encrypted the secrets in the log, or null if there
      *     is none
      */
-    AccountRecords(SecretKeys keys, PasswordHashing hashing, EpochClock clock, Supplier<@Nullable String> fingerprint) {
+    AccountRecords(
+            Limits limits,
+            SecretKeys keys,
+            PasswordHashing hashing,
+            EpochClock clock,
+            Supplier<@Nullable String> fingerprint) {
+        this.limits = limits;
         this.hashing = hashing;
         this.keys = keys;
         this.clock = clock;
@@ -241,7 +252,7 @@ public final class AccountRecords {
             updated = updated.withScram(List.of());
         }
         if (before == null) {
-            requireCapacity(edit, edit.table().count(USERS), "users");
+            requireCapacity(edit, edit.table().count(USERS), LimitKind.USERS);
         }
         store(edit, updated);
         if (before != null && !before.enabled() && updated.enabled()) {
@@ -321,12 +332,12 @@ public final class AccountRecords {
         return store(edit, before.withScram(scram));
     }
 
-    private static Account existingOrNew(SettingStore.Edit edit, String name) {
+    private Account existingOrNew(SettingStore.Edit edit, String name) {
         Account account = find(edit, name);
         if (account != null) {
             return account;
         }
-        requireCapacity(edit, edit.table().count(USERS), "users");
+        requireCapacity(edit, edit.table().count(USERS), LimitKind.USERS);
         return new Account(name, Role.APPLICATION, true, null, null, List.of(), edit.nowMs(), 0, null);
     }
 
@@ -402,12 +413,7 @@ public final class AccountRecords {
 
     public AccessToken putToken(SettingStore.Edit edit, AccessToken token) {
         requireExisting(edit, token.user());
-        requireCapacity(
-                edit,
-                edit.table().keys(TOKENS).stream()
-                        .filter(key -> !Revocations.isRevocation(key))
-                        .count(),
-                "tokens");
+        requireCapacity(edit, tokenCount(edit.table()), LimitKind.TOKENS);
         edit.requireSpace();
         edit.put(TOKENS.key(token.digest()), token);
         return token;
@@ -419,12 +425,27 @@ public final class AccountRecords {
     }
 
     public AccessToken endSession(SettingStore.Edit edit, String owner, Principal.SessionLogin session) {
-        return Revocations.addSession(edit, owner, session.expiresMs(), clock.time());
+        return Revocations.addSession(edit, owner, session.expiresMs(), clock.time(), limits);
     }
 
-    private static void requireCapacity(SettingStore.Edit edit, long count, String what) {
-        if (count >= COUNT_MAX || edit.isFull()) {
-            throw new RejectedException(ErrorCode.BUSY, what + ": " + count + " (expected: at most " + COUNT_MAX + ")");
+    static void measure(Limits limits, Supplier<StateTable> state) {
+        limits.get(LimitKind.USERS).measure(() -> new Limit.Use(state.get().count(USERS), LimitKind.USERS.max()));
+        limits.get(LimitKind.TOKENS).measure(() -> new Limit.Use(tokenCount(state.get()), LimitKind.TOKENS.max()));
+    }
+
+    private static long tokenCount(StateTable table) {
+        return table.keys(TOKENS).stream()
+                .filter(key -> !Revocations.isRevocation(key))
+                .count();
+    }
+
+    private void requireCapacity(SettingStore.Edit edit, long count, LimitKind limit) {
+        if (count >= limit.max()) {
+            limits.hit(limit, "");
+        }
+        if (count >= limit.max() || edit.isFull()) {
+            throw new RejectedException(
+                    ErrorCode.BUSY, limit.code() + ": " + count + " (expected: at most " + limit.max() + ")");
         }
     }
 

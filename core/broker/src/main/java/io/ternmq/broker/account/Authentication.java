@@ -1,6 +1,8 @@
 package io.ternmq.broker.account;
 
 import io.ternmq.admin.TokenView;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.protocol.access.Authenticator;
 import io.ternmq.protocol.access.PasswordHashing;
@@ -56,6 +58,7 @@ public final class Authentication implements Authenticator {
 
     private final Supplier<StateTable> state;
     private final EpochClock clock;
+    private final Limits limits;
     private final LoginThrottle loginThrottle;
     private final VerifiedPasswords verifiedPasswords;
     private final Authorizer authorizer = new Authorizer(this);
@@ -69,7 +72,9 @@ public final class Authentication implements Authenticator {
     public Authentication(Supplier<StateTable> state, EpochClock clock) {
         this.state = state;
         this.clock = clock;
-        this.loginThrottle = new LoginThrottle(clock);
+        this.limits = new Limits(clock::time);
+        this.loginThrottle = new LoginThrottle(clock, limits.get(LimitKind.FAILED_LOGINS));
+        AccountRecords.measure(limits, state);
         this.verifiedPasswords = new VerifiedPasswords(state);
     }
 
@@ -79,6 +84,11 @@ public final class Authentication implements Authenticator {
 
     public Authorizer authorizer() {
         return authorizer;
+    }
+
+    /** Returns the limits on users, tokens and logins. */
+    public Limits limits() {
+        return limits;
     }
 
     public LoginThrottle loginThrottle() {
@@ -133,6 +143,7 @@ public final class Authentication implements Authenticator {
 
     public AccountRecords records() {
         return new AccountRecords(
+                limits,
                 keys,
                 verifiedPasswords.remembering(hashing),
                 clock,

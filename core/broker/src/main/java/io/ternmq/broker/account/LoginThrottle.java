@@ -1,5 +1,6 @@
 package io.ternmq.broker.account;
 
+import io.ternmq.admin.problem.Limit;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -48,10 +49,12 @@ public final class LoginThrottle {
     private static final String ANY_NAME = "";
 
     private final EpochClock clock;
+    private final Limit limit;
     private final Map<Source, History> records = new HashMap<>();
     private volatile boolean isEmpty = true;
 
-    LoginThrottle(EpochClock clock) {
+    LoginThrottle(EpochClock clock, Limit limit) {
+        this.limit = limit;
         this.clock = clock;
     }
 
@@ -91,6 +94,7 @@ public final class LoginThrottle {
             backoffMs = record == null || nowMs < record.trustedUntilMs ? 0 : record.blockedUntilMs - nowMs;
         }
         if (backoffMs > 0) {
+            limit.hit(name + " at " + from.nameOf(""));
             throw new RejectedException(
                     ErrorCode.UNAUTHENTICATED,
                     "too many logins of '" + name + "' failed (try again in " + (backoffMs / 1_000 + 1) + " s)");

@@ -1,6 +1,8 @@
 package io.ternmq.broker.account;
 
 import io.ternmq.admin.TokenView;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.protocol.access.SettingStore;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -49,7 +51,7 @@ public final class Revocations {
     }
 
     /** Also deletes the revocations of sessions that have expired. */
-    static AccessToken addSession(SettingStore.Edit edit, String owner, long expiresMs, long nowMs) {
+    static AccessToken addSession(SettingStore.Edit edit, String owner, long expiresMs, long nowMs, Limits limits) {
         edit.requireSpace();
         List<AccessToken> sessions = edit.table().keys(AccountRecords.TOKENS).stream()
                 .filter(Revocations::isRevocation)
@@ -60,6 +62,9 @@ public final class Revocations {
                 sessions.stream().filter(row -> row.expiresMs() > nowMs).toList();
         boolean endsAll = live.size() >= SESSIONS_MAX
                 || live.stream().filter(row -> row.user().equals(owner)).count() >= SESSIONS_OF_OWNER_MAX;
+        if (endsAll) {
+            limits.hit(LimitKind.SIGN_OUTS, owner);
+        }
         AccessToken added =
                 endsAll ? addAllSessions(edit, owner) : put(edit, key(owner, expiresMs), owner, nowMs, expiresMs);
         sessions.stream()

@@ -2,6 +2,8 @@ package io.ternmq.broker.admin;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.common.Jobs;
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.broker.core.CreationRules;
@@ -32,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class AdminExecutor implements AutoCloseable {
     /** The queue capacity; further requests are rejected. */
-    public static final int WAITING_MAX = 1_024;
+    public static final int WAITING_MAX = LimitKind.ADMIN_QUEUE.max();
 
     private static final int THREADS = 2;
     private static final long INITIAL_DELAY_MS = 500;
@@ -41,6 +43,7 @@ public final class AdminExecutor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AdminExecutor.class);
 
     private final AdminService.Shared shared;
+    private final Limit queueLimit;
 
     private final ReadWriteLock running = new ReentrantReadWriteLock();
     private final AtomicInteger threadCount = new AtomicInteger();
@@ -59,6 +62,8 @@ public final class AdminExecutor implements AutoCloseable {
 
         InternalProducer producer = new InternalProducer(broker, options);
         ShardAccess shard = new ShardAccess(broker, brokerName, producer);
+        this.queueLimit = broker.memory().limits().get(LimitKind.ADMIN_QUEUE);
+        queueLimit.measure("shard", () -> new Limit.Use(threads.getQueue().size(), WAITING_MAX));
         AtomicLong lastJobId = new AtomicLong();
         Jobs jobs = new Jobs(
                 threads,
@@ -68,7 +73,8 @@ public final class AdminExecutor implements AutoCloseable {
                 failure -> failure instanceof RejectedException rejected
                         ? rejected.detail()
                         : failure instanceof AdminException rejection ? rejection.detail() : null,
-                LOG::error);
+                LOG::error,
+                broker.memory().limits());
         this.shared = new AdminService.Shared(
                 shard, new ConsumerRules(broker, creation), jobs, new Backlog(shard), new ReentrantLock());
     }
@@ -97,6 +103,7 @@ public final class AdminExecutor implements AutoCloseable {
      */
     public <T> void submit(Client client, Function<AdminService, T> request, Callback<? super T> callback) {
         if (threads.getQueue().size() >= WAITING_MAX || threads.isShutdown()) {
+            queueLimit.hit(client.name());
             callback.onRejected(RejectedException.busy());
         } else {
             Principal principal =

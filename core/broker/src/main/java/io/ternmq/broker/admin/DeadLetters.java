@@ -5,6 +5,7 @@ import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.common.DeadLetterRules;
 import io.ternmq.admin.common.Jobs;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.broker.legacy.RedrivenLettersText;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
@@ -190,6 +191,7 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
         RedriveMarks marks = marks(dead);
         raiseFloor(dead, marks);
         if (offset > marks.floor() && !marks.hasCapacity()) {
+            shard.broker().memory().limits().hit(LimitKind.REDRIVEN_DEAD_LETTERS, dead.name());
             throw new RejectedException(
                     ErrorCode.BUSY,
                     "individually redriven dead letters: " + marks.aheadCount() + " after offset " + marks.floor()

@@ -1,5 +1,6 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.problem.LimitKind;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
@@ -11,7 +12,7 @@ import java.util.TreeMap;
 final class RedriveMarks {
 
     /** The maximum number of individual marks above the floor. */
-    static final int AHEAD_MAX = 1_000;
+    static final int AHEAD_MAX = LimitKind.REDRIVEN_DEAD_LETTERS.max();
 
     private static final long NO_OFFSET = -1;
 

@@ -86,9 +86,9 @@ public final class Broker implements AutoCloseable {
             Membership membership,
             CommittedReplies replies,
             EpochClock clock,
-            Readers readers,
+            Readers threads,
             Authentication authentication) {
-        this.readers = readers;
+        this.readers = new CountedReaders(threads, shard.memory().limits(), "");
         this.shard = shard;
         this.followerReads =
                 new FollowerReads(shard::timeMs, () -> shard.reader().endPosition());

@@ -1,5 +1,6 @@
 package io.ternmq.broker.core;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.member.QueueLocks;
 import io.ternmq.broker.member.QueueLocks.GroupQueue;
@@ -115,6 +116,9 @@ public final class QueueLocking {
 
     private Locked decideLock(Decision decision, String group, String clientId, List<LockedQueue> queues) {
         Locked locked = locks.lock(group, clientId, queues);
+        if (locked.full()) {
+            decision.memory().limits().hit(LimitKind.PARTITION_LOCKS, group);
+        }
         Settings settings = decision.state().settings();
         List<LockedQueue> unpersisted = new ArrayList<>();
         long growthBytes = 0;
@@ -125,9 +129,12 @@ public final class QueueLocking {
             }
             var write = new StateWrite(decision.state(), key, clientId);
             boolean isNew = !decision.state().table().contains(key);
-            boolean isFull = settings.isFull()
-                    || !decision.memory().hasHeadroom(MemoryUse.METADATA, growthBytes + write.growthBytes());
-            if ((isNew && isFull) || !decision.hasSpace(Decision.RECORDS_BYTES)) {
+            boolean lacksMemory =
+                    isNew && !decision.memory().hasHeadroom(MemoryUse.METADATA, growthBytes + write.growthBytes());
+            if (lacksMemory) {
+                String unused = decision.memory().reportRejection(MemoryUse.METADATA, group);
+            }
+            if (lacksMemory || (isNew && settings.isFull()) || !decision.hasSpace(Decision.RECORDS_BYTES)) {
                 unpersisted.add(queue);
             } else {
                 growthBytes += write.growthBytes();

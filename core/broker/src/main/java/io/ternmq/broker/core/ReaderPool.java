@@ -1,5 +1,6 @@
 package io.ternmq.broker.core;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.log.ReadScratch;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,7 @@ import org.slf4j.LoggerFactory;
 public final class ReaderPool implements Readers {
     private static final Logger LOG = LoggerFactory.getLogger(ReaderPool.class);
     private static final int THREADS = 2;
-    private static final int WAITING_MAX = 16_384;
+    private static final int WAITING_MAX = LimitKind.READ_QUEUE.max();
 
     private final BlockingQueue<ReadTask> tasks = new ArrayBlockingQueue<>(WAITING_MAX);
     private final List<Thread> threads = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.ternmq.broker.core;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.log.ReadScratch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -14,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RemoteReaders implements Readers {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteReaders.class);
-    private static final int WAITING_MAX = 16_384;
+    private static final int WAITING_MAX = LimitKind.READ_QUEUE.max();
     private static final long IDLE_S_MAX = 10;
 
     private final ThreadPoolExecutor thread =
@@ -36,6 +37,16 @@ public final class RemoteReaders implements Readers {
         } catch (RejectedExecutionException full) {
             return false;
         }
+    }
+
+    @Override
+    public int waitingCount() {
+        return thread.getQueue().size();
+    }
+
+    @Override
+    public int waitingMax() {
+        return WAITING_MAX;
     }
 
     private static void run(ReadTask task) {

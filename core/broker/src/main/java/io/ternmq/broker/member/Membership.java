@@ -1,5 +1,7 @@
 package io.ternmq.broker.member;
 
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
@@ -75,6 +77,14 @@ public final class Membership {
         synchronized (lock) {
             account = newAccount;
         }
+        newAccount.limits().get(LimitKind.MEMBER_BYTES).measure(() -> new Limit.Use(heldBytes, memory.allBytesMax()));
+        newAccount.limits().get(LimitKind.PARTITION_LOCKS).measure(locks::use);
+    }
+
+    private void hit(LimitKind limit, String clientId) {
+        if (account != null) {
+            account.limits().hit(limit, clientId);
+        }
     }
 
     private void addBytes(long bytes) {
@@ -125,20 +135,24 @@ public final class Membership {
                 }
             }
             if (newCount > 0 && known.count() + newCount > GROUPS_PER_CONNECTION_MAX) {
+                hit(LimitKind.CONNECTION_GROUPS, clientId);
                 return "too many groups for one connection (expected: at most " + GROUPS_PER_CONNECTION_MAX
                         + ", of consumers and producers together)";
             }
             if (newBytes > 0 && known.heldBytes() + newBytes > memory.connectionBytesMax()) {
+                hit(LimitKind.CONNECTION_GROUPS, clientId);
                 return "groups and subscriptions: " + (known.heldBytes() + newBytes)
                         + " bytes for one connection (expected: at most " + memory.connectionBytesMax() + ")";
             }
             if (account != null && !account.hasCapacity(MemoryUse.SUBSCRIPTIONS, newBytes)) {
-                return account.reportRejection(MemoryUse.SUBSCRIPTIONS);
+                return account.reportRejection(MemoryUse.SUBSCRIPTIONS, clientId);
             }
-            return newBytes > 0 && heldBytes + newBytes > memory.allBytesMax()
-                    ? "too much memory for the groups and subscriptions of all clients (expected: at most "
-                            + memory.allBytesMax() + " bytes)"
-                    : null;
+            if (newBytes > 0 && heldBytes + newBytes > memory.allBytesMax()) {
+                hit(LimitKind.MEMBER_BYTES, clientId);
+                return "too much memory for the groups and subscriptions of all clients (expected: at most "
+                        + memory.allBytesMax() + " bytes)";
+            }
+            return null;
         }
     }
 

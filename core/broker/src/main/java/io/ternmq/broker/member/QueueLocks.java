@@ -1,5 +1,7 @@
 package io.ternmq.broker.member;
 
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +20,7 @@ public final class QueueLocks {
     public static final long EXPIRY_MS = 60_000;
 
     /** The maximum number of locks over all groups. */
-    public static final int COUNT_MAX = 16_384;
+    public static final int COUNT_MAX = LimitKind.PARTITION_LOCKS.max();
 
     /**
      * The maximum number of owner changes per request, since each writes a record. A client that needs more repeats
@@ -95,6 +97,10 @@ public final class QueueLocks {
         }
         removeIfEmpty(group, holders);
         return freed;
+    }
+
+    synchronized Limit.Use use() {
+        return new Limit.Use(count, COUNT_MAX);
     }
 
     /** Restores a lock after a restart, as if it had just been renewed. */

@@ -1,5 +1,6 @@
 package io.ternmq.broker.receive;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.FollowerReads;
 import io.ternmq.broker.core.QueueOwnership;
@@ -255,6 +256,7 @@ final class ReadJob implements LongPoll.Requester<Boolean> {
     private boolean checkMemory() {
         long availableBytes = client.memory().availableBytes();
         if (availableBytes == 0) {
+            broker().memory().limits().hit(LimitKind.RESPONSE_MEMORY, client.name());
             retryLater(ConsumeService.MEMORY_RETRY_MS, OffsetReadResult.Kind.PASSED_OVER);
         } else if (availableBytes < request.bytesMax()) {
             limits = new ReadLimits(request.countMax(), (int) availableBytes, SCAN_COUNT_MAX);
@@ -267,6 +269,7 @@ final class ReadJob implements LongPoll.Requester<Boolean> {
         long nowMs = nowMs();
         long holdMs = consumeLimiter.delayMs(nowMs);
         if (holdMs > 0) {
+            broker().memory().limits().hit(LimitKind.GROUP_RATE, request.group());
             retryLater(holdMs, OffsetReadResult.Kind.PASSED_OVER);
             return false;
         }

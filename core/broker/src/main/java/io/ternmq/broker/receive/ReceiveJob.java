@@ -1,5 +1,6 @@
 package io.ternmq.broker.receive;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
@@ -107,8 +108,10 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
         long holdMs = consumeLimiter.isUnlimited() ? 0 : consumeLimiter.delayMs(nowMs);
         long availableBytes = client.memory().availableBytes();
         if (holdMs > 0) {
+            broker().memory().limits().hit(LimitKind.GROUP_RATE, request.group());
             hold(nowMs, holdMs);
         } else if (availableBytes == 0) {
+            broker().memory().limits().hit(LimitKind.RESPONSE_MEMORY, client.name());
             hold(nowMs, ConsumeService.MEMORY_RETRY_MS);
         } else if (client.beginWaiting()) {
             tries++;

@@ -32,6 +32,11 @@ public interface Client {
     /** Returns the remote address, as stored in message records. Callable from any thread. */
     HostAddress address();
 
+    /** Returns the name under which a limit reports this client. Callable from any thread. */
+    default String name() {
+        return address().nameOf(id());
+    }
+
     /** Returns the connection that identifies the client as a group member; null if it is not a member. */
     default @Nullable Connection member() {
         return null;

@@ -59,7 +59,11 @@ public final class ShardScheduleStore implements ScheduleStore {
 
     /** @param alarm the timer of a manual clock; null to use system time */
     public static ScheduleService service(Broker broker, ProduceOptions options, @Nullable Alarm alarm) {
-        return new ScheduleService(new ShardScheduleStore(broker, options), broker.clock()::time, alarm);
+        return new ScheduleService(
+                new ShardScheduleStore(broker, options),
+                broker.clock()::time,
+                alarm,
+                broker.memory().limits());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ternmq.broker.send;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.broker.core.Arrivals;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.PeerShard;
@@ -150,6 +151,9 @@ public final class ProduceService {
                 sendTo(topic, client, validated(produceRequest), answer);
             }
         } catch (RejectedException e) {
+            if (e.errorCode() == ErrorCode.TOO_LARGE) {
+                shard.memory().limits().hit(LimitKind.MESSAGE_SIZE, client.name());
+            }
             answer.onRejected(e);
         } catch (MalformedMessageException | InvalidBatchException e) {
             answer.onRejected(new RejectedException(ErrorCode.BAD_MESSAGE, String.valueOf(e.getMessage())));

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.log.TurnedClock;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.request.RejectedException;
@@ -15,7 +17,8 @@ class LoginThrottleTest {
     private static final HostAddress THERE = HostAddress.of(new byte[] {10, 0, 0, 2}, 1234);
 
     private final TurnedClock clock = new TurnedClock(1_000_000);
-    private final LoginThrottle loginThrottle = new LoginThrottle(clock);
+    private final LoginThrottle loginThrottle =
+            new LoginThrottle(clock, new Limits(clock::time).get(LimitKind.FAILED_LOGINS));
 
     private void fail(int times) {
         for (int i = 0; i < times; i++) {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.admin.JobAdmin;
 import io.ternmq.admin.common.Jobs;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.protocol.request.RejectedException;
 import java.time.Duration;
 import java.util.concurrent.Executors;
@@ -22,7 +23,8 @@ class JobsTest {
             () -> 1,
             () -> null,
             failure -> failure instanceof RejectedException rejected ? rejected.detail() : null,
-            (text, failure) -> {});
+            (text, failure) -> {},
+            new Limits(() -> 0));
     private final AtomicInteger ends = new AtomicInteger();
 
     @AfterEach

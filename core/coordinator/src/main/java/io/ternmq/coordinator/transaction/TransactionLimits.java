@@ -1,5 +1,7 @@
 package io.ternmq.coordinator.transaction;
 
+import io.ternmq.admin.problem.LimitKind;
+
 /**
  * The limits of Kafka's transactions.
  *
@@ -10,10 +12,10 @@ public record TransactionLimits(long timeoutMsMax, long idRetentionMs) {
     public static final int IDS_MAX = 50_000;
 
     /** Includes the transactions that are decided, but have not ended in every shard. */
-    public static final int OPEN_MAX = 10_000;
+    public static final int OPEN_MAX = LimitKind.KAFKA_OPEN_TRANSACTIONS.max();
 
     static final int ID_CHARS_MAX = 512;
-    static final int PARTITIONS_MAX = 10_000;
+    static final int PARTITIONS_MAX = LimitKind.KAFKA_TRANSACTION_PARTITIONS.max();
 
     static void requireId(String id) {
         if (id.isEmpty() || id.length() > ID_CHARS_MAX) {
@@ -32,9 +34,9 @@ public record TransactionLimits(long timeoutMsMax, long idRetentionMs) {
         }
     }
 
-    static void requireAtMost(TransactionError error, String what, long count, long countMax) {
+    static void requireAtMost(LimitKind limit, TransactionError error, String what, long count, long countMax) {
         if (count > countMax) {
-            throw new TransactionRejection(error, what + ": " + count + " (expected: at most " + countMax + ")");
+            throw new TransactionRejection(error, what + ": " + count + " (expected: at most " + countMax + ")", limit);
         }
     }
 }

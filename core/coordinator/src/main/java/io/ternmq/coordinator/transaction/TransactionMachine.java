@@ -1,5 +1,6 @@
 package io.ternmq.coordinator.transaction;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.send.ProducerEpoch;
 import io.ternmq.protocol.send.ProducerTransaction;
 import io.ternmq.protocol.send.TransactionalId;
@@ -90,6 +91,7 @@ final class TransactionMachine {
             open.partitions().forEach((topic, known) -> all.merge(topic, known, TransactionMachine::union));
         }
         TransactionLimits.requireAtMost(
+                LimitKind.KAFKA_TRANSACTION_PARTITIONS,
                 TransactionError.POLICY_VIOLATION,
                 "partitions in a transaction",
                 all.values().stream().mapToInt(Set::size).sum(),

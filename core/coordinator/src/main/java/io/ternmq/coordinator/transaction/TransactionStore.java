@@ -1,5 +1,8 @@
 package io.ternmq.coordinator.transaction;
 
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.coordinator.LeaderBarrier;
 import io.ternmq.node.LocalShard;
 import io.ternmq.protocol.limit.MemoryUse;
@@ -52,6 +55,18 @@ final class TransactionStore {
         this.shard = shard;
         this.rollForward = rollForward;
         this.retention = retention;
+        Limits limits = shard.memory().limits();
+        limits.get(LimitKind.KAFKA_OPEN_TRANSACTIONS)
+                .measure(() -> new Limit.Use(openIds.size(), TransactionLimits.OPEN_MAX));
+        limits.get(LimitKind.KAFKA_TRANSACTIONAL_IDS).measure(this::idUse);
+    }
+
+    private Limit.Use idUse() {
+        String largest = largestApplication;
+        return new Limit.Use(
+                shard.broker().catalog().table().count(TransactionalId.STORED),
+                retention.countMax("", null),
+                largest == null ? List.of() : List.of(largest));
     }
 
     void setLargestApplication(@Nullable String application) {
@@ -93,6 +108,10 @@ final class TransactionStore {
                     CoordinatedTransactions::newProducerId));
             requireRoom(decision, id, stored, next);
         } catch (TransactionRejection rejection) {
+            LimitKind exceeded = rejection.limit();
+            if (exceeded != null) {
+                decision.memory().limits().hit(exceeded, id);
+            }
             LeaderBarrier.append(shard, decision);
             return TransactionReply.failed(rejection);
         }
@@ -110,12 +129,14 @@ final class TransactionStore {
     private void requireRoom(Decision decision, String id, @Nullable TransactionalId stored, TransactionalId next) {
         if (stored == null) {
             TransactionLimits.requireAtMost(
+                    LimitKind.KAFKA_TRANSACTIONAL_IDS,
                     TransactionError.POLICY_VIOLATION,
                     "transactional ids with '" + id + "', of which a larger heap may allow more",
                     decision.state().table().count(TransactionalId.STORED) + 1L,
                     retention.countMax(id, largestApplication));
         } else if (stored.open() == null && next.open() != null) {
             TransactionLimits.requireAtMost(
+                    LimitKind.KAFKA_OPEN_TRANSACTIONS,
                     TransactionError.COORDINATOR_NOT_AVAILABLE,
                     "open transactions",
                     openIds(decision).size() + 1L,
@@ -155,6 +176,7 @@ final class TransactionStore {
                             decision.limits().commandBytesMax())
                     / ROWS_PER_COMMAND;
             if (write.storedBytes() > bytesMax) {
+                decision.memory().limits().hit(LimitKind.KAFKA_TRANSACTION_PARTITIONS, id);
                 throw new RejectedException(
                         ErrorCode.TOO_LARGE,
                         "list of the transaction's partitions: " + write.storedBytes() + " bytes (expected: at most "

@@ -59,7 +59,7 @@ final class AdminDispatcher implements AutoCloseable {
      * The threads that serve requests forwarded by other nodes. They are separate from the threads that wait for other
      * nodes, so that two nodes cannot deadlock.
      */
-    private final AdminThreads forwarded = new AdminThreads("tern-admin-forwarded");
+    private final AdminThreads forwarded;
 
     /**
      * The shards whose last call got no response. While such a shard has no leader, reads fail immediately instead of
@@ -77,6 +77,7 @@ final class AdminDispatcher implements AutoCloseable {
             PerShard<History> history,
             NodeProblems problems) {
         this.node = node;
+        this.forwarded = new AdminThreads("tern-admin-forwarded", node.memory().limits());
         this.settings = settings;
         this.services = services;
         this.history = history;

@@ -1,6 +1,9 @@
 package io.ternmq.node.admin;
 
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.protocol.access.PasswordHashing;
 import io.ternmq.protocol.message.MalformedMessageException;
@@ -21,17 +24,18 @@ public final class AdminThreads implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AdminThreads.class);
 
     private final ThreadPoolExecutor threads;
+    private final Limit limit;
 
-    public AdminThreads(String name) {
-        this(name, THREADS);
+    public AdminThreads(String name, Limits limits) {
+        this(name, THREADS, limits);
     }
 
     /** Returns enough threads for {@link PasswordHashing#PARALLEL_MAX} hashes. */
-    public static AdminThreads forLogins(String name) {
-        return new AdminThreads(name, Math.max(THREADS, PasswordHashing.PARALLEL_MAX));
+    public static AdminThreads forLogins(String name, Limits limits) {
+        return new AdminThreads(name, Math.max(THREADS, PasswordHashing.PARALLEL_MAX), limits);
     }
 
-    private AdminThreads(String name, int count) {
+    private AdminThreads(String name, int count, Limits limits) {
         this.threads = new ThreadPoolExecutor(
                 count, count, IDLE_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(AdminExecutor.WAITING_MAX), work -> {
                     Thread thread = new Thread(work, name);
@@ -39,6 +43,8 @@ public final class AdminThreads implements AutoCloseable {
                     return thread;
                 });
         threads.allowCoreThreadTimeOut(true);
+        this.limit = limits.get(LimitKind.ADMIN_QUEUE);
+        limit.measure(name, () -> new Limit.Use(threads.getQueue().size(), AdminExecutor.WAITING_MAX));
     }
 
     /** Returns a future that fails only with an {@link AdminException}. */
@@ -53,6 +59,9 @@ public final class AdminThreads implements AutoCloseable {
                 }
             });
         } catch (RejectedExecutionException full) {
+            if (!threads.isShutdown()) {
+                limit.hit("");
+            }
             result.completeExceptionally(RejectedException.busy().toAdminException());
         }
         return result;

@@ -23,10 +23,11 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
     private final PerShard<History> history;
     private final NodeProblems problems;
     private final AdminDispatcher dispatcher;
-    private final AdminThreads threads = new AdminThreads("tern-admin");
+    private final AdminThreads threads;
 
     public NodeAdmin(Node node, AdminSettings settings, AdminServices services) {
         this.node = node;
+        this.threads = new AdminThreads("tern-admin", node.memory().limits());
         this.settings = settings;
         this.hasMqtt = services.mqtt() != null;
         this.history = new PerShard<>(shard -> new History(

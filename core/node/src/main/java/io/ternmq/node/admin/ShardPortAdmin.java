@@ -3,6 +3,7 @@ package io.ternmq.node.admin;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardIdentity;
@@ -121,6 +122,7 @@ public final class ShardPortAdmin {
             // A small request may have a response of several megabytes, and the client might never read it, so
             // check the connection's memory first.
             if (!memory.hasCapacity()) {
+                shard.memory().limits().hit(LimitKind.RESPONSE_MEMORY, principal.name());
                 throw RejectedException.busy();
             }
             byte[] response = call.execute(server);

@@ -1,6 +1,7 @@
 package io.ternmq.node.messaging;
 
 import io.ternmq.admin.MessageKeys;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.broker.receive.ConsumeService;
 import io.ternmq.broker.receive.Offsets;
 import io.ternmq.broker.request.Client;
@@ -232,6 +233,9 @@ public final class Messaging {
             Topic topic = leader.catalog().topic(request.topic());
             String problem = (topic == null ? SendRules.NONE : topic.sendRules()).sizeProblem(request.sentBytes());
             if (problem != null) {
+                node.memory()
+                        .limits()
+                        .hit(LimitKind.MESSAGE_SIZE, caller.address().nameOf(caller.id()));
                 throw new RejectedException(ErrorCode.TOO_LARGE, problem);
             }
             if (local != null) {

@@ -1,5 +1,8 @@
 package io.ternmq.node.rpc;
 
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.node.Cancellable;
@@ -21,6 +24,7 @@ public final class RemoteLeader implements ShardLeader, AutoCloseable {
     private static final long LINGER_MS = 2_000;
 
     private final String brokerName;
+    private final Limit forwarded;
     private final Function<FrameStream.Listener, FrameStream> connector;
     private final LongSupplier replicaPosition;
     private final CallerLoop timers;
@@ -34,7 +38,9 @@ public final class RemoteLeader implements ShardLeader, AutoCloseable {
             Function<FrameStream.Listener, FrameStream> connector,
             LongSupplier replicaPosition,
             CallerLoop timers,
-            int silentPingsMax) {
+            int silentPingsMax,
+            Limit forwarded) {
+        this.forwarded = forwarded;
         this.silentPingsMax = silentPingsMax;
         this.brokerName = brokerName;
         this.connector = connector;
@@ -54,16 +60,22 @@ public final class RemoteLeader implements ShardLeader, AutoCloseable {
             Function<FrameStream.Listener, FrameStream> connector,
             LongSupplier replicaPosition,
             CallerLoop timers,
-            long electionTimeoutMs) {
+            long electionTimeoutMs,
+            Limits limits) {
         var leader = new RemoteLeader(
-                brokerName, connector, replicaPosition, timers, RpcFrame.silentPingsMax(electionTimeoutMs));
+                brokerName,
+                connector,
+                replicaPosition,
+                timers,
+                RpcFrame.silentPingsMax(electionTimeoutMs),
+                limits.get(LimitKind.FORWARDED_BYTES));
         timers.execute(leader::reconnect);
         return leader;
     }
 
     private void reconnect() {
         if (!isClosed) {
-            var next = new RpcLink(brokerName, replicaPosition, timers, silentPingsMax, this::onLinkEnd);
+            var next = new RpcLink(brokerName, replicaPosition, timers, silentPingsMax, forwarded, this::onLinkEnd);
             link = next;
             next.open(connector);
         }

@@ -1,6 +1,8 @@
 package io.ternmq.node.rpc;
 
 import io.ternmq.admin.WireNames;
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.broker.account.ForwardedLogin;
 import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
@@ -30,7 +32,7 @@ final class RpcLink implements FrameStream.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(RpcLink.class);
 
     /** The maximum total size of the requests that await a response. A request may exceed it if no other is pending. */
-    private static final long PENDING_BYTES_MAX = 16L * 1024 * 1024;
+    private static final long PENDING_BYTES_MAX = LimitKind.FORWARDED_BYTES.max();
 
     private static final int CALL_OVERHEAD_BYTES = 512;
     private static final long REPLICA_POLL_MS = 5;
@@ -51,6 +53,7 @@ final class RpcLink implements FrameStream.Listener {
     private final String brokerName;
     private final LongSupplier replicaPosition;
     private final CallerLoop timers;
+    private final Limit forwarded;
     private final int silentPingsMax;
     private final Consumer<Boolean> onEnd;
     private final Map<Long, RemoteCall<?>> pending = new ConcurrentHashMap<>();
@@ -76,12 +79,15 @@ final class RpcLink implements FrameStream.Listener {
             LongSupplier replicaPosition,
             CallerLoop timers,
             int silentPingsMax,
+            Limit forwarded,
             Consumer<Boolean> onEnd) {
+        this.forwarded = forwarded;
         this.silentPingsMax = silentPingsMax;
         this.brokerName = brokerName;
         this.replicaPosition = replicaPosition;
         this.timers = timers;
         this.onEnd = onEnd;
+        forwarded.measure(brokerName, () -> new Limit.Use(hasEnded.get() ? 0 : pendingBytes.get(), PENDING_BYTES_MAX));
     }
 
     void open(Function<FrameStream.Listener, FrameStream> connector) {
@@ -141,6 +147,7 @@ final class RpcLink implements FrameStream.Listener {
         long before = pendingBytes.getAndAdd(call.bytes);
         if (before > 0 && before + call.bytes > PENDING_BYTES_MAX) {
             pendingBytes.addAndGet(-call.bytes);
+            forwarded.hit(caller.address().nameOf(caller.id()));
             throw RejectedException.busy();
         }
         pending.put(call.id, call);

@@ -2,6 +2,7 @@ package io.ternmq.node.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CreationRules;
 import io.ternmq.broker.member.Membership;
@@ -165,8 +166,8 @@ class RpcTest {
     }
 
     private void follow() {
-        handle.follow(
-                RemoteLeader.connect("broker-a", this::connect, replicaPosition::get, time.loop, electionTimeoutMs));
+        handle.follow(RemoteLeader.connect(
+                "broker-a", this::connect, replicaPosition::get, time.loop, electionTimeoutMs, new Limits(() -> 0)));
         time.run(0);
     }
 

@@ -1,5 +1,7 @@
 package io.ternmq.protocol.limit;
 
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.Limits;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.agrona.concurrent.EpochClock;
@@ -21,7 +23,7 @@ public final class MemoryAccount implements AutoCloseable {
      * The maximum number of partitions a shard may ever create on request. Queue numbers have 31 bits and are never
      * reused. The numbers above this limit are left for the topics that the server creates.
      */
-    private static final int CREATED_PARTITIONS_MAX = 2_000_000_000;
+    private static final int CREATED_PARTITIONS_MAX = LimitKind.CREATED_PARTITIONS.max();
 
     private final MemoryBudget budget;
     private volatile long indexRowCount;
@@ -40,6 +42,10 @@ public final class MemoryAccount implements AutoCloseable {
                 limits.get(use.limit()).measure(() -> budget.use(use));
             }
         }
+        limits.get(LimitKind.RESPONSE_MEMORY).measure(budget.outbound()::use);
+        limits.get(LimitKind.INDEX_ROWS).measure(() -> new Limit.Use(indexRowCount, budget.indexRowsMax()));
+        limits.get(LimitKind.CREATED_PARTITIONS)
+                .measure(() -> new Limit.Use(createdPartitionCount, CREATED_PARTITIONS_MAX));
     }
 
     /** Returns the limits of the shard or node that has this account, including those that are not about memory. */
@@ -158,14 +164,17 @@ public final class MemoryAccount implements AutoCloseable {
         }
         long created = (long) createdPartitionCount + addedCount;
         if (created > CREATED_PARTITIONS_MAX) {
+            limits.hit(LimitKind.CREATED_PARTITIONS, "");
             return "partitions ever created: " + created + " (expected: at most " + CREATED_PARTITIONS_MAX + ")";
         }
         long rowCount = indexRowCount + addedCount;
         long rowsMax = budget.indexRowsMax();
-        return rowCount <= rowsMax
-                ? null
-                : "index rows of partitions: " + rowCount + " (expected: at most " + rowsMax
-                        + "; the limit follows the direct memory, TERN_DIRECT)";
+        if (rowCount <= rowsMax) {
+            return null;
+        }
+        limits.hit(LimitKind.INDEX_ROWS, "");
+        return "index rows of partitions: " + rowCount + " (expected: at most " + rowsMax
+                + "; the limit follows the direct memory, TERN_DIRECT)";
     }
 
     /** Charges a connection's bytes. Returns null if they fit, or else the reason to reject the connection. */

@@ -1,5 +1,6 @@
 package io.ternmq.protocol.limit;
 
+import io.ternmq.admin.problem.Limit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -24,6 +25,10 @@ public final class OutboundMemory {
         if (bytes != 0) {
             heldBytes.addAndGet(bytes);
         }
+    }
+
+    Limit.Use use() {
+        return new Limit.Use(heldBytes.get(), sizeBytes);
     }
 
     /** Returns the free bytes; negative if responses have overdrawn the memory. */

@@ -107,6 +107,11 @@ public final class HostAddress {
         return 31 * Arrays.hashCode(address) + port;
     }
 
+    /** Returns how to name a client at this address to an operator: by its id, or else by its IP address. */
+    public String nameOf(String clientId) {
+        return clientId.isEmpty() ? ip().getHostAddress() : clientId;
+    }
+
     /** Returns a string such as {@code 10.0.0.1:10911}. */
     @Override
     public String toString() {

@@ -69,4 +69,9 @@ public final class ProxyProtocol {
         InetSocketAddress reported = reportedClient(connection);
         return reported == null ? connection.remoteAddress() : reported;
     }
+
+    /** Returns the IP address of the {@link #client}, for an operator; empty if the connection has none. */
+    public static String clientName(Channel connection) {
+        return client(connection) instanceof InetSocketAddress address ? address.getHostString() : "";
+    }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.shard.command;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.log.append.CommandLimits;
 import io.ternmq.protocol.request.ErrorCode;
 import java.util.stream.IntStream;
@@ -80,6 +81,7 @@ public abstract class AppendCommand extends Command {
         long bytes = isCompacted ? compactedBytes() : logBytes;
         String problem = problem(decision.limits(), isCompacted ? mostKeys + 1 : mostKeys, bytes);
         if (problem != null) {
+            decision.memory().limits().hit(LimitKind.MESSAGE_SIZE, "");
             reject(ErrorCode.TOO_LARGE, problem);
         } else if (!decision.state().topics().isLive(queueNo)) {
             reject(ErrorCode.UNKNOWN_TOPIC, "queue: " + queueNo + " (expected: a queue of an existing topic)");

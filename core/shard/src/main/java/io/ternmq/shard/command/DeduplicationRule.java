@@ -1,5 +1,6 @@
 package io.ternmq.shard.command;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.MessageRecord;
@@ -112,6 +113,7 @@ public final class DeduplicationRule implements DuplicateDetectingRule {
         }
         decision.requireMemory(MemoryUse.TRANSACTIONS, bytes);
         if (known.count() + ids.length > IDS_MAX) {
+            decision.memory().limits().hit(LimitKind.DEDUPLICATION_IDS, topic.name());
             command.reject(
                     ErrorCode.BUSY,
                     TopicSetting.DEDUPLICATION_WINDOW.key() + ": " + known.count()

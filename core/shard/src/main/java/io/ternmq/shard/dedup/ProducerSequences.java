@@ -1,5 +1,6 @@
 package io.ternmq.shard.dedup;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -81,6 +82,7 @@ public final class ProducerSequences {
             return false;
         }
         if (!producers.hasRoom(queueNo, sequence.producerId()) && !expire(decision, decision.nowMs() - IDLE_MS_MIN)) {
+            decision.memory().limits().hit(LimitKind.KAFKA_PRODUCERS, topic);
             throw new RejectedException(
                     ErrorCode.BUSY,
                     "pairs of a producer and a partition with the same hash: full (expected: at most "

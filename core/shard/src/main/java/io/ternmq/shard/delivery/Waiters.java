@@ -1,5 +1,7 @@
 package io.ternmq.shard.delivery;
 
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.AwaitMessages;
 import io.ternmq.shard.command.Command;
@@ -16,13 +18,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Waiters {
     /** The maximum number of waiters. Further ones are rejected as busy. */
-    public static final int COUNT_MAX = 200_000;
+    public static final int COUNT_MAX = LimitKind.LONG_POLLS.max();
 
     private final Int2ObjectHashMap<List<Waiting>> byQueue = new Int2ObjectHashMap<>();
     private final Deadlines deadlines = new Deadlines();
     private final List<Command> ready = new ArrayList<>();
+    private final Limit limit;
     private int count;
     private long heapBytes;
+
+    public Waiters(Limit limit) {
+        this.limit = limit;
+        limit.measure("reads by offset", () -> new Limit.Use(count, COUNT_MAX));
+    }
 
     /** A waiter's entry in the list of one queue. */
     private final class Waiting implements Deadlines.Timed {
@@ -61,6 +69,7 @@ public final class Waiters {
     /** Adds a waiter. If the waiter is rejected, it completes without waiting. */
     public void add(AwaitMessages command) {
         if (count >= COUNT_MAX) {
+            limit.hit("");
             command.reject(ErrorCode.BUSY, "waiting consumers: " + COUNT_MAX + ", which is the limit; retry later");
             ready.add(command);
             return;

@@ -1,10 +1,14 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the in-flight messages of all groups, because each uses heap. A group may receive more only while its own
@@ -22,12 +26,26 @@ final class InFlightLimit {
     static final int MESSAGE_BYTES = 250;
 
     private final Map<String, GroupQuota> groups = new HashMap<>();
+    private final Limits limits;
     private volatile int countMax;
     private int count;
     private long budgetCountMax = Long.MAX_VALUE;
 
-    InFlightLimit(int countMax) {
+    /** The group with the most messages in flight, as of the latest delivery. */
+    private @Nullable GroupQuota largest;
+
+    InFlightLimit(int countMax, Limits limits) {
         this.countMax = countMax;
+        this.limits = limits;
+        limits.get(LimitKind.GROUP_OPEN_MESSAGES).measure(this::use);
+    }
+
+    private Limit.Use use() {
+        GroupQuota quota = largest;
+        return quota == null || quota.groupCount == 0
+                ? new Limit.Use(0, countMax / 2)
+                : new Limit.Use(
+                        quota.groupCount, quota.groupCount + Math.max(0, quota.capacity()), List.of(quota.group));
     }
 
     int countMax() {
@@ -49,7 +67,7 @@ final class InFlightLimit {
     }
 
     GroupQuota of(String group) {
-        return groups.computeIfAbsent(group, name -> new GroupQuota());
+        return groups.computeIfAbsent(group, GroupQuota::new);
     }
 
     /** Removes a group that no longer consumes by lease. */
@@ -60,8 +78,13 @@ final class InFlightLimit {
     /** The in-flight count of one group. */
     final class GroupQuota {
         private final Set<TopicLeases> blocked = new LinkedHashSet<>();
+        private final String group;
         private int groupCount;
         private int closedSinceWake;
+
+        private GroupQuota(String group) {
+            this.group = group;
+        }
 
         /**
          * Returns whether one more message may be in flight; if not, the topic's waiting requests are retried later.
@@ -71,6 +94,7 @@ final class InFlightLimit {
                 return true;
             }
             blocked.add(topic);
+            limits.hit(LimitKind.GROUP_OPEN_MESSAGES, group);
             return false;
         }
 
@@ -83,9 +107,17 @@ final class InFlightLimit {
             return (Math.min(countMax, budgetCountMax) - count - groupCount + 1) / 2;
         }
 
+        /** Reports that one of the group's partitions has reached its own limit. */
+        void onPartitionFull() {
+            limits.hit(LimitKind.PARTITION_OPEN_MESSAGES, group);
+        }
+
         void opened(int openedCount) {
             groupCount += openedCount;
             count += openedCount;
+            if (largest == null || groupCount > largest.groupCount) {
+                largest = this;
+            }
         }
 
         void closed(int closedCount) {

@@ -1,5 +1,8 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.receive.ReceiveOutcome;
@@ -17,12 +20,13 @@ import java.util.function.Consumer;
 /** Serves lease requests: immediately if messages are available, otherwise by long polling. Shard thread only. */
 final class LeasePolls {
     /** The maximum number of waiting requests. Further ones end with {@code TOO_MANY_WAIT}. */
-    private static final int WAITING_MAX = 200_000;
+    private static final int WAITING_MAX = LimitKind.LONG_POLLS.max();
 
     private final LeaseTopics topics;
     private final Lanes lanes;
     private final Deadlines deadlines;
     private final MessageSelector selector;
+    private final Limits limits;
     private final ArrayDeque<TopicLeases> signalled = new ArrayDeque<>();
     private final ArrayDeque<LeasePoll> expired = new ArrayDeque<>();
     private int waitingCount;
@@ -30,11 +34,13 @@ final class LeasePolls {
     private boolean hasUncommittedAppends;
     private boolean stopped;
 
-    LeasePolls(LeaseTopics topics, Lanes lanes, Deadlines deadlines, MessageSelector selector) {
+    LeasePolls(LeaseTopics topics, Lanes lanes, Deadlines deadlines, MessageSelector selector, Limits limits) {
         this.topics = topics;
         this.lanes = lanes;
         this.deadlines = deadlines;
         this.selector = selector;
+        this.limits = limits;
+        limits.get(LimitKind.LONG_POLLS).measure("receives", () -> new Limit.Use(waitingCount, WAITING_MAX));
     }
 
     void stop() {
@@ -139,6 +145,7 @@ final class LeasePolls {
             return;
         }
         if (!wait.join(lanes, decision.nowMs())) {
+            limits.hit(LimitKind.GROUP_LANES, wait.request().group());
             wait.end(ReceiveOutcome.Kind.TOO_MANY_WAIT);
             return;
         }
@@ -162,11 +169,12 @@ final class LeasePolls {
 
     private void await(LeasePoll wait, TopicLeases topic, Decision decision) {
         if (waitingCount >= WAITING_MAX) {
+            limits.hit(LimitKind.LONG_POLLS, topic.group());
             wait.end(ReceiveOutcome.Kind.TOO_MANY_WAIT);
             return;
         }
         if (!wait.hasWaited() && !decision.memory().hasCapacity(MemoryUse.WAITING, wait.heapBytes())) {
-            wait.reject(ErrorCode.BUSY, decision.memory().reportRejection(MemoryUse.WAITING));
+            wait.reject(ErrorCode.BUSY, decision.memory().reportRejection(MemoryUse.WAITING, topic.group()));
             return;
         }
         waitingCount++;

@@ -1,5 +1,6 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.member.Connection;
@@ -80,20 +81,21 @@ public final class Leases {
             PendingProgress progress,
             QueueClaims claims,
             int inFlightMax,
-            boolean isReplicated) {
+            boolean isReplicated,
+            Limits limits) {
         this.isReplicated = isReplicated;
         this.state = state;
         this.progress = progress;
         this.queues = log.queues();
         this.routing = new RoutingReader(log);
         this.deadlines = new Deadlines();
-        this.inFlight = new InFlightLimit(inFlightMax);
+        this.inFlight = new InFlightLimit(inFlightMax, limits);
         this.barriers = new OrderBarriers(this, log.queues(), progress);
         this.topics = new LeaseTopics(this, log, progress, claims, inFlight, barriers);
         this.readers = new ReaderAdmission(topics, claims);
         this.lanes = new Lanes(deadlines, this::laneEnded);
         this.waits = new LeasePolls(
-                topics, lanes, deadlines, new MessageSelector(log, topics, barriers, receiveAttemptCache));
+                topics, lanes, deadlines, new MessageSelector(log, topics, barriers, receiveAttemptCache), limits);
         this.failedMessages = new FailedMessages(log, state);
         this.overflow = new InFlightOverflow(log, state, inFlight);
     }

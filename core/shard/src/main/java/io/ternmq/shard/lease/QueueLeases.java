@@ -231,7 +231,11 @@ final class QueueLeases implements LeasedQueue {
     // ---------------------------------------------------------------- new messages
 
     boolean hasCapacity() {
-        return open.size() < IN_FLIGHT_MAX && topic.inFlight().hasCapacity(topic);
+        if (open.size() >= IN_FLIGHT_MAX) {
+            topic.inFlight().onPartitionFull();
+            return false;
+        }
+        return topic.inFlight().hasCapacity(topic);
     }
 
     /** Returns how many more messages may be in flight, provided that the queue {@link #hasCapacity}. */

@@ -1,5 +1,8 @@
 package io.ternmq.shard.state;
 
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.state.StateId;
 import io.ternmq.protocol.state.StateTable;
@@ -24,13 +27,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Settings {
     /** The maximum number of entries and rows together. */
-    public static final int COUNT_MAX = 200_000;
+    public static final int COUNT_MAX = LimitKind.TABLE_ENTRIES.max();
 
     /**
      * No setting is added beyond this total size. A checkpoint stores all settings in one of its parts, and a part
      * holds at most 64 MiB.
      */
-    public static final long BYTES_MAX = 32L * 1024 * 1024;
+    public static final long BYTES_MAX = LimitKind.TABLE_BYTES.max();
 
     /**
      * When the settings are full, an existing value may still grow by this many bytes, so that counters stored in it
@@ -48,6 +51,25 @@ public final class Settings {
     private long heapBytes;
     private long storedBytes;
 
+    /** Null on a follower, which rejects nothing. */
+    private @Nullable Limits limits;
+
+    /** Call when the node begins to lead the shard. */
+    public void reportTo(Limits ofShard) {
+        limits = ofShard;
+        ofShard.get(LimitKind.TABLE_ENTRIES).measure(() -> new Limit.Use(count(), forClients(COUNT_MAX)));
+        ofShard.get(LimitKind.TABLE_BYTES).measure(() -> new Limit.Use(storedBytes, forClients(BYTES_MAX)));
+    }
+
+    private int count() {
+        return values.size() + rowCount;
+    }
+
+    /** State that clients create may use only 90% of a limit. The rest is for user accounts, schedules and the like. */
+    private static long forClients(long max) {
+        return max - max / 10;
+    }
+
     public @Nullable String get(SettingKey key) {
         return values.get(key);
     }
@@ -60,8 +82,9 @@ public final class Settings {
         return table;
     }
 
+    /** Returns whether a new entry must be rejected, and counts that as a rejection. */
     public boolean isFull() {
-        return values.size() + rowCount >= COUNT_MAX || storedBytes >= BYTES_MAX;
+        return problem(true, 0, false) != null;
     }
 
     /**
@@ -72,14 +95,16 @@ public final class Settings {
         return problem(known == null, value.length() - (known == null ? 0 : known.length()), false);
     }
 
-    /** State that clients create may use only 90% of the limits. The rest is for user accounts, schedules and the like. */
     @Nullable
     String problem(boolean isNew, int addedBytes, boolean isForClient) {
-        int countMax = isForClient ? COUNT_MAX - COUNT_MAX / 10 : COUNT_MAX;
-        long bytesMax = isForClient ? BYTES_MAX - BYTES_MAX / 10 : BYTES_MAX;
+        long countMax = isForClient ? forClients(COUNT_MAX) : COUNT_MAX;
+        long bytesMax = isForClient ? forClients(BYTES_MAX) : BYTES_MAX;
         boolean isRejected = isNew
-                ? values.size() + rowCount >= countMax || storedBytes >= bytesMax
+                ? count() >= countMax || storedBytes >= bytesMax
                 : storedBytes >= bytesMax && addedBytes > SMALL_GROWTH_BYTES;
+        if (isRejected && limits != null) {
+            limits.hit(storedBytes >= bytesMax ? LimitKind.TABLE_BYTES : LimitKind.TABLE_ENTRIES, "");
+        }
         return isRejected
                 ? "settings: full (expected: at most " + countMax + ", of " + bytesMax + " bytes together)"
                 : null;

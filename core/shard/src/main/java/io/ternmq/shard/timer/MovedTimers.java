@@ -1,5 +1,6 @@
 package io.ternmq.shard.timer;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.naming.SettingKey;
@@ -27,7 +28,7 @@ public final class MovedTimers {
     /** The due time of a timer that was delivered at once. */
     public static final long DELIVERED = 0;
 
-    private static final int ENTRIES_MAX = 50_000;
+    private static final int ENTRIES_MAX = LimitKind.RESCHEDULED_MESSAGES.max();
 
     /** The first move and the latest ones of a message id are kept. */
     private static final int MOVES_MAX = 32;
@@ -53,6 +54,7 @@ public final class MovedTimers {
         }
         if (settings.movedTimerKeys().size() >= ENTRIES_MAX
                 && expiredNear(decision, from).isEmpty()) {
+            decision.memory().limits().hit(LimitKind.RESCHEDULED_MESSAGES, from.topic());
             return "rescheduled messages: " + ENTRIES_MAX
                     + ", which is the limit; cancel the message and send it again";
         }

@@ -1,5 +1,6 @@
 package io.ternmq.shard.transaction;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.AppendRule;
@@ -27,6 +28,7 @@ final class PrepareRule implements AppendRule {
         decision.requireMemory(MemoryUse.TRANSACTIONS, HeapBytes.HALF_MESSAGE);
         int count = decision.state().halfMessages().count();
         if (count >= pendingMax) {
+            decision.memory().limits().hit(LimitKind.PENDING_TRANSACTIONS, producerGroup);
             command.reject(
                     ErrorCode.BUSY,
                     "transactions: " + count + " pending, and the limit is " + pendingMax

@@ -47,6 +47,10 @@ public final class Transactions {
         this.relocators = begin -> new HalfMessageRelocator(state, copier, lost, begin);
     }
 
+    public int undecidedMax() {
+        return undecidedMax;
+    }
+
     private static int queueNo(ShardState state) {
         Topic topic = state.topics().get(Names.HALF_TOPIC);
         return topic == null ? -1 : topic.queueNo(0);

@@ -20,6 +20,7 @@ import io.ternmq.admin.TransactionAdmin;
 import io.ternmq.admin.common.DefinitionRules;
 import io.ternmq.admin.common.Jobs;
 import io.ternmq.admin.common.SingleShardAdmin;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.engine.DaemonThreads;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.topic.JdbcTopics;
@@ -51,7 +52,7 @@ public final class DatabaseAdmin extends SingleShardAdmin {
         super(JdbcTopics.BROKER);
         this.hasSchedules = parts.dialect().version() >= 3;
         AdminContext context = AdminContext.of(parts, timeout);
-        Jobs jobs = jobs(parts.clock());
+        Jobs jobs = jobs(parts.clock(), parts.session().limits());
         Resender resender = new Resender(context);
         areas.put(TopicAdmin.class, new DatabaseTopicAdmin(context));
         areas.put(GroupAdmin.class, new DatabaseGroupAdmin(context));
@@ -76,7 +77,7 @@ public final class DatabaseAdmin extends SingleShardAdmin {
     /**
      * Creates the job runner, whose thread exits when idle. Once the engine is closed, a job fails at its next step.
      */
-    private static Jobs jobs(DatabaseClock clock) {
+    private static Jobs jobs(DatabaseClock clock, Limits limits) {
         ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("ternmq-jobs"));
         threads.setKeepAliveTime(JOB_THREAD_IDLE_S, TimeUnit.SECONDS);
         threads.allowCoreThreadTimeOut(true);
@@ -88,7 +89,8 @@ public final class DatabaseAdmin extends SingleShardAdmin {
                 failure -> failure instanceof AdminException || failure instanceof InvalidRequestException
                         ? failure.getMessage()
                         : null,
-                LOG::error);
+                LOG::error,
+                limits);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.consume;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.engine.GroupMember.LeaseRequest;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
@@ -521,6 +522,9 @@ final class GroupTopic {
                     && receive.request().perKeyMax() == 0
                     && !messages.isEmpty()) { // one ordering group at a time
                 break;
+            }
+            if (each.cursor.isFull()) {
+                context.reading().limits().hit(LimitKind.PARTITION_OPEN_MESSAGES, group.name());
             }
             if (isStrict
                     && !each.cursor.isFull()

@@ -94,7 +94,7 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
         this.topics = topics;
         this.relay = relay;
         this.leaseTime = pollInterval.multipliedBy(LEASE_POLLS);
-        this.service = new ScheduleService(this, clock::nowMs, null);
+        this.service = new ScheduleService(this, clock::nowMs, null, session.limits());
     }
 
     public ScheduleService service() {

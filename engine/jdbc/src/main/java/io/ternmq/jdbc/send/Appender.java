@@ -101,6 +101,7 @@ public final class Appender {
         this.onStored = onStored;
         this.nanoTime = nanoTime;
         this.queue = new SendQueue<>(
+                "sends",
                 session,
                 dialect,
                 BATCH_COUNT_MAX,

@@ -80,8 +80,9 @@ public final class DeduplicatedSends {
         this.waiting = waiting;
         this.onStored = onStored;
         this.rows = new SentRows(dialect);
-        this.appends = new SendQueue<>(appending, dialect, Appender.BATCH_COUNT_MAX, this::store);
-        this.transactions = new SendQueue<>(transacting, dialect, 1, batch -> batch.forEach(Runnable::run));
+        this.appends = new SendQueue<>("deduplicated sends", appending, dialect, Appender.BATCH_COUNT_MAX, this::store);
+        this.transactions = new SendQueue<>(
+                "deduplicated transactions", transacting, dialect, 1, batch -> batch.forEach(Runnable::run));
     }
 
     /** Atomically appends the messages whose ids are new. Duplicates get the receipt of their original send. */

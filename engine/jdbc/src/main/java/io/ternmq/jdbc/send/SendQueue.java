@@ -3,6 +3,8 @@ package io.ternmq.jdbc.send;
 import io.ternmq.BusyException;
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.TernMQException;
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.engine.ListTooLargeException;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
@@ -28,7 +30,7 @@ final class SendQueue<T> {
      */
     private static final long SEND_BYTES_MAX = 8 << 20;
 
-    private static final int WAITING_COUNT_MAX = 20_000;
+    private static final int WAITING_COUNT_MAX = LimitKind.DATABASE_SENDS.max();
     private static final long WAITING_BYTES_MAX = 64 << 20;
 
     private final Session session;
@@ -43,14 +45,18 @@ final class SendQueue<T> {
     private record Queued<T>(T send, int count, long bytes, long encodedBytes, CompletableFuture<?> result) {}
 
     /**
+     * @param place names this queue for an operator
      * @param batchCountMax the number of messages at which a batch is full
      * @param store runs on the session thread and completes the sends of a batch; an exception fails them
      */
-    SendQueue(Session session, Dialect dialect, int batchCountMax, Consumer<List<T>> store) {
+    SendQueue(String place, Session session, Dialect dialect, int batchCountMax, Consumer<List<T>> store) {
         this.session = session;
         this.dialect = dialect;
         this.batchCountMax = batchCountMax;
         this.store = store;
+        session.limits()
+                .get(LimitKind.DATABASE_SENDS)
+                .measure(place, () -> new Limit.Use(waitingCount, WAITING_COUNT_MAX));
     }
 
     /** Queues a send and returns its result. Throws if the send is too large or the queue is full. */
@@ -62,6 +68,7 @@ final class SendQueue<T> {
             encodedBytes += each.encodedBytesMax();
         }
         if (bytes > SEND_BYTES_MAX) {
+            session.limits().hit(LimitKind.MESSAGE_SIZE, "");
             throw new ListTooLargeException(
                     "messages: " + bytes + " bytes in one send (expected: at most " + SEND_BYTES_MAX + ")");
         }
@@ -69,6 +76,7 @@ final class SendQueue<T> {
         boolean submits;
         synchronized (this) {
             if (waitingCount >= WAITING_COUNT_MAX || waitingBytes >= WAITING_BYTES_MAX) {
+                session.limits().hit(LimitKind.DATABASE_SENDS, "");
                 throw new BusyException("sends: " + waitingCount + " messages with " + waitingBytes
                         + " bytes are already waiting for the database");
             }

@@ -42,7 +42,7 @@ public final class WaitingMessages {
     public WaitingMessages(Session session, Dialect dialect) {
         this.session = session;
         this.dialect = dialect;
-        this.queue = new SendQueue<>(session, dialect, BATCH_COUNT_MAX, this::store);
+        this.queue = new SendQueue<>("timed sends", session, dialect, BATCH_COUNT_MAX, this::store);
     }
 
     /**

@@ -4,6 +4,9 @@ import io.ternmq.BusyException;
 import io.ternmq.ClosedException;
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.TernMQException;
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.engine.DaemonThreads;
 import io.ternmq.engine.Outcomes;
 import java.sql.Connection;
@@ -31,11 +34,12 @@ public final class Session implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Session.class);
 
-    private static final int WAITING_MAX = 10_000;
+    private static final int WAITING_MAX = LimitKind.DATABASE_REQUESTS.max();
     private static final int TRIES_MAX = 5;
     private static final Duration CLOSE_TIME = Duration.ofSeconds(10);
 
     private final String name;
+    private final Limits limits;
     private final SessionConnections connections;
     private final Dialect dialect;
     private final BackgroundFailures failures;
@@ -62,7 +66,9 @@ public final class Session implements AutoCloseable {
             SessionConnections connections,
             Dialect dialect,
             BackgroundFailures failures,
-            LongSupplier nanoTime) {
+            LongSupplier nanoTime,
+            Limits limits) {
+        this.limits = limits;
         this.name = name;
         this.connections = connections;
         this.failures = failures;
@@ -70,6 +76,13 @@ public final class Session implements AutoCloseable {
         this.nanoTime = nanoTime;
         this.thread = new ThreadPoolExecutor(
                 1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), DaemonThreads.named(name));
+        limits.get(LimitKind.DATABASE_REQUESTS)
+                .measure(name, () -> new Limit.Use(thread.getQueue().size(), WAITING_MAX));
+    }
+
+    /** Returns the limits of the engine that this session belongs to. */
+    public Limits limits() {
+        return limits;
     }
 
     /**
@@ -126,10 +139,11 @@ public final class Session implements AutoCloseable {
     }
 
     private TernMQException rejection(String operation, RejectedExecutionException e) {
-        return closed
-                ? new ClosedException(operation + ": the queue is closed", e)
-                : new BusyException(
-                        operation + ": " + WAITING_MAX + " requests are already waiting for the database", e);
+        if (closed) {
+            return new ClosedException(operation + ": the queue is closed", e);
+        }
+        limits.hit(LimitKind.DATABASE_REQUESTS, "");
+        return new BusyException(operation + ": " + WAITING_MAX + " requests are already waiting for the database", e);
     }
 
     /** The synchronous form of {@link #submit}, for the session thread only. */

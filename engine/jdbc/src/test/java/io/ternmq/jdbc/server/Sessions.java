@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.server;
 
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.jdbc.sql.BackgroundFailures;
 import io.ternmq.jdbc.sql.BorrowedConnection;
 import io.ternmq.jdbc.sql.DedicatedConnection;
@@ -22,6 +23,6 @@ public final class Sessions {
     public static Session dedicated(String name, Connector connector, Dialect dialect, LongSupplier nanoTime) {
         var connection = new DedicatedConnection(
                 () -> BorrowedConnection.of(connector.open()).with(dialect), nanoTime);
-        return new Session(name, connection, dialect, new BackgroundFailures(nanoTime), nanoTime);
+        return new Session(name, connection, dialect, new BackgroundFailures(nanoTime), nanoTime, new Limits(() -> 0));
     }
 }

@@ -1,6 +1,8 @@
 package io.ternmq.alert.rule;
 
 import io.ternmq.admin.AlertRule;
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,12 +13,19 @@ import java.util.Set;
 /** Tracks pending and firing alerts and their start times. Not thread-safe. */
 public final class ActiveAlerts {
     /** Maximum number of tracked alerts; more would not be useful. */
-    public static final int COUNT_MAX = 1_000;
+    public static final int COUNT_MAX = LimitKind.ALERTS.max();
 
     /** An alert is resolved only after its rule has not been violated for this long, to avoid flapping. */
     static final long CLEAR_MS = 60_000;
 
     private final Map<Alert.Key, State> states = new HashMap<>();
+
+    private final Limit limit;
+
+    public ActiveAlerts(Limit limit) {
+        this.limit = limit;
+        limit.measure(() -> new Limit.Use(states.size(), COUNT_MAX));
+    }
 
     private static final class State {
         private Alert alert;
@@ -42,7 +51,11 @@ public final class ActiveAlerts {
             Alert.Key key = new Alert.Key(rule.name(), violation.subject());
             State state = states.get(key);
             if (state == null) {
-                if (!violation.canStartAlert() || states.size() >= COUNT_MAX) {
+                if (!violation.canStartAlert()) {
+                    continue;
+                }
+                if (states.size() >= COUNT_MAX) {
+                    limit.hit(rule.name());
                     continue;
                 }
                 Instant since = Instant.ofEpochMilli(nowMs);

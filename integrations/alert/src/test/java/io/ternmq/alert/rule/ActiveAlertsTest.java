@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.admin.AlertMetric;
 import io.ternmq.admin.AlertRule;
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ActiveAlertsTest {
     private static final AlertRule RULE =
             new AlertRule("r", AlertMetric.NO_CONSUMER, 0, List.of(), List.of(), 60_000, 3_600_000, List.of(), true);
-    private final ActiveAlerts alerts = new ActiveAlerts();
+    private final Limit limit = new Limits(() -> 0).get(LimitKind.ALERTS);
+    private final ActiveAlerts alerts = new ActiveAlerts(limit);
 
     @Test
     void isActiveOnceItHasLastedAndOverOnceItWasRightForAMinute() {

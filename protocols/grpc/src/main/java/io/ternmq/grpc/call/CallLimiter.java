@@ -6,6 +6,8 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,6 +34,11 @@ public final class CallLimiter extends ServerStreamTracer.Factory implements Ser
     public CallLimiter(int countMax, MemoryAccount memory) {
         this.memory = memory;
         this.countMax = countMax;
+    }
+
+    /** Reports the number of calls, under the name of their port. */
+    public void measure(String place) {
+        memory.limits().get(LimitKind.GRPC_CALLS).measure(place, () -> new Limit.Use(count.get(), countMax));
     }
 
     /**
@@ -102,6 +109,9 @@ public final class CallLimiter extends ServerStreamTracer.Factory implements Ser
         }
         MemoryUse use = useOf(call.getMethodDescriptor().getFullMethodName());
         boolean isTooMany = count.get() > countMax;
+        if (isTooMany) {
+            memory.limits().hit(LimitKind.GRPC_CALLS, "");
+        }
         if (isTooMany || !memory.hasCapacity(use, 1)) {
             String reason = isTooMany ? "too many calls" : memory.reportRejection(use);
             call.close(Status.RESOURCE_EXHAUSTED.withDescription(reason), new Metadata());

@@ -6,6 +6,7 @@ import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.protocol.access.Principal;
@@ -112,6 +113,14 @@ public final class GrpcCall<R> implements Caller {
     @Override
     public void onSent(int messages, long bytes, long nowMs) {
         throttles().chargeSend(messages, bytes, nowMs);
+        if (throttles().sendWaitMs(nowMs) > 0) {
+            hit(LimitKind.CONNECTION_SEND_RATE);
+        }
+    }
+
+    /** Reports that a limit has rejected or paused this client. */
+    public void hit(LimitKind limit) {
+        connection.hit(limit, id());
     }
 
     public void respond(R response) {
@@ -144,6 +153,9 @@ public final class GrpcCall<R> implements Caller {
     }
 
     public void reject(CallRejectedException rejection) {
+        if (rejection.code() == Code.MESSAGE_BODY_TOO_LARGE || rejection.code() == Code.MESSAGE_PROPERTIES_TOO_LARGE) {
+            hit(LimitKind.MESSAGE_SIZE);
+        }
         reject(rejection.code(), rejection.reason());
     }
 

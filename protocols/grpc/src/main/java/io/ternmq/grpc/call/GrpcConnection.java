@@ -6,6 +6,8 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.node.gateway.ShardDialer;
 import io.ternmq.protocol.access.Authenticator;
 import io.ternmq.protocol.access.Principal;
@@ -32,13 +34,16 @@ public final class GrpcConnection {
     private boolean hasWritten;
     private final MemoryLimit.Share memory;
     private final Authenticator authentication;
+    private final Limits limits;
 
     public GrpcConnection(
             Channel channel,
             CallLoop loop,
             ClientThrottles throttles,
             MemoryLimit.Share memory,
-            Authenticator authentication) {
+            Authenticator authentication,
+            Limits limits) {
+        this.limits = limits;
         this.authentication = authentication;
         this.memory = memory;
         this.channel = channel;
@@ -64,6 +69,11 @@ public final class GrpcConnection {
         boolean hasAdvanced = progress.hasAdvanced(channel, passedMs) || (hasWritten && channel.isWritable());
         hasWritten = false;
         return hasAdvanced || ShardDialer.Origin.of(channel) != null;
+    }
+
+    /** @param clientId empty if not known */
+    public void hit(LimitKind limit, String clientId) {
+        limits.hit(limit, clientId.isEmpty() ? ProxyProtocol.clientName(channel) : clientId);
     }
 
     public Channel channel() {

@@ -3,6 +3,8 @@ package io.ternmq.grpc.call;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,13 +34,22 @@ public final class InboundBytes extends ServerStreamTracer.Factory {
         this.busyBytesMax = busyBytesMax;
     }
 
+    /** Reports the bytes in flight, under the name of their port. */
+    public void measure(String place) {
+        memory.limits().get(LimitKind.IN_FLIGHT_BYTES).measure(place, () -> new Limit.Use(bytes.get(), busyBytesMax));
+    }
+
     /** Returns whether new work should be rejected. */
     public boolean isBusy() {
         if (!memory.hasCapacity(MemoryUse.REQUESTS, 1)) {
             String unused = memory.reportRejection(MemoryUse.REQUESTS);
             return true;
         }
-        return bytes.get() > busyBytesMax;
+        if (bytes.get() > busyBytesMax) {
+            memory.limits().hit(LimitKind.IN_FLIGHT_BYTES, "");
+            return true;
+        }
+        return false;
     }
 
     @Override
@@ -66,7 +77,11 @@ public final class InboundBytes extends ServerStreamTracer.Factory {
             if (!fits) {
                 String unused = memory.reportRejection(MemoryUse.REQUESTS);
             }
-            if ((bytes.addAndGet(size) > bytesMax || !fits) && connection != null) {
+            boolean isOverLimit = bytes.addAndGet(size) > bytesMax;
+            if ((isOverLimit || !fits) && connection != null) {
+                if (isOverLimit) {
+                    connection.hit(LimitKind.UNPARSED_BYTES, "");
+                }
                 connection.close();
             }
         }
@@ -80,7 +95,16 @@ public final class InboundBytes extends ServerStreamTracer.Factory {
 
         @Override
         public void streamClosed(Status status) {
+            if (connection != null && isTooLarge(status)) {
+                connection.hit(LimitKind.REQUEST_SIZE, "");
+            }
             release();
+        }
+
+        /** gRPC itself enforces the size of a request. */
+        private static boolean isTooLarge(Status status) {
+            return status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+                    && String.valueOf(status.getDescription()).contains("exceeds maximum size");
         }
 
         private void release() {

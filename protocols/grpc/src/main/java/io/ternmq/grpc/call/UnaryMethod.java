@@ -8,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.request.RejectedException;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -95,6 +96,7 @@ public final class UnaryMethod<Q, R> implements ServerCallHandler<Q, R> {
             if (message == null) {
                 grpcCall.end(io.grpc.Status.INVALID_ARGUMENT.withDescription("a call without a request"));
             } else if (BoundedRequestMarshaller.isRejected(method, message)) {
+                grpcCall.hit(LimitKind.REQUEST_SIZE);
                 grpcCall.reject(
                         Code.PAYLOAD_TOO_LARGE,
                         "request: too many fields (expected: at most " + BoundedRequestMarshaller.FIELDS_MAX + ")");

@@ -1,5 +1,7 @@
 package io.ternmq.grpc.call;
 
+import io.ternmq.admin.problem.LimitKind;
+
 /**
  * The memory held by one response until the client has read it. A client that stops reading is disconnected. Confined
  * to the event loop.
@@ -33,6 +35,7 @@ public final class UnreadResponse {
         unreadMs += passedMs;
         // The first check counts a full interval although only part of it had passed.
         if (connection.memory().hasStalled(unreadMs - passedMs, stalledMs, maxMs)) {
+            connection.hit(LimitKind.CONNECTION_STALL, "");
             connection.close();
         }
     }

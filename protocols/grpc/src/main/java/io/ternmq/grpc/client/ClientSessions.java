@@ -1,5 +1,6 @@
 package io.ternmq.grpc.client;
 
+import io.ternmq.admin.problem.Limit;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -9,12 +10,16 @@ public final class ClientSessions {
     private final ConcurrentHashMap<String, ClientSession> byId = new ConcurrentHashMap<>();
     private final AtomicLong roleChars = new AtomicLong();
     private final int countMax;
+    private final Limit limit;
     private final long roleCharsMax;
 
     /** @param roleCharsMax the maximum total length of the topic names, group names and filters of all sessions */
-    public ClientSessions(int countMax, long roleCharsMax) {
+    public ClientSessions(int countMax, long roleCharsMax, Limit limit) {
         this.countMax = countMax;
         this.roleCharsMax = roleCharsMax;
+        this.limit = limit;
+        limit.measure("clients", () -> new Limit.Use(byId.size(), countMax));
+        limit.measure("characters", () -> new Limit.Use(roleChars.get(), roleCharsMax));
     }
 
     /** Returns the client's session, or null if it has no open stream. */
@@ -31,7 +36,11 @@ public final class ClientSessions {
     /** Returns whether the client's session fits the limits if its names and filters grow by {@code moreChars}. */
     boolean hasCapacity(String clientId, long moreChars) {
         boolean hasSlot = byId.size() < countMax || byId.containsKey(clientId);
-        return hasSlot && roleChars.get() + moreChars <= roleCharsMax;
+        if (hasSlot && roleChars.get() + moreChars <= roleCharsMax) {
+            return true;
+        }
+        limit.hit(clientId);
+        return false;
     }
 
     /** Adds to the total length of the names and filters of all sessions. The argument may be negative. */

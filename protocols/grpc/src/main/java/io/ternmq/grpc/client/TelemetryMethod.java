@@ -135,7 +135,7 @@ public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand
             long knownBytes = session == null ? 0 : session.role().heapBytesWithMemberships();
             if (!shard.memory().hasCapacity(MemoryUse.SUBSCRIPTIONS, role.heapBytesWithMemberships() - knownBytes)) {
                 stream.end(Status.RESOURCE_EXHAUSTED.withDescription(
-                        shard.memory().reportRejection(MemoryUse.SUBSCRIPTIONS)));
+                        shard.memory().reportRejection(MemoryUse.SUBSCRIPTIONS, headers.clientId())));
                 return;
             }
             List<String> groups = role.group().stream().toList();

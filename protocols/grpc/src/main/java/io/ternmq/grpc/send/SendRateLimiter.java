@@ -1,6 +1,7 @@
 package io.ternmq.grpc.send;
 
 import apache.rocketmq.v2.Code;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.call.GrpcCall;
 import org.agrona.concurrent.EpochClock;
@@ -23,6 +24,7 @@ final class SendRateLimiter {
     void check(GrpcCall<?> grpcCall) {
 
         if (waitMs(grpcCall) > AHEAD_MS_MAX) {
+            grpcCall.hit(LimitKind.CONNECTION_SEND_RATE);
             throw new CallRejectedException(
                     Code.TOO_MANY_REQUESTS, "the send rate limit of this connection is exceeded");
         }

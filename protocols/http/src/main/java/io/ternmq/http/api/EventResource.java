@@ -5,6 +5,8 @@ import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.NameEscaping;
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Streams stats and new messages to browsers as server-sent events, one stream per browser. */
 public final class EventResource {
-    static final int STREAMS_MAX = 64;
+    static final int STREAMS_MAX = LimitKind.HTTP_EVENT_STREAMS.max();
 
     /** Keeps a user without the reader role from taking all streams. */
     static final int USER_STREAMS_MAX = 8;
@@ -52,6 +54,12 @@ public final class EventResource {
 
     private final AtomicInteger streams = new AtomicInteger();
     private final Map<String, Integer> userStreams = new ConcurrentHashMap<>();
+    private final Limit limit;
+
+    public EventResource(Limit limit) {
+        this.limit = limit;
+        limit.measure(() -> new Limit.Use(streams.get(), STREAMS_MAX));
+    }
 
     public List<Operation> operations() {
         return List.of(Operation.get(
@@ -80,6 +88,7 @@ public final class EventResource {
         boolean isOverShare = userStreams.merge(user.name(), 1, Integer::sum) > USER_STREAMS_MAX && !user.mayRead();
         if (streams.incrementAndGet() > STREAMS_MAX || isOverShare) {
             release(user);
+            limit.hit(user.name());
             call.problem(Problem.of(
                     429,
                     "busy",

@@ -1,6 +1,9 @@
 package io.ternmq.http.call;
 
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.AdminEntry;
 import io.ternmq.protocol.request.RejectedException;
@@ -17,16 +20,23 @@ import java.util.function.LongSupplier;
  */
 public final class AdminRequests {
     private static final int READS_MAX = 2;
-    private static final int WAITING_MAX = 1_024;
+    private static final int WAITING_MAX = LimitKind.ADMIN_QUEUE.max();
 
     private final AdminEntry admin;
     private final LongSupplier clockMs;
+    private final Limits limits;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private int readCount;
 
-    public AdminRequests(AdminEntry admin, LongSupplier clockMs) {
+    public AdminRequests(AdminEntry admin, LongSupplier clockMs, Limits limits) {
         this.admin = admin;
         this.clockMs = clockMs;
+        this.limits = limits;
+        limits.get(LimitKind.ADMIN_QUEUE).measure("HTTP", () -> new Limit.Use(waiting.size(), WAITING_MAX));
+    }
+
+    Limits limits() {
+        return limits;
     }
 
     long timeMs() {
@@ -58,6 +68,7 @@ public final class AdminRequests {
         };
         synchronized (this) {
             if (waiting.size() == WAITING_MAX) {
+                limits.hit(LimitKind.ADMIN_QUEUE, "");
                 result.completeExceptionally(RejectedException.busy());
                 return;
             }

@@ -80,7 +80,10 @@ public final class HttpCall {
         this.caller = caller;
         this.incoming = incoming;
         this.query = new Query(context.queryParams(), operation.parameters());
-        this.writer = new ResponseWriter(context, client.memory());
+        this.writer = new ResponseWriter(
+                context,
+                client.memory(),
+                limit -> admin.limits().hit(limit, client.address().nameOf("")));
     }
 
     /** Runs the operation's handler. Exceptions become problem responses. */

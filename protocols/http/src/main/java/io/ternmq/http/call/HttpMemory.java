@@ -1,5 +1,6 @@
 package io.ternmq.http.call;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.limit.MemoryUse;
@@ -83,7 +84,7 @@ public final class HttpMemory {
          */
         public boolean tryAdd(long bytes) {
             if (heldBytes + bytes > requestBytesMax) {
-                throw ProblemException.tooLarge(
+                throw tooLarge(
                         "body: needs more than " + requestBytesMax + " bytes of memory (expected: fewer or smaller"
                                 + " values, or a larger " + MemoryBudget.SETTING + ")");
             }
@@ -99,6 +100,12 @@ public final class HttpMemory {
             if (!tryAdd(bytes)) {
                 throw new ProblemException(reject());
             }
+        }
+
+        /** Counts the rejection of a request that can never fit, and returns it. */
+        public ProblemException tooLarge(String detail) {
+            account.limits().hit(LimitKind.REQUEST_SIZE, "");
+            return ProblemException.tooLarge(detail);
         }
 
         /** Logs the rejection for lack of memory and returns the problem to respond with. */

@@ -1,6 +1,7 @@
 package io.ternmq.http.call;
 
 import io.netty.channel.Channel;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.net.WriteProgress;
 import io.vertx.core.Future;
@@ -9,6 +10,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.impl.HttpServerConnection;
 import io.vertx.ext.web.RoutingContext;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,11 +28,13 @@ final class ResponseWriter {
 
     private final RoutingContext context;
     private final MemoryLimit.Share memory;
+    private final Consumer<LimitKind> onLimit;
     private int flushing;
     private boolean hasEnded;
 
     /** @param memory closed once the response is flushed or the connection is lost */
-    ResponseWriter(RoutingContext context, MemoryLimit.Share memory) {
+    ResponseWriter(RoutingContext context, MemoryLimit.Share memory, Consumer<LimitKind> onLimit) {
+        this.onLimit = onLimit;
         this.context = context;
         this.memory = memory;
         context.addEndHandler(ended -> {
@@ -89,6 +93,7 @@ final class ResponseWriter {
         if (isForced) {
             memory.hold(bytes);
         } else if (!memory.tryHold(bytes)) {
+            onLimit.accept(LimitKind.RESPONSE_MEMORY);
             return false;
         }
         flushing++;
@@ -110,6 +115,7 @@ final class ResponseWriter {
             stalledMs[0] = mayGoOn ? 0 : stalledMs[0] + CHECK_MS;
             // Closes the Netty channel directly, because HttpConnection.close would wait for the flush.
             if (stalledMs[0] >= FLUSH_MS_MAX && channel.isOpen()) {
+                onLimit.accept(LimitKind.CONNECTION_STALL);
                 var unused = channel.pipeline().firstContext().close();
             }
         });

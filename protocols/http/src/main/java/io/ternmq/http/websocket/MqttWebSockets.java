@@ -7,6 +7,7 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateHandler;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.http.auth.CrossSiteFilter;
 import io.ternmq.http.auth.TrustedProxies;
 import io.ternmq.http.call.Json;
@@ -188,7 +189,13 @@ public final class MqttWebSockets {
                     .forEach(pipeline::remove);
             channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
             var connection = new WebSocketConnection(
-                    channel, tunnel, stalledMs.getAsLong(), problem -> warn("Closed", from, problem));
+                    channel,
+                    tunnel,
+                    stalledMs.getAsLong(),
+                    problem -> warn("Closed", from, problem),
+                    () -> node.memory()
+                            .limits()
+                            .hit(LimitKind.CONNECTION_STALL, from.address().nameOf("")));
             pipeline.addBefore(vertx.name(), "webSocket", connection);
             tunnel.start(connection);
         });

@@ -25,6 +25,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter
     private final Tunnel tunnel;
     private final long stalledMs;
     private final Consumer<String> problems;
+    private final Runnable onStall;
     private final WebSocketDecoder decoder = new WebSocketDecoder(this);
     private boolean isClosing;
     private boolean isPongUnsent;
@@ -33,7 +34,8 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter
     private int unsentFrames;
 
     /** @param stalledMs how long the client may read nothing of a waiting frame */
-    WebSocketConnection(Channel channel, Tunnel tunnel, long stalledMs, Consumer<String> problems) {
+    WebSocketConnection(Channel channel, Tunnel tunnel, long stalledMs, Consumer<String> problems, Runnable onStall) {
+        this.onStall = onStall;
         this.channel = channel;
         this.tunnel = tunnel;
         this.stalledMs = stalledMs;
@@ -131,6 +133,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter
         } else if (hasAdvanced || unreadMs < stalledMs) {
             checkLater(hasAdvanced ? 0 : unreadMs);
         } else {
+            onStall.run();
             problems.accept("data: unread after " + stalledMs + " ms (see connection.stall-timeout)");
             channel.close();
         }

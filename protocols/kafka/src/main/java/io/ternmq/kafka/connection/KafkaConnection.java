@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import io.netty.util.concurrent.Future;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.kafka.codec.MalformedRequestException;
 import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
@@ -213,9 +214,19 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
             throttles.chargeSend(messages, bytes, nowMs);
             long waitMs = throttles.sendWaitMs(nowMs);
             if (waitMs > 0) {
+                hit(LimitKind.CONNECTION_SEND_RATE);
                 pipeline.pause(Math.min(waitMs, KafkaLimits.SEND_PAUSE_MS_MAX));
             }
         }
+    }
+
+    /** Reports that a limit has rejected or paused this client. */
+    public void hit(LimitKind limit) {
+        context.memory.limits().hit(limit, name());
+    }
+
+    String name() {
+        return address.nameOf(clientId);
     }
 
     /** Logs a problem of this client, rate-limited by category. */
@@ -358,8 +369,10 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         stalledMs = isBlocked && !progress.hasAdvanced(channel, SWEEP_MS) ? stalledMs + SWEEP_MS : 0;
         long stallMs = context.limits().stallMs();
         if (outbound.hasStalled(unreadMs, stalledMs, stallMs)) {
+            hit(LimitKind.CONNECTION_STALL);
             close(MemoryLimit.stallReason(unreadMs, stalledMs, stallMs));
         } else if (incompleteMs > stallMs) {
+            hit(LimitKind.CONNECTION_STALL);
             close("request incomplete after " + incompleteMs + " ms (see connection.stall-timeout)");
         } else if (idleMs >= KafkaLimits.IDLE_MS || !context.isAvailable.getAsBoolean()) {
             close();

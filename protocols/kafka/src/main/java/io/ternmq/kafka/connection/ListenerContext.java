@@ -1,12 +1,15 @@
 package io.ternmq.kafka.connection;
 
 import io.netty.channel.Channel;
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.protocol.access.Authenticator;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.net.EventLoops;
+import io.ternmq.protocol.net.ProxyProtocol;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.EpochClock;
@@ -56,6 +59,9 @@ public final class ListenerContext {
         this.limits = limits;
         this.isAvailable = isAvailable;
         this.warnings = new RateLimitedLog(LOG, clock);
+        memory.limits()
+                .get(LimitKind.CONNECTIONS)
+                .measure("Kafka", () -> new Limit.Use(connections.get(), limits().connectionsMax()));
     }
 
     KafkaLimits limits() {
@@ -76,26 +82,21 @@ public final class ListenerContext {
     public boolean admit(Channel channel) {
         int count = connections.incrementAndGet();
         channel.closeFuture().addListener(closed -> connections.decrementAndGet());
-        int countMax = limits.connectionsMax();
-        return count > countMax
-                ? reject(channel, "there are " + (count - 1) + " connections, and the limit is " + countMax)
-                : charge(channel, CONNECTION_BYTES);
+        if (count > limits.connectionsMax()) {
+            memory.limits().hit(LimitKind.CONNECTIONS, ProxyProtocol.clientName(channel));
+            return false;
+        }
+        return charge(channel, CONNECTION_BYTES);
     }
 
     /** Charges the bytes until the connection closes. Returns false if the budget has no room. */
     @SuppressWarnings("FutureReturnValueIgnored") // the listener cannot fail
     public boolean charge(Channel channel, int bytes) {
-        String problem = memory.chargeConnection(bytes);
-        if (problem != null) {
-            return reject(channel, problem);
+        if (memory.chargeConnection(bytes) != null) {
+            return false;
         }
         channel.closeFuture().addListener(closed -> memory.releaseConnection(bytes));
         return true;
-    }
-
-    private boolean reject(Channel channel, String reason) {
-        warn("too many connections", "Rejected the Kafka connection from " + channel.remoteAddress() + ": " + reason);
-        return false;
     }
 
     /** Frees the memory that is kept for responses. */

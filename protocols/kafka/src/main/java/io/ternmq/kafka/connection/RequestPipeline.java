@@ -2,6 +2,7 @@ package io.ternmq.kafka.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.kafka.api.ApiVersionsApi;
 import io.ternmq.kafka.codec.Api;
 import io.ternmq.kafka.codec.KafkaError;
@@ -61,14 +62,14 @@ final class RequestPipeline {
         this.connection = connection;
         this.channel = channel;
         this.context = context;
-        this.reader = new RequestReader(context.memory);
+        this.reader = new RequestReader(context.memory, () -> connection.hit(LimitKind.REQUEST_SIZE));
     }
 
     void onBytes(ByteBuf bytes) {
         reader.beginRead(bytes);
         advance();
         if (!reader.endRead()) {
-            connection.close(context.memory.reportRejection(MemoryUse.REQUESTS));
+            connection.close(context.memory.reportRejection(MemoryUse.REQUESTS, connection.name()));
         }
     }
 
@@ -151,6 +152,7 @@ final class RequestPipeline {
             return false;
         }
         if (request == null ? reader.hasUnreadBytes() : !hasMemory(isBrief(request), 0)) {
+            connection.hit(request == null ? LimitKind.IN_FLIGHT_BYTES : LimitKind.RESPONSE_MEMORY);
             pause(MEMORY_RETRY_MS);
             return false;
         }
@@ -162,6 +164,7 @@ final class RequestPipeline {
             return false;
         }
         if (request.length > KafkaLimits.OTHER_REQUEST_BYTES_MAX && (tokenHandler != null || !isPipelined(request))) {
+            connection.hit(LimitKind.REQUEST_SIZE);
             throw new MalformedRequestException(
                     "request size",
                     request.length,
@@ -252,7 +255,7 @@ final class RequestPipeline {
                     start(version, entry.mode(), bytes + decodedBytes, encoder(api, version, correlationId));
             entry.handler().handle(request, exchange);
         } else {
-            connection.close(context.memory.reportRejection(MemoryUse.REQUESTS));
+            connection.close(context.memory.reportRejection(MemoryUse.REQUESTS, connection.name()));
         }
     }
 
@@ -273,6 +276,10 @@ final class RequestPipeline {
         next = null;
         started.add(exchange);
         startedBytes += heldBytes;
+        if (started.size() == KafkaLimits.PIPELINED_MAX
+                || (started.size() > 1 && startedBytes >= KafkaLimits.PIPELINED_BYTES_MAX)) {
+            connection.hit(LimitKind.CONNECTION_PIPELINE);
+        }
         return exchange;
     }
 
@@ -280,6 +287,7 @@ final class RequestPipeline {
         while (!started.isEmpty() && started.element().isComplete()) {
             if (mustWaitForMemory(started.element())) {
                 if (pauses == 0) {
+                    connection.hit(LimitKind.RESPONSE_MEMORY);
                     pause(MEMORY_RETRY_MS);
                 }
                 return;

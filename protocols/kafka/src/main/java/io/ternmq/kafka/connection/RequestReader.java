@@ -24,6 +24,7 @@ final class RequestReader {
     private static final int SPARE_BYTES_MAX = 8 << 20;
 
     private final MemoryAccount memory;
+    private final Runnable onTooLarge;
 
     /** The bytes that arrived while no request could be started. They are on the heap, and charged. */
     private final Queue<Chunk> backlog = new ArrayDeque<>();
@@ -33,10 +34,12 @@ final class RequestReader {
     private int sizeBytes;
     private byte @Nullable [] request;
     private int filled;
+    private boolean hasReadRequest;
 
     private record Chunk(ByteBuf bytes, MemoryUse use) {}
 
-    RequestReader(MemoryAccount memory) {
+    RequestReader(MemoryAccount memory, Runnable onTooLarge) {
+        this.onTooLarge = onTooLarge;
         this.memory = memory;
     }
 
@@ -75,6 +78,9 @@ final class RequestReader {
             if (sizeBytes < Integer.BYTES) {
                 size = size << Byte.SIZE | in.readUnsignedByte();
                 if (++sizeBytes == Integer.BYTES && (size < 1 || size > bytesMax)) {
+                    if (size > bytesMax && hasReadRequest) { // a first request of that size is another protocol
+                        onTooLarge.run();
+                    }
                     throw new MalformedRequestException("request size", size, "1.." + bytesMax + " bytes");
                 }
                 continue;
@@ -91,6 +97,7 @@ final class RequestReader {
             in.readBytes(bytes, filled, length);
             filled += length;
             if (filled == size) {
+                hasReadRequest = true;
                 request = null;
                 size = 0;
                 sizeBytes = 0;
@@ -104,6 +111,7 @@ final class RequestReader {
     private boolean tryCharge() {
         long bytesMax = memory.budget().sizeBytes() * BUDGET_PERCENT_MAX / 100;
         if (size > bytesMax) {
+            onTooLarge.run();
             throw new RejectedException(
                     ErrorCode.TOO_LARGE,
                     "request size: " + size + " (expected: at most " + bytesMax + " bytes, which is "

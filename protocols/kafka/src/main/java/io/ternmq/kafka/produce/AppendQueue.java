@@ -1,5 +1,6 @@
 package io.ternmq.kafka.produce;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.coordinator.transaction.CoordinatedTransactions;
 import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.connection.KafkaConnection;
@@ -167,6 +168,9 @@ final class AppendQueue {
         try {
             batch = appender.decode(pending);
         } catch (InvalidBatchException invalid) {
+            if (invalid.reason() == InvalidBatchException.Reason.TOO_LARGE) {
+                client.hit(LimitKind.MESSAGE_SIZE);
+            }
             client.warn(
                     "invalid batch",
                     "rejected records for '" + KafkaTopics.kafkaName(pending.topic()) + "': " + invalid.getMessage());

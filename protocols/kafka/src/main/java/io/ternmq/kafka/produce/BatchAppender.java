@@ -1,5 +1,6 @@
 package io.ternmq.kafka.produce;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.TopicPartitions;
@@ -49,6 +50,7 @@ final class BatchAppender {
     void append(KafkaConnection client, ArrivedBatch pending, ProducedBatch batch, Callback<Appended> callback) {
         long bytes = heapBytes(batch);
         if (bytes > BATCH_HEAP_BYTES_MAX) {
+            client.hit(LimitKind.MESSAGE_SIZE);
             callback.onRejected(new RejectedException(
                     ErrorCode.TOO_LARGE, "records: " + batch.count() + " (expected: a smaller batch)"));
         } else if (!messaging.topics().isStored(pending.topic(), pending.partition())) {

@@ -1,6 +1,7 @@
 package io.ternmq.kafka.sasl;
 
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.kafka.api.SaslAuthenticateApi;
 import io.ternmq.kafka.api.SaslHandshakeApi;
 import io.ternmq.kafka.codec.KafkaError;
@@ -36,9 +37,10 @@ public final class SaslHandler {
     private static final byte[] NO_TOKEN = new byte[0];
 
     private final Authenticator authenticator;
-    private final AdminThreads threads = AdminThreads.forLogins("tern-kafka-login");
+    private final AdminThreads threads;
 
-    private SaslHandler(Authenticator authenticator) {
+    private SaslHandler(Authenticator authenticator, Limits limits) {
+        this.threads = AdminThreads.forLogins("tern-kafka-login", limits);
         this.authenticator = authenticator;
     }
 
@@ -56,8 +58,8 @@ public final class SaslHandler {
         static final SecureRandom RANDOM = new SecureRandom();
     }
 
-    public static void addTo(ApiTable table, Authenticator authenticator) {
-        var handler = new SaslHandler(authenticator);
+    public static void addTo(ApiTable table, Authenticator authenticator, Limits limits) {
+        var handler = new SaslHandler(authenticator, limits);
         table.add(SaslHandshakeApi.API, ApiTable.Mode.PUBLIC, handler::handshake);
         table.add(SaslAuthenticateApi.API, ApiTable.Mode.PUBLIC, handler::authenticate);
     }

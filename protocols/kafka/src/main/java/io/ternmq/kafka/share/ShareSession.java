@@ -1,5 +1,6 @@
 package io.ternmq.kafka.share;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.kafka.api.ShareAcknowledgeApi.AcknowledgedPartition;
 import io.ternmq.kafka.api.ShareAcknowledgeApi.AcknowledgedTopic;
 import io.ternmq.kafka.codec.KafkaError;
@@ -29,7 +30,7 @@ final class ShareSession {
     static final int OPEN_EPOCH = 0;
     static final int CLOSE_EPOCH = -1;
 
-    private static final int PARTITIONS_MAX = 16_384;
+    private static final int PARTITIONS_MAX = LimitKind.KAFKA_SHARE_PARTITIONS.max();
 
     /** A session with this many ranges of unsettled records acquires no more. */
     private static final int RANGES_MAX = 16_384;
@@ -145,9 +146,12 @@ final class ShareSession {
             chargedBytes += ENTRY_BYTES;
             return;
         }
+        if (partitions.size() > PARTITIONS_MAX) {
+            client.hit(LimitKind.KAFKA_SHARE_PARTITIONS);
+        }
         String problem = partitions.size() > PARTITIONS_MAX
                 ? "partitions: " + partitions.size() + " (expected: at most " + PARTITIONS_MAX + " in a session)"
-                : memory.reportRejection(MemoryUse.SUBSCRIPTIONS);
+                : memory.reportRejection(MemoryUse.SUBSCRIPTIONS, client.id());
         close();
         throw new ShareException(KafkaError.SHARE_SESSION_LIMIT_REACHED, problem);
     }

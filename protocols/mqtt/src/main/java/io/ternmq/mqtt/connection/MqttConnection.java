@@ -3,6 +3,7 @@ package io.ternmq.mqtt.connection;
 import io.netty.channel.Channel;
 import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.handler.ssl.SslHandler;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.mqtt.message.ApplicationMessage;
 import io.ternmq.mqtt.session.MqttDelivery;
@@ -283,9 +284,13 @@ final class MqttConnection implements SessionConnection {
         publishes++;
         publishBytes += bytes;
         connections.requestBytesChanged(bytes);
-        isThrottled |= publishes >= MqttConnectionLimits.PUBLISHES_MAX
-                || publishBytes >= MqttConnectionLimits.PUBLISH_BYTES_MAX
-                || connections.isFull();
+        if (!isThrottled
+                && (publishes >= MqttConnectionLimits.PUBLISHES_MAX
+                        || publishBytes >= MqttConnectionLimits.PUBLISH_BYTES_MAX
+                        || connections.isFull())) {
+            isThrottled = true;
+            hit(connections.isFull() ? LimitKind.IN_FLIGHT_BYTES : LimitKind.CONNECTION_PIPELINE);
+        }
     }
 
     /** Called once the message is stored or rejected. */
@@ -357,6 +362,7 @@ final class MqttConnection implements SessionConnection {
         int packetBytes = packet.packetBytes();
         if (packetBytes > options.packetBytesMax()) {
             connections.traffic().publishesDropped++;
+            hit(LimitKind.MQTT_CLIENT_PACKET_SIZE);
             connections.warn("too large", "Skipped a message for " + describe(), tooLarge(packetBytes));
             return false;
         }
@@ -367,6 +373,15 @@ final class MqttConnection implements SessionConnection {
     private String tooLarge(int packetBytes) {
         return "packet: " + packetBytes + " bytes (expected: at most " + options.packetBytesMax()
                 + ", the client's Maximum Packet Size)";
+    }
+
+    /** Reports that a limit has rejected or paused this client, or dropped its messages. */
+    void hit(LimitKind limit) {
+        connections.pubSub().memory().limits().hit(limit, name());
+    }
+
+    String name() {
+        return address.nameOf(id);
     }
 
     private String describe() {
@@ -454,12 +469,13 @@ final class MqttConnection implements SessionConnection {
                     ReasonCode.KEEP_ALIVE_TIMEOUT,
                     "keep-alive timeout; send a packet at least every " + keepAliveS + " s" + see);
         } else if (nowMs - Math.max(unreadSinceMs, progressMs) > limits.stalledMs()) {
+            hit(LimitKind.CONNECTION_STALL);
             timedOut("connection.stall-timeout", "data: unread", limits.stalledMs());
         } else if (session != null && !principal().isAuthenticated()) {
             // Authentication has since been enabled, or the user was deleted.
             end(ReasonCode.NOT_AUTHORIZED, "not authenticated");
         } else if (isLagging(nowMs - DeliveryMemory.LAG_MS_MAX)) {
-            end(ReasonCode.QUOTA_EXCEEDED, connections.pubSub().memory().reportRejection(MemoryUse.DELIVERIES));
+            end(ReasonCode.QUOTA_EXCEEDED, connections.pubSub().memory().reportRejection(MemoryUse.DELIVERIES, name()));
         } else {
             if (renewsMembership && session != null) {
                 session.renewMemberships();
@@ -490,6 +506,7 @@ final class MqttConnection implements SessionConnection {
         long bytesBefore = session.deliveryBytes();
         boolean isBehind = session.shed(beforeMs) || unreadSinceMs < beforeMs || writer.isWritingSince(beforeMs);
         if (session.deliveryBytes() < bytesBefore) {
+            hit(LimitKind.MQTT_SLOW_SUBSCRIBER);
             connections.warn(
                     "shed",
                     "Dropped QoS 0 messages for the slow MQTT client '" + id + "'",

@@ -1,5 +1,7 @@
 package io.ternmq.mqtt.connection;
 
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.session.MqttSessions;
 import io.ternmq.mqtt.session.PublishService;
 import io.ternmq.mqtt.session.SubscriptionService;
@@ -67,6 +69,12 @@ public final class MqttConnections {
         this.sys = new SysTopics(this, pubSub, traffic);
         this.wills = new Wills(this, pubSub);
         wills.restore(limits.willGraceMs());
+        memory.limits()
+                .get(LimitKind.CONNECTIONS)
+                .measure("MQTT", () -> new Limit.Use(admittedCount, limits().connectionsMax()));
+        memory.limits()
+                .get(LimitKind.MQTT_WILLS)
+                .measure(() -> new Limit.Use(wills.storedBytes(), limits().willsBytesMax()));
     }
 
     PubSub pubSub() {
@@ -160,6 +168,7 @@ public final class MqttConnections {
      */
     void admit(MqttConnection connection) {
         if (admittedCount >= limits.connectionsMax()) {
+            connection.hit(LimitKind.CONNECTIONS);
             throw new PacketRejection(ReasonCode.QUOTA_EXCEEDED, tooMany(admittedCount));
         }
         admittedCount++;
@@ -175,13 +184,13 @@ public final class MqttConnections {
     boolean opened(MqttConnection connection) {
         traffic.sockets++;
         if (open.size() >= limits.connectionsMax() + SURPLUS_SOCKETS_MAX) {
-            warn("too many sockets", "Closed connection from " + connection.remoteAddress(), tooMany(open.size()));
+            connection.hit(LimitKind.CONNECTIONS);
             return false;
         }
         // A new connection may exceed the memory budget by a margin, so that the server can still reject the client
         // with a CONNACK.
         if (!connection.charge(0, true)) {
-            memory.reportRejection(MemoryUse.CONNECTIONS);
+            memory.reportRejection(MemoryUse.CONNECTIONS, connection.name());
             return false;
         }
         return open.add(connection);

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
 import io.netty.util.ReferenceCountUtil;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.limit.MemoryAccount;
@@ -212,12 +213,14 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
             throw PacketRejection.malformed("remaining length: more than 4 bytes");
         }
         if (header.packetBytes() > limits.packetBytesMax()) {
+            client.hit(LimitKind.MQTT_PACKET_SIZE);
             throw new PacketRejection(
                     ReasonCode.PACKET_TOO_LARGE,
                     "packet: " + header.packetBytes() + " bytes (expected: at most " + limits.packetBytesMax()
                             + "; see mqtt.packet-size-max)");
         }
         if (header.structuredBytes() > limits.headerBytesMax()) {
+            client.hit(LimitKind.MQTT_HEADER_SIZE);
             throw new PacketRejection(
                     ReasonCode.PACKET_TOO_LARGE,
                     "packet: " + header.structuredBytes() + " bytes besides its payload (expected: at most "
@@ -242,6 +245,9 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
             admittedBytes = bytes;
             waitingSinceMs = Long.MAX_VALUE;
             return true;
+        }
+        if (waitingSinceMs == Long.MAX_VALUE) {
+            client.hit(LimitKind.IN_FLIGHT_BYTES);
         }
         waitingSinceMs = Math.min(waitingSinceMs, connections.pubSub().nowMs());
         connections.requestWaits();
@@ -290,7 +296,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
     }
 
     private void rejectForMemory() {
-        client.end(ReasonCode.QUOTA_EXCEEDED, memory.reportRejection(MemoryUse.REQUESTS));
+        client.end(ReasonCode.QUOTA_EXCEEDED, memory.reportRejection(MemoryUse.REQUESTS, client.name()));
     }
 
     /**

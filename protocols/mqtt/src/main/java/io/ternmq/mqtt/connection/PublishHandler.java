@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.connection;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.mqtt.session.MqttSession;
 import io.ternmq.mqtt.session.PublishService;
@@ -160,6 +161,7 @@ final class PublishHandler {
         }
         int receiveMax = connections.limits().receiveMax();
         if (client.isV5() && openQos1Count + openIds.size() > receiveMax) {
+            client.hit(LimitKind.MQTT_RECEIVE);
             throw new PacketRejection(
                     ReasonCode.RECEIVE_MAXIMUM_EXCEEDED,
                     "unacknowledged messages: " + (receiveMax + 1) + " (expected: at most " + receiveMax

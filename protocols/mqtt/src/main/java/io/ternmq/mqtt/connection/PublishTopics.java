@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.connection;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.node.messaging.MqttRecords;
 import io.ternmq.protocol.message.MessageRecordLayout;
@@ -47,6 +48,7 @@ final class PublishTopics {
 
     private static void checkSize(PublishContent content, String clientId, MqttConnections server) {
         if (content.payload().length > MessageRecordLayout.BODY_BYTES_MAX) {
+            server.pubSub().memory().limits().hit(LimitKind.MESSAGE_SIZE, clientId);
             throw new PacketRejection(
                     ReasonCode.IMPLEMENTATION_SPECIFIC,
                     "payload: " + content.payload().length + " bytes (expected: at most "
@@ -58,6 +60,7 @@ final class PublishTopics {
             TopicName target = server.pubSub().mapping().place(content.topic(), firstLevel -> true);
             long bytes = content.storedPropertyBytes(target, clientId);
             if (bytes > bytesMax) {
+                server.pubSub().memory().limits().hit(LimitKind.MQTT_PROPERTIES_SIZE, clientId);
                 throw new PacketRejection(
                         ReasonCode.IMPLEMENTATION_SPECIFIC,
                         "topic name and properties: " + bytes + " bytes as stored (expected: at most " + bytesMax

@@ -1,6 +1,7 @@
 package io.ternmq.mqtt.connection;
 
 import io.netty.buffer.ByteBufUtil;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.legacy.StoredWillText;
 import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.mqtt.session.PublishService;
@@ -134,17 +135,22 @@ public final class Wills {
         LastWill replaced = byClientId.get(clientId);
         String problem = sizeProblem(bytes, replaced == null ? 0 : replaced.storedBytes);
         if (problem != null && bytes > SMALL_BYTES_MAX) {
+            pubSub.memory().limits().hit(LimitKind.MQTT_WILLS, clientId);
             throw new PacketRejection(ReasonCode.QUOTA_EXCEEDED, problem);
         }
         if (!will.charge.tryAdd(will.heapBytes())) {
             throw new PacketRejection(
-                    ReasonCode.QUOTA_EXCEEDED, pubSub.memory().reportRejection(MemoryUse.SUBSCRIPTIONS));
+                    ReasonCode.QUOTA_EXCEEDED, pubSub.memory().reportRejection(MemoryUse.SUBSCRIPTIONS, clientId));
         }
         return will;
     }
 
     private static long storedBytes(String clientId, StoredWill row) {
         return Math.max(STORED_BYTES_MIN, (long) ByteBufUtil.utf8Bytes(clientId) + row.sizeBytes());
+    }
+
+    long storedBytes() {
+        return storedBytes;
     }
 
     private void setStoredBytes(LastWill will, long bytes) {
@@ -223,6 +229,7 @@ public final class Wills {
         String tooLarge = sizeProblem(bytes, 0);
         long sessionsBytes = pubSub.memory().budget().reservedBytes(MemoryUse.METADATA) / 2;
         if (tooLarge != null) {
+            pubSub.memory().limits().hit(LimitKind.MQTT_WILLS, will.clientId);
             done.accept(tooLarge);
         } else if (pubSub.memory().hasCapacity(MemoryUse.METADATA, rowBytes + sessionsBytes)) {
             reserved.add(rowBytes);
@@ -230,7 +237,7 @@ public final class Wills {
             setStoredBytes(will, bytes);
             write(will.clientId, row, done);
         } else {
-            done.accept(pubSub.memory().reportRejection(MemoryUse.METADATA));
+            done.accept(pubSub.memory().reportRejection(MemoryUse.METADATA, will.clientId));
         }
     }
 

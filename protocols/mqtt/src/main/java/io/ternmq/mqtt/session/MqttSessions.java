@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.memory.ApplicationMessageCache;
 import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.mqtt.message.ApplicationMessage;
@@ -58,6 +59,7 @@ public final class MqttSessions {
     private final SessionLimits limits;
     private final MqttSessionStore rows;
     private final SessionContext context;
+    private final SessionGauges gauges;
     private final NavigableMap<String, MqttSession> sessions = new TreeMap<>();
     private final Subscriptions subscriptions;
     private final LogTailers<ApplicationMessage> tailers;
@@ -91,9 +93,10 @@ public final class MqttSessions {
                 memory,
                 new ApplicationMessageCache(pubSub, memory, limits.memoryBytesMax()),
                 new TopicIds(pubSub.topics(), pubSub.mapping(), rows.legacyTopicIdMax(pubSub.topics(), upgrade)),
-                new DroppedMessages(warnings),
+                new DroppedMessages(warnings, account.limits()),
                 warnings);
         store(upgrade, new LoggingCallback<>("the legacy topic id"));
+        this.gauges = new SessionGauges(account.limits(), limits);
         this.subscriptions = new Subscriptions(account);
         this.retained = new RetainedMessages(context);
         this.receipts = new Receipts(pubSub.publisher());
@@ -340,7 +343,7 @@ public final class MqttSessions {
     /** Reserves memory for a new persistent session. Returns null on success, or else the rejection. */
     private @Nullable RejectedException reserve(Charge reserved, long bytes) {
         if (persistentCount + parked.count() >= limits.sessionsMax()) {
-            return context.limitReached("persistent sessions", limits.sessionsMax(), "mqtt.sessions-max");
+            return context.limitReached(LimitKind.MQTT_SESSIONS, "", "persistent sessions", limits.sessionsMax());
         }
         return reserved.tryAdd(bytes) ? null : RejectedException.overBudget(context.account(), MemoryUse.METADATA);
     }
@@ -490,6 +493,10 @@ public final class MqttSessions {
         }
         trackedByPersistent.resize(persistentBytes);
         trackedByOthers.resize(otherBytes);
+        gauges.update(
+                sessions.values(),
+                persistentCount + parked.count(),
+                retained.index().count());
         retention.sweep(sessions.values(), nowMs);
         tailers.checkpoint();
         retained.sweep();
@@ -561,7 +568,7 @@ public final class MqttSessions {
             return null;
         }
         if (retained.index().count() >= limits.retainedMax() && retained.index().get(topic) == null) {
-            return context.limitReached("retained messages", limits.retainedMax(), "mqtt.retained-max");
+            return context.limitReached(LimitKind.MQTT_RETAINED, topic, "retained messages", limits.retainedMax());
         }
         return reserved.tryAdd(RetainedIndex.heapBytes(topic) + MqttSessionStore.heapBytesMax(topic))
                 ? null

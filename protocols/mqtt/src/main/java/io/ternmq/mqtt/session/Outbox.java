@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.memory.ApplicationMessageCache;
 import io.ternmq.mqtt.message.ApplicationMessage;
 import java.util.ArrayDeque;
@@ -171,9 +172,14 @@ final class Outbox implements ApplicationMessageCache.Loader {
         return !waiting.isEmpty();
     }
 
+    /** Returns whether the next message may be sent. If not, it counts as paused. */
     private boolean hasWindow() {
-        return sent.size() < inFlightMax
-                && (sent.size() < IN_FLIGHT_MAX_WHILE_TIGHT || !context.memory().isTight());
+        if (sent.size() < inFlightMax
+                && (sent.size() < IN_FLIGHT_MAX_WHILE_TIGHT || !context.memory().isTight())) {
+            return true;
+        }
+        context.account().limits().hit(LimitKind.MQTT_IN_FLIGHT, connection.id());
+        return false;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.memory.ApplicationMessageCache;
 import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.node.messaging.Messaging;
@@ -30,10 +31,10 @@ record SessionContext(
         return pubSub.memory();
     }
 
-    /** Logs that a limit is reached, and returns the rejection for the client. */
-    RejectedException limitReached(String what, int max, String setting) {
-        String detail = "too many " + what + " (expected: at most " + max + ", " + setting + ")";
-        warnings.warn(setting, "Rejecting MQTT requests: " + detail);
+    /** Reports that a limit is reached, and returns the rejection for the client. */
+    RejectedException limitReached(LimitKind limit, String client, String what, int max) {
+        account().limits().hit(limit, client);
+        String detail = "too many " + what + " (expected: at most " + max + ", " + limit.setting() + ")";
         return new RejectedException(ErrorCode.BUSY, detail);
     }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.topic.SharedFilter;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.Charge;
@@ -178,13 +179,17 @@ public final class SubscriptionService {
             String filter = subscriber.options().filter();
             if (session.subscribers().size() >= context.limits().subscriptionsMax()) {
                 throw context.limitReached(
-                        "subscriptions of one client", context.limits().subscriptionsMax(), "mqtt.subscriptions-max");
+                        LimitKind.MQTT_SUBSCRIPTIONS,
+                        session.clientId(),
+                        "subscriptions of one client",
+                        context.limits().subscriptionsMax());
             }
             if (filterChars + filter.length() > context.limits().filterCharsMax()) {
                 throw context.limitReached(
+                        LimitKind.MQTT_FILTERS_LENGTH,
+                        session.clientId(),
                         "characters in the filters of one client",
-                        context.limits().filterCharsMax(),
-                        "mqtt.filters-length-max");
+                        context.limits().filterCharsMax());
             }
             long storedBytes = (session.isPersistent() ? MqttSessionStore.heapBytesMax(filter) : 0)
                     + (subscriber.isShared() ? groupBytes(subscriber) : 0);

@@ -1,12 +1,15 @@
 package io.ternmq.remoting.connection;
 
 import io.netty.channel.Channel;
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryLimit;
+import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.tls.TlsDetector;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /** Enforces the limits on resources held by all connections together. Thread-safe. */
 public final class AdmissionControl {
@@ -30,6 +33,21 @@ public final class AdmissionControl {
                 .within(memory.budget().outbound());
     }
 
+    /** Reports the use of these limits, under a name such as "port 10911". */
+    public void measure(String place) {
+        Limits all = memory.limits();
+        all.get(LimitKind.CONNECTIONS).measure(place, () -> new Limit.Use(connections.get(), limits.connectionsMax()));
+        all.get(LimitKind.IN_FLIGHT_BYTES)
+                .measure(place, () -> new Limit.Use(bytesInFlight.get(), limits.bytesInFlightMax()));
+        all.get(LimitKind.UNPARSED_BYTES)
+                .measure(place, () -> new Limit.Use(unparsedBytes.get(), limits.unparsedBytesMax()));
+    }
+
+    /** Reports that a limit has rejected or paused a client. */
+    public void hit(LimitKind limit, String client) {
+        memory.limits().hit(limit, client);
+    }
+
     public RemotingLimits limits() {
         return limits;
     }
@@ -39,19 +57,15 @@ public final class AdmissionControl {
         limits = newLimits;
     }
 
-    /**
-     * Admits a connection, which counts until released. Returns null on success, or else the reason for the rejection.
-     */
-    public @Nullable String admitConnection() {
+    /** Returns whether a connection is admitted. If so, it counts until released. */
+    public boolean admitConnection(HostAddress peer) {
         if (connections.incrementAndGet() > limits.connectionsMax()) {
-            return "there are " + connections.decrementAndGet() + " connections (expected: at most "
-                    + limits.connectionsMax() + ")";
+            hit(LimitKind.CONNECTIONS, peer.nameOf(""));
+        } else if (memory.chargeConnection(CONNECTION_BYTES) == null) {
+            return true;
         }
-        String rejectionReason = memory.chargeConnection(CONNECTION_BYTES);
-        if (rejectionReason != null) {
-            connections.decrementAndGet();
-        }
-        return rejectionReason;
+        connections.decrementAndGet();
+        return false;
     }
 
     /** Charges the extra memory of TLS until the connection closes, and returns whether it fits the budget. */

@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.concurrent.Future;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.node.ShardBindings;
@@ -191,6 +192,7 @@ public final class RemotingConnection implements Caller {
     @Override
     public boolean beginWaiting() {
         if (waitingPulls >= loop.admission().limits().waitingPullsMax()) {
+            hit(LimitKind.CONNECTION_LONG_POLLS);
             return false;
         }
         waitingPulls++;
@@ -251,11 +253,16 @@ public final class RemotingConnection implements Caller {
         throttles.chargeSend(messages, bytes, nowMs);
         long waitMs = throttles.sendWaitMs(nowMs);
         if (waitMs > 0) {
+            hit(LimitKind.CONNECTION_SEND_RATE);
             pauseReading();
             endSendPause();
             long pauseMs = Math.min(waitMs, loop.admission().limits().sendPauseMsMax());
             sendPause = schedule(this::onSendPauseExpired, pauseMs);
         }
+    }
+
+    void hit(LimitKind limit) {
+        loop.admission().hit(limit, peer.nameOf(id));
     }
 
     /** Returns whether outbound memory is available. If not, no more records should be read for this client. */
@@ -380,7 +387,8 @@ public final class RemotingConnection implements Caller {
         }
         requestBytes += heldBytes;
         requestsInFlight++;
-        if (requestsInFlight >= loop.admission().limits().requestsInFlightMax()) {
+        if (requestsInFlight >= loop.admission().limits().requestsInFlightMax() && !readPaused) {
+            hit(LimitKind.CONNECTION_REQUESTS);
             pauseReading();
         }
     }
@@ -500,6 +508,7 @@ public final class RemotingConnection implements Caller {
         RemotingLimits limits = loop.admission().limits();
         if (idleMs >= limits.idleMs() || outbound.hasStalled(unreadMs, stalledMs, limits.stalledMs())) {
             if (unreadMs > 0) {
+                hit(LimitKind.CONNECTION_STALL);
                 warn(
                         "stalled",
                         "Closed connection from " + remoteAddress + ": "

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageRecordLayout;
@@ -44,9 +45,7 @@ public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapte
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         HostAddress peer = HostAddress.of((InetSocketAddress) ctx.channel().remoteAddress());
-        String rejectionReason = loop.admission().admitConnection();
-        if (rejectionReason != null) {
-            warnings.warn("too many connections", "Rejected connection from " + peer + ": " + rejectionReason);
+        if (!loop.admission().admitConnection(peer)) {
             ctx.close();
             return;
         }
@@ -92,11 +91,7 @@ public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapte
             boolean admitted = loop.admission().unparsedChanged(unparsedNow - unparsedBytes);
             unparsedBytes = unparsedNow;
             if (!admitted) {
-                warnings.warn(
-                        "incomplete frames",
-                        "Closed connection from " + connection.remoteAddress()
-                                + ": the total size of incomplete frames is too large (expected: at most "
-                                + loop.admission().limits().unparsedBytesMax() + " bytes)");
+                connection.hit(LimitKind.UNPARSED_BYTES);
                 ctx.close();
             }
         }
@@ -162,14 +157,12 @@ public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapte
         Exchange exchange = new Exchange(from, frame, heldBytes);
         from.requestStarted(exchange, heldBytes);
         if (frame.skippedBytes() > 0) {
+            from.hit(LimitKind.MESSAGE_SIZE);
             exchange.reject(tooLarge(frame));
         } else if (admitted) {
             loop.dispatcher().dispatch(exchange, frame);
         } else {
-            warnings.warn(
-                    "busy",
-                    "Rejected a request as busy: in-flight requests exceed "
-                            + loop.admission().limits().bytesInFlightMax() + " bytes");
+            from.hit(LimitKind.IN_FLIGHT_BYTES);
             exchange.respond(ResponseCode.SYSTEM_BUSY, "too many requests in flight, try again later");
         }
     }

@@ -2,9 +2,12 @@ package io.ternmq.remoting.gateway;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RemotingFrameDecoder;
 import io.ternmq.remoting.connection.RemotingConnectionHandler;
+import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /** The last handler of a gateway client's pipeline: admits the connection and passes its events to its session. */
@@ -23,14 +26,11 @@ final class GatewayClientHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        String rejectionReason = port.admission().admitConnection();
-        if (rejectionReason == null) {
+        if (port.admission().admitConnection(HostAddress.of((InetSocketAddress)
+                ctx.channel().remoteAddress()))) {
             session = new GatewaySession(port, ctx.channel());
         } else {
-            port.warnings()
-                    .warn(
-                            "too many connections",
-                            "Rejected connection from " + ctx.channel().remoteAddress() + ": " + rejectionReason);
+
             ctx.close();
         }
     }
@@ -68,12 +68,7 @@ final class GatewayClientHandler extends ChannelInboundHandlerAdapter {
         session.markActive();
         session.flush();
         if (!isAdmitted) {
-            port.warnings()
-                    .warn(
-                            "incomplete frames",
-                            "Closed connection from " + ctx.channel().remoteAddress()
-                                    + ": the total size of incomplete frames is too large (expected: at most "
-                                    + port.admission().limits().unparsedBytesMax() + " bytes)");
+            session.hit(LimitKind.UNPARSED_BYTES);
             ctx.close();
         }
     }

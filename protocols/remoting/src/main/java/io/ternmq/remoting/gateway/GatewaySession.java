@@ -4,7 +4,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.limit.MemoryLimit;
+import io.ternmq.protocol.net.ProxyProtocol;
 import io.ternmq.protocol.net.WriteProgress;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.remoting.BadFieldException;
@@ -163,6 +165,7 @@ final class GatewaySession {
 
     private void forward(RemotingFrame frame, Pending request) {
         if (frame.skippedBytes() > 0) {
+            hit(LimitKind.MESSAGE_SIZE);
             throw RemotingConnectionHandler.tooLarge(frame);
         }
         int shard = port.router().route(frame);
@@ -172,9 +175,11 @@ final class GatewaySession {
         int end = isForAll ? tunnels.length : shard + 1;
         RemotingLimits limits = port.admission().limits();
         if (pending.size() >= tunnels.length * (limits.requestsInFlightMax() + (long) limits.waitingPullsMax())) {
+            hit(LimitKind.CONNECTION_REQUESTS);
             throw RejectedException.busy();
         }
         if (isForAll && FanOut.isAdminOfAllShards(frame.code()) && adminCount() >= ADMIN_REQUESTS_MAX) {
+            hit(LimitKind.ADMIN_QUEUE);
             throw RejectedException.busy();
         }
         if (frame.code() == RequestCode.HEART_BEAT || frame.code() == RequestCode.UNREGISTER_CLIENT) {
@@ -193,6 +198,7 @@ final class GatewaySession {
         // release it.
         int bytes = frame.bytes().readableBytes();
         if (!port.admission().admitRequest((long) (bytes + REQUEST_BYTES) * (end - first))) {
+            hit(LimitKind.IN_FLIGHT_BYTES);
             if (!frame.isOneway()) {
                 remove(request.opaque);
             }
@@ -259,6 +265,10 @@ final class GatewaySession {
             }
         }
         return tunnel;
+    }
+
+    void hit(LimitKind limit) {
+        port.admission().hit(limit, ProxyProtocol.clientName(client));
     }
 
     private void charge(int bytes) {
@@ -469,9 +479,10 @@ final class GatewaySession {
                 .toList()
                 .forEach(request -> remove(request.opaque));
         RemotingLimits limits = port.admission().limits();
-        if (ageMs - activeMs >= limits.idleMs()
-                || outbound.hasStalled(
-                        ageMs - writableMs, ageMs - Math.max(writableMs, progressMs), limits.stalledMs())) {
+        if (outbound.hasStalled(ageMs - writableMs, ageMs - Math.max(writableMs, progressMs), limits.stalledMs())) {
+            hit(LimitKind.CONNECTION_STALL);
+            disconnect();
+        } else if (ageMs - activeMs >= limits.idleMs()) {
             disconnect();
         }
         updateReading();

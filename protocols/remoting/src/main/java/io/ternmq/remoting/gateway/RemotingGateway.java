@@ -39,6 +39,7 @@ public final class RemotingGateway implements AutoCloseable {
         this.loops = loops;
         this.dialer = dialer;
         this.admission = new AdmissionControl(limits, dialer.memory());
+        admission.measure("gateway");
         RateLimitedLog log = new RateLimitedLog(LOG, dialer.node().clock());
         this.warnings = log;
         this.tls = new TlsDetector(

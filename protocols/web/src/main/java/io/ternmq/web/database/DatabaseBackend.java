@@ -7,6 +7,7 @@ import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.Merges;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.problem.LimitRules;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.admin.problem.ProblemList;
 import io.ternmq.admin.problem.ServiceRules;
 import io.ternmq.alert.Alerts;
@@ -66,7 +67,8 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
     private final DatabaseMessaging messaging;
     private final HttpMembers members;
     private final MemoryAccount memory;
-    private final AdminThreads threads = new AdminThreads("tern-admin");
+    private final AdminThreads threads;
+    private final List<Limits> limits;
     private final ScheduledThreadPoolExecutor timer =
             new ScheduledThreadPoolExecutor(4, DaemonThreads.named("tern-store"));
     private final ProblemList problems;
@@ -105,6 +107,8 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
         var accounts = new DatabaseAccounts(settings, options.access, options.keys, options.hashing, clock);
         History history = options.recordsHistory ? new History(clock, options.directory.resolve("history")) : null;
         this.memory = options.budget.openForNode(clock);
+        this.threads = new AdminThreads("tern-admin", memory.limits());
+        this.limits = List.of(memory.limits(), accounts.authentication().limits());
         var processMetrics = new ProcessMetrics(options.directory);
         this.services = new DatabaseCallerAdmin.Services(
                 settings,
@@ -114,9 +118,11 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
                         settings,
                         accounts.authentication(),
                         clock,
-                        metric -> metric != AlertMetric.TRANSACTION_AGE),
+                        metric -> metric != AlertMetric.TRANSACTION_AGE,
+                        memory.limits()),
                 new DatabaseAudit(engine),
-                () -> Merges.concat(processMetrics.get(), LimitRules.metrics(List.of(memory.limits()))),
+                () -> Merges.concat(
+                        processMetrics.get(), LimitRules.metrics(Merges.concat(limits, List.of(engine.limits())))),
                 history);
         this.members = new HttpMembers(engine, memory, clock);
         this.messaging = new DatabaseMessaging(engine, leaseTexts, members, settings, accounts.authentication());
@@ -158,7 +164,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
     }
 
     private List<HealthProblem> ownProblems() {
-        return Merges.concat(LimitRules.check(List.of(memory.limits())), ServiceRules.alerts(services.alerts()));
+        return Merges.concat(LimitRules.check(limits), ServiceRules.alerts(services.alerts()));
     }
 
     private void refresh() {

@@ -57,7 +57,7 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
     private final HttpMembers members;
     private final DatabaseSettings settings;
     private final Authenticator authenticator;
-    private final AdminThreads threads = new AdminThreads("tern-receive");
+    private final AdminThreads threads;
 
     DatabaseMessaging(
             JdbcEngine engine,
@@ -66,6 +66,7 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
             DatabaseSettings settings,
             Authenticator authenticator) {
         this.engine = engine;
+        this.threads = new AdminThreads("tern-receive", engine.limits());
         this.leases = engine.detachedLeases();
         this.sends = new DatabaseSends(engine, leases.catalog());
         this.texts = texts;

@@ -6,6 +6,7 @@ import io.ternmq.QueueSelector;
 import io.ternmq.QueueSelectors;
 import io.ternmq.SendReceipt;
 import io.ternmq.admin.MessageKeys;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.engine.BinaryProperties;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StaleRouteException;
@@ -116,6 +117,7 @@ final class DatabaseSends {
         int chars = PropertiesJson.write(outgoing.properties()).length();
         String problem = MessageRows.sizeProblem(outgoing.properties().size(), chars, outgoing.body().length);
         if (problem != null) {
+            engine.limits().hit(LimitKind.MESSAGE_SIZE, topic);
             throw new RejectedException(ErrorCode.TOO_LARGE, problem);
         }
         Message message = Message.to(topic).body(outgoing.body());

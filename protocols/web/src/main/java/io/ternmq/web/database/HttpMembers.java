@@ -2,6 +2,8 @@ package io.ternmq.web.database;
 
 import io.ternmq.Filter;
 import io.ternmq.StartAt;
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.jdbc.JdbcEngine;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class HttpMembers implements AutoCloseable {
 
     /** The maximum number of (group, topic) pairs that this server consumes at once. */
-    private static final int COUNT_MAX = 1_024;
+    private static final int COUNT_MAX = LimitKind.DATABASE_HTTP_GROUPS.max();
 
     private static final long IDLE_MS_MAX = 10_000;
 
@@ -62,6 +64,7 @@ final class HttpMembers implements AutoCloseable {
 
         this.memory = memory;
         this.clock = clock;
+        memory.limits().get(LimitKind.DATABASE_HTTP_GROUPS).measure(() -> new Limit.Use(joined.size(), COUNT_MAX));
     }
 
     /** Runs a receive as a member of the group. */
@@ -73,6 +76,7 @@ final class HttpMembers implements AutoCloseable {
     /** Throws {@link RejectedException} if this server cannot join another group now. */
     synchronized void requireCapacity() {
         if (joined.size() >= COUNT_MAX) {
+            memory.limits().hit(LimitKind.DATABASE_HTTP_GROUPS, "");
             throw new RejectedException(
                     ErrorCode.BUSY,
                     "groups and topics being consumed: " + joined.size()

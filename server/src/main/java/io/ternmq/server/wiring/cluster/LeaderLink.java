@@ -1,5 +1,6 @@
 package io.ternmq.server.wiring.cluster;
 
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeIdentity;
@@ -21,6 +22,7 @@ final class LeaderLink implements AutoCloseable {
     private final @Nullable NodeIdentity identity;
     private final LongSupplier replicaPosition;
     private final long electionTimeoutMs;
+    private final Limits limits;
     private @Nullable RemoteLeader leader;
     private boolean isClosed;
 
@@ -30,6 +32,7 @@ final class LeaderLink implements AutoCloseable {
         this.electionTimeoutMs = settings.electionTimeoutMs();
         this.identity = settings.identity();
         this.replicaPosition = replicaPosition;
+        this.limits = runtime.node().memory().limits();
     }
 
     /** @param address the leader's broker address; null if none is known or this node leads */
@@ -44,7 +47,8 @@ final class LeaderLink implements AutoCloseable {
                         listener -> PeerStreams.open(address, identity, listener),
                         replicaPosition,
                         loop,
-                        electionTimeoutMs);
+                        electionTimeoutMs,
+                        limits);
         handle.follow(leader);
     }
 

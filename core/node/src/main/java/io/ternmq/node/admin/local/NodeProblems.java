@@ -133,7 +133,7 @@ public final class NodeProblems {
 
     private List<Limits> limits() {
         return Stream.concat(
-                        Stream.of(node.memory().limits()),
+                        Stream.of(node.memory().limits(), node.authentication().limits()),
                         ledShards().map(shard -> shard.memory().limits()))
                 .toList();
     }
