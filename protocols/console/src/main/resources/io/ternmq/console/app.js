@@ -1,18 +1,17 @@
 // The frame around all pages: menu, search and server status.
 import { createApp, defineComponent, h, nextTick, onUnmounted, ref, watch } from './lib/vue.js';
 import { del, get, server } from './core/api.js';
-import { listen, needs, stats, useLoaded } from './core/load.js';
+import { listen, problems, stats, useLoaded } from './core/load.js';
 import { route, to } from './core/route.js';
 import { hasRole, seesAny, session } from './core/session.js';
 import { language, number, setLanguage, t } from './core/text.js';
 import { problemBox } from './parts/basics.js';
 import { Dialog, dismiss, Notice } from './parts/dialog.js';
 import { Login } from './parts/login.js';
+import { withoutNotices } from './parts/problems.js';
 import { Search } from './parts/search.js';
 import { allowedPages, pageOf, shown } from './pages/all.js';
 
-/** The most alerts that the overview lists in addition to the server's issues. */
-const ALERTS_MAX = 10;
 const SESSION_REFRESH_MS = 30000;
 
 const BIRD = 'M1.500 11.500c4.200.2 6-3.600 10-5.600 2.300-1.100 4.800-.9 7-2.400-.7 3.600-3 5.800-5.800 7.100l4.300 3.400c-3-.4-5.500-.5-8.200-.1-2.800.4-5.300.2-7.300-2.400z';
@@ -36,15 +35,15 @@ const App = defineComponent(() => {
 const Frame = defineComponent(() => {
   const isReader = hasRole('reader');
   const identity = useLoaded(() => 0, (signal) => (isReader ? get('server', {}, signal) : null));
-  const issues = useLoaded(() => 0, async (signal) => {
+  // Loaded apart from the counts, because the list is also available while the cluster has no quorum.
+  const listed = useLoaded(() => 0, async (signal) => {
     if (!seesAny()) return null;
-    const [attention, alerts, dead] = await Promise.all(['attention', 'alerts', 'dead-letters']
-      .map((where) => (isReader || where !== 'alerts' ? get(where, {}, signal) : { items: [] })));
-    const isListed = ({ subject }) => attention.items.some((item) => item.group === subject);
-    needs.value = [
-      ...attention.items,
-      ...alerts.items.filter((alert) => !alert.silenced && !isListed(alert)).slice(0, ALERTS_MAX).map((alert) => ({ kind: 'alert', severity: 'warn', ...alert })),
-    ];
+    problems.value = (await get('problems', {}, signal)).items;
+    return {};
+  }, { every: 5000 });
+  const counts = useLoaded(() => 0, async (signal) => {
+    if (!seesAny()) return null;
+    const [alerts, dead] = await Promise.all([isReader ? get('alerts', {}, signal) : { items: [] }, get('dead-letters', {}, signal)]);
     return { alerts: alerts.items.filter((alert) => !alert.silenced).length, deadLettersLeft: dead.items.reduce((sum, { left }) => sum + left, 0) };
   }, { every: 5000 });
   const theme = ref(document.documentElement.dataset.theme);
@@ -74,9 +73,9 @@ const Frame = defineComponent(() => {
   }
 
   function top() {
-    const count = needs.value.length;
-    const isBad = needs.value.some((item) => item.severity === 'bad');
-    const health = count === 0 ? t('No issues') : t('{n} issue{n:s}', { n: count });
+    const count = withoutNotices(problems.value).length;
+    const isBad = problems.value.some(({ severity }) => severity === 'critical');
+    const health = count === 0 ? t('No problems') : t('{n} problem{n:s}', { n: count });
     return h('header', { class: 'top' }, [
       h('a', { class: 'brand', href: '#/', 'aria-label': 'TernMQ' }, [
         h('svg', { width: 20, height: 20, viewBox: '0 0 20 20', 'aria-hidden': 'true' }, h('path', { d: BIRD, fill: 'currentColor' })),
@@ -84,7 +83,7 @@ const Frame = defineComponent(() => {
       ]),
       h(Search),
       h('div', { class: 'state' }, [
-        issues.data && h('a', { href: '#/', class: 'muted', 'aria-label': health }, [
+        listed.data && !listed.problem && h('a', { href: '#/', class: 'muted', 'aria-label': health }, [
           h('i', { class: ['dot', { warn: count > 0, bad: isBad }] }),
           h('span', { class: 'wide' }, health),
         ]),
@@ -111,7 +110,7 @@ const Frame = defineComponent(() => {
   }
 
   function badge(page) {
-    const figures = { ...stats.value, ...issues.data };
+    const figures = { ...stats.value, ...counts.data };
     const count = page.count ? page.count(figures) : 0;
     return count > 0 ? h('span', { class: ['count', { bad: page.isBad }] }, number(count)) : null;
   }
@@ -123,7 +122,7 @@ const Frame = defineComponent(() => {
       h('a', { class: 'skip', href: '#main', onClick: skip }, t('Skip to content')),
       top(),
       menu(),
-      h('main', { id: 'main', tabindex: -1 }, [outage(), gap, h(shown(route.parts), { key: route.parts.join('/') })]),
+      h('main', { id: 'main', tabindex: -1 }, [outage(), gap, route.parts.length === 0 && problemBox(listed.problem, listed.reload), h(shown(route.parts), { key: route.parts.join('/') })]),
       h(Dialog),
       h(Notice),
     ];

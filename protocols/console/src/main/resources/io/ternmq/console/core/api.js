@@ -53,7 +53,7 @@ export async function request(method, where, { query, body, json, signal, header
   const answer = isJson ? await response.json() : { detail: await response.text() };
   if (!response.ok) throw new Problem(response.status, answer);
   if (answer.missing) server.missing = answer.missing;
-  else if (where === 'attention') server.missing = []; // this path is polled on every page
+  else if (where === 'problems') server.missing = []; // this path is polled on every page
   return answer;
 }
 

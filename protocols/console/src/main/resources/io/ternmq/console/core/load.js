@@ -69,8 +69,8 @@ function patience(data) {
 /** The server's stats, updated every two seconds. */
 export const stats = ref(null);
 
-/** The current issues, which the frame loads for every page. */
-export const needs = ref([]);
+/** The server's list of problems, most severe first. The frame loads it for every page. */
+export const problems = ref([]);
 
 /** Keeps `stats` current. Returns a function that stops it and forgets the data. */
 export function listen() {
@@ -108,6 +108,6 @@ export function listen() {
     clearTimeout(timer);
     if (stream) stream.close();
     stats.value = null;
-    needs.value = [];
+    problems.value = [];
   };
 }

@@ -19,6 +19,9 @@ export function may(right, kind, name) {
     grant.kind === kind && grant.rights.includes(right) && (name === undefined || matches(grant.pattern, name)));
 }
 
+/** Whether the user's role or grants show the topic or group with this name. */
+export const sees = (kind, name) => hasRole('reader') || (session.value?.grants || []).some((grant) => grant.kind === kind && matches(grant.pattern, name));
+
 /** Whether the user's role or grants show any topic or group. */
 export const seesAny = () => hasRole('reader') || (session.value?.grants || []).some(({ kind }) => kind === 'topic' || kind === 'group');
 

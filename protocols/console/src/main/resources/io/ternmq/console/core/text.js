@@ -1,5 +1,6 @@
 // Texts and numbers in the user's language. English texts are the keys; words/ has the Chinese ones.
 import { ref } from '../lib/vue.js';
+import zhProblems from '../words/zh-problems.js';
 import zhServer from '../words/zh-server.js';
 import zhSettings from '../words/zh-settings.js';
 import zh from '../words/zh.js';
@@ -67,6 +68,12 @@ export function serverText(text) {
 }
 
 export const settingDoc = ({ key, doc }) => (language.value === 'zh' && zhSettings[key]) || doc;
+
+/** A problem's impact and remedy in the user's language. Only a translation has a name for its kind. */
+export function problemWords(problem) {
+  const [name, impact, remedy] = (language.value === 'zh' && Object.hasOwn(zhProblems, problem.kind) && zhProblems[problem.kind]) || [];
+  return { name, impact: impact ?? problem.impact, remedy: remedy || serverText(problem.remedy) };
+}
 
 function choose(count, one, many) {
   const isOne = Number(count) === 1;

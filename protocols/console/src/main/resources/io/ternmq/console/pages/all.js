@@ -5,6 +5,7 @@ import { Alerts } from './alerts.js';
 import { Audit } from './audit.js';
 import { Backups } from './backups.js';
 import { Clients } from './clients.js';
+import { Cluster } from './cluster.js';
 import { DeadLetters } from './dead-letters.js';
 import { Find } from './find.js';
 import { Group } from './group.js';
@@ -31,6 +32,7 @@ const pages = [
   { title: phrase('Transactions'), path: ['transactions'], role: 'application', needs: 'transactions', show: Transactions, count: (stats) => stats.undecidedTransactions },
   { title: phrase('Clients'), path: ['clients'], role: 'application', needs: 'members', show: Clients, isApart: true },
   { title: phrase('MQTT'), path: ['mqtt'], needs: 'mqtt', show: Mqtt },
+  { title: phrase('Cluster'), path: ['cluster'], needs: 'cluster', show: Cluster },
   { title: phrase('Alerts'), path: ['alerts'], needs: 'alerts', show: Alerts, count: (stats) => stats.alerts, isBad: true },
   { title: phrase('Backups'), path: ['backups'], needs: 'backups', show: Backups },
   { title: phrase('Audit log'), path: ['changes'], needs: 'audit', show: Audit },

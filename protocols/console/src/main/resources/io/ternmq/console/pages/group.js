@@ -11,6 +11,7 @@ import { duration, localField, number, t } from '../core/text.js';
 import { bar, button, card, clock, empty, facts, head, link, mono, problemBox, segmented, waiting } from '../parts/basics.js';
 import { Chart } from '../parts/chart.js';
 import { ask, fieldOf, say } from '../parts/dialog.js';
+import { Rates } from '../parts/rates.js';
 import { ofBrokers, table } from '../parts/table.js';
 import { delayText, policy, policyFields, stateOf } from './groups.js';
 
@@ -44,6 +45,7 @@ export const Group = defineComponent(() => {
       h('div', { class: ['split', { stacked: data.kafka?.members > 0 || topic?.partitions?.some(({ broker }) => broker) }] }, [
         h('div', [lagCard(data, topic, topics, history.data, members.data?.items), blockedKeys(name, blocked), kafkaCard(data.kafka), settings(data)]),
         h('div', [
+          topic && h(Rates, { group: data }),
           topic && may('manage', 'group', name) && h(OffsetReset, { key: topic.topic, group: name, topic: topic.topic, partitions: byNumber(topic.partitions || []), onMoved: group.reload }),
           card(t('Members'), members.data && number(members.data.items.length), ...table(t('Members'), [
             ...(has('members') ? [

@@ -1,24 +1,25 @@
-// The overview: issues, stats, charts, and the busiest topics and groups.
+// The overview: problems, stats, charts, and the busiest topics and groups.
 import { defineComponent, h } from '../lib/vue.js';
 import { get } from '../core/api.js';
-import { needs, stats, useLoaded } from '../core/load.js';
+import { problems, stats, useLoaded } from '../core/load.js';
 import { withoutSystemGroups } from '../core/names.js';
-import { failureOf } from '../core/message.js';
 import { change, route, to } from '../core/route.js';
 import { has, hasRole } from '../core/session.js';
-import { bytes, duration, number, percent, rate, rich, serverText, span, t } from '../core/text.js';
-import { button, card, copy, head, link, mono, segmented, tag } from '../parts/basics.js';
+import { bytes, duration, number, percent, rate, t } from '../core/text.js';
+import { button, card, copy, head, link, segmented, tag } from '../parts/basics.js';
 import { Chart, legend, spark } from '../parts/chart.js';
 import { say } from '../parts/dialog.js';
+import { Problems } from '../parts/problems.js';
 import { Storage } from '../parts/storage.js';
 import { table } from '../parts/table.js';
+import { allowedPages } from './all.js';
 
 const SPANS = { hour: 3600, day: 86400, month: 30 * 86400 };
 const ROWS = 8;
 
 export const Overview = defineComponent(() => {
   const chosen = () => (route.query.span in SPANS ? route.query.span : 'hour');
-  const isReader = hasRole('reader'); // other users see only their own issues, topics and groups
+  const isReader = hasRole('reader'); // other users see only their own problems, topics and groups
   const host = useLoaded(() => 0, (signal) => isReader && get('host', {}, signal), { every: 30000 });
   const history = useLoaded(chosen, async (signal) => {
     if (!isReader || !has('history')) return null;
@@ -43,8 +44,7 @@ export const Overview = defineComponent(() => {
     return [
       head(t('Overview'), null, isNew || !isReader || !has('history') ? null : segmented(t('Time range'),
         [['hour', t('1 h')], ['day', t('24 h')], ['month', t('30 d')]], chosen(), (value) => change({ span: value }, { isStep: false }))),
-      needs.value.length > 0 && h('ul', { class: 'card needs', 'aria-label': t('Issues') },
-        needs.value.map(need)),
+      h(Problems, { problems: problems.value, pages: allowedPages().map((page) => page.path[0]) }),
       isNew ? firstSteps() : [
         isReader && figures(now, host.data),
         isReader && has('history') && charts(history.data),
@@ -57,61 +57,6 @@ export const Overview = defineComponent(() => {
     ];
   };
 });
-
-const strong = (text) => h('b', text);
-
-/** For each kind of issue: a summary, details, and a link to the remedy. */
-const NEEDS = {
-  'nobody-consumes': (item) => [
-    rich('{group} lags by {time} on {topic} and has no consumers.', behind(item)),
-    t('Lag: {n} message{n:s}', { n: item.messages }),
-    link(t('View group'), to(['groups', item.group]), { class: 'button' }),
-  ],
-  behind: (item) => item.blockedKey !== undefined ? blockedKey(item) : [
-    rich('{group} lags by {time} on {topic}.', behind(item)),
-    t('Lag: {n} message{n:s}. The consumers are slow, or a failing message blocks them.', { n: item.messages }),
-    link(t('View group'), to(['groups', item.group]), { class: 'button' }),
-  ],
-  'dead-letters': (item) => [
-    rich('{group} has {n} dead letter{n:s}.', { group: strong(item.group), n: item.messages }),
-    item.detail ? t('Last error: {reason}', failureOf(item.detail)) : t('The consumer reported no error message.'),
-    link(t('View dead letters'), to(['dead-letters'], { group: item.group }), { class: 'button' }),
-  ],
-  undecided: (item) => [
-    t('{n} transaction{n:s} {n:is|are} pending.', { n: item.messages }),
-    t('Several transaction checks returned no result.'),
-    link(t('View transactions'), to(['transactions']), { class: 'button' }),
-  ],
-  alert: (item) => [
-    serverText(item.text),
-    t('Alert rule: {rule}', item),
-    link(t('View alerts'), to(['alerts']), { class: 'button' }),
-  ],
-  server: (item) => [item.severity === 'bad' ? t('The server is unhealthy.') : t('Authentication is off.'), serverText(item.detail), null],
-};
-
-function blockedKey(item) {
-  const names = { ...behind(item), key: mono(item.blockedKey) };
-  return [
-    item.blockedKey ? rich('{group} is blocked at the key {key} of {topic}.', names) : rich('{group} is blocked in a partition of {topic}.', names),
-    [t('{n} message{n:s} {n:waits|wait} behind one that fails.', { n: item.messages }), ' ', item.detail && t('Last error: {reason}', failureOf(item.detail))],
-    link(t('View group'), to(['groups', item.group]), { class: 'button' }),
-  ];
-}
-
-function behind(item) {
-  return {
-    group: strong(item.group), time: span(item.seconds), topic: link(item.topic, to(['topics', item.topic])),
-  };
-}
-
-function need(item) {
-  const [sentence, more, action] = (NEEDS[item.kind] || (() => [item.detail || item.kind]))(item);
-  return h('li', { key: [item.kind, item.group, item.subject, item.detail].join(' '), class: item.severity }, [
-    h('p', { class: 'wrap' }, [sentence, h('br'), h('span', { class: 'muted' }, more)]),
-    action,
-  ]);
-}
 
 function figures(now, host) {
   if (!now) return h('div', { class: 'grid figures' }, [1, 2, 3, 4, 5].map(() => h('div', { class: 'card figure' }, [h('small', '\u00a0'), h('b', '–'), h('small', '\u00a0')])));

@@ -46,6 +46,9 @@ export default {
   'the shard is unreachable': '该分片无法连接',
 
   // health
+  'cluster: the node {node} has been unreachable for {n} s': '节点 {node} 已有 {n} 秒无法连接',
+  'cluster: the node {node} lags by {entries} Raft entries and {n} s': '节点 {node} 落后 {entries} 个 Raft 条目、{n} 秒',
+  'raise TERN_HEAP, which the budget follows, or delete what is no longer needed': '调大 TERN_HEAP（内存预算随之增大），或删除不再需要的内容',
   'disk full: {free} MiB free; messages are rejected until {reserve} MiB are free': '磁盘已满：剩余 {free} MiB（至少需要 {reserve} MiB）；释放空间前将拒绝写入',
   'disk nearly full: {free} MiB free; messages are rejected below {reserve}': '磁盘将满：剩余 {free} MiB；低于 {reserve} MiB 时将拒绝写入',
 

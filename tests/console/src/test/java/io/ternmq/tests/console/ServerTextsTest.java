@@ -7,6 +7,7 @@ import io.ternmq.admin.AlertMetric;
 import io.ternmq.admin.AlertRule;
 import io.ternmq.admin.Audited;
 import io.ternmq.admin.Reading;
+import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.alert.rule.RuleEvaluator;
 import io.ternmq.alert.rule.RuleViolation;
 import io.ternmq.server.settings.ServerSetting;
@@ -39,6 +40,14 @@ class ServerTextsTest {
         assertThat(keys("words/zh-settings.js"))
                 .containsExactlyInAnyOrderElementsOf(
                         ServerSetting.all().stream().map(Setting::key).toList());
+    }
+
+    @Test
+    void everyKindOfProblemHasChineseWords() throws IOException {
+        assertThat(Files.readString(CONSOLE.resolve("words/zh-problems.js")))
+                .contains(Stream.of(ProblemKind.values())
+                        .map(kind -> "  '" + kind.code() + "': ['")
+                        .toList());
     }
 
     @Test
