@@ -44,7 +44,9 @@ public final class RestConnection {
     private final String url;
     private final String token;
     private final Duration timeout;
-    private final HttpClient client;
+    private final CookieManager cookies = new CookieManager();
+    private final @Nullable ClientFiles<SSLContext> tls;
+    private @Nullable HttpClient client;
     private @Nullable Credentials pendingLogin;
 
     /**
@@ -67,12 +69,20 @@ public final class RestConnection {
             throw new IllegalArgumentException(
                     "a token with a control or non-ASCII character (expected: printable ASCII)");
         }
-        HttpClient.Builder builder = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(timeout)
-                .cookieHandler(new CookieManager());
-        tls.map(RestConnection::sslContext).ifPresent(builder::sslContext);
-        this.client = builder.build();
+        this.tls = tls.map(RestConnection::tlsFiles).orElse(null);
+    }
+
+    /** An HTTP client cannot change its TLS context, so a command that outlives a renewal gets a new client. */
+    private synchronized HttpClient client() {
+        SSLContext context = tls == null ? null : tls.context();
+        if (client == null || (context != null && !context.equals(client.sslContext()))) {
+            HttpClient.Builder builder = HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .connectTimeout(timeout)
+                    .cookieHandler(cookies);
+            client = (context == null ? builder : builder.sslContext(context)).build();
+        }
+        return client;
     }
 
     public static boolean isHttp(String address) {
@@ -81,10 +91,13 @@ public final class RestConnection {
 
     /** @throws UsageException if a file is invalid */
     public static SSLContext sslContext(Tls tls) {
+        return tlsFiles(tls).context();
+    }
+
+    private static ClientFiles<SSLContext> tlsFiles(Tls tls) {
         try {
             var quiet = new Reloading.Log(line -> {}, line -> {}); // the handshake reports an unusable certificate
-            return new ClientFiles<>(tls.trusted(), tls.certificate(), tls.key(), TlsCredentials::newContext, quiet)
-                    .context();
+            return new ClientFiles<>(tls.trusted(), tls.certificate(), tls.key(), TlsCredentials::newContext, quiet);
         } catch (IOException | GeneralSecurityException invalid) {
             throw new UsageException(
                     (tls.certificate().isEmpty() ? "--trust: " : "--trust, --client-cert, --client-key: ")
@@ -126,7 +139,7 @@ public final class RestConnection {
             request.header("Authorization", "Bearer " + token);
         }
         try {
-            HttpResponse<byte[]> response = client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+            HttpResponse<byte[]> response = client().send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
             if (response.statusCode() / 100 != 2) {
                 throw rejection(response.statusCode(), new String(response.body(), StandardCharsets.UTF_8));
             }

@@ -4,7 +4,7 @@ import { del, get, server } from './core/api.js';
 import { listen, problems, stats, useLoaded } from './core/load.js';
 import { route, to } from './core/route.js';
 import { hasRole, seesAny, session } from './core/session.js';
-import { language, number, setLanguage, t } from './core/text.js';
+import { language, number, serverText, setLanguage, t } from './core/text.js';
 import { problemBox } from './parts/basics.js';
 import { Dialog, dismiss, Notice } from './parts/dialog.js';
 import { Login } from './parts/login.js';
@@ -35,7 +35,7 @@ const App = defineComponent(() => {
 const Frame = defineComponent(() => {
   const isReader = hasRole('reader');
   const identity = useLoaded(() => 0, (signal) => (isReader ? get('server', {}, signal) : null));
-  // Loaded apart from the counts, because the list is also available while the cluster has no quorum.
+  // Loaded apart from the counts, whose requests may fail because of a problem.
   const listed = useLoaded(() => 0, async (signal) => {
     if (!seesAny()) return null;
     problems.value = (await get('problems', {}, signal)).items;
@@ -74,8 +74,9 @@ const Frame = defineComponent(() => {
 
   function top() {
     const count = withoutNotices(problems.value).length;
-    const isBad = problems.value.some(({ severity }) => severity === 'critical');
-    const health = count === 0 ? t('No problems') : t('{n} problem{n:s}', { n: count });
+    const isBad = Boolean(listed.problem) || problems.value.some(({ severity }) => severity === 'critical');
+    const known = count === 0 ? t('No problems') : t('{n} problem{n:s}', { n: count });
+    const health = listed.problem ? serverText(listed.problem.title) || t('Request failed') : known;
     return h('header', { class: 'top' }, [
       h('a', { class: 'brand', href: '#/', 'aria-label': 'TernMQ' }, [
         h('svg', { width: 20, height: 20, viewBox: '0 0 20 20', 'aria-hidden': 'true' }, h('path', { d: BIRD, fill: 'currentColor' })),
@@ -83,7 +84,7 @@ const Frame = defineComponent(() => {
       ]),
       h(Search),
       h('div', { class: 'state' }, [
-        listed.data && !listed.problem && h('a', { href: '#/', class: 'muted', 'aria-label': health }, [
+        (listed.data || listed.problem) && h('a', { href: '#/', class: 'muted', 'aria-label': health }, [
           h('i', { class: ['dot', { warn: count > 0, bad: isBad }] }),
           h('span', { class: 'wide' }, health),
         ]),

@@ -63,7 +63,7 @@ function action({ kind, waiting }, pages) {
   if (kind === 'dead-letters') return link(t('View dead letters'), to(['dead-letters'], { group }), { class: 'button' });
   if (group) return link(t('View group'), to(['groups', group]), { class: 'button' });
   const [, label, page] = PAGES.find(([kinds]) => kinds.test(kind)) || [];
-  return pages.includes(page) && link(t(label), to([page]), { class: 'button' });
+  return page && pages.includes(page) && link(t(label), to([page]), { class: 'button' });
 }
 
 function row(problem, pages) {

@@ -20,6 +20,8 @@ export default {
   'The server is temporarily unavailable': '服务器暂时不可用',
   'Internal server error': '服务器内部错误',
   'The request may or may not have taken effect': '无法确定请求是否已生效',
+  'The cluster has no leader': '集群没有 Leader',
+  'The node is catching up': '该节点正在同步',
   'Part of the cluster is unreachable': '集群的一部分无法连接',
 
   // problem details
@@ -46,6 +48,7 @@ export default {
   'the shard is unreachable': '该分片无法连接',
 
   // health
+  'no backup has been taken yet': '尚未做过备份',
   'cluster: the node {node} has been unreachable for {n} s': '节点 {node} 已有 {n} 秒无法连接',
   'cluster: the node {node} lags by {entries} Raft entries and {n} s': '节点 {node} 落后 {entries} 个 Raft 条目、{n} 秒',
   'raise TERN_HEAP, which the budget follows, or delete what is no longer needed': '调大 TERN_HEAP（内存预算随之增大），或删除不再需要的内容',
@@ -75,6 +78,7 @@ export default {
   'dlq edit': '编辑并重投死信',
   'dlq purge': '清空死信',
   'dlq redrive': '重投死信',
+  'dlq resend': '重新发送死信',
   'dlq retry': '重试死信',
   'group copy': '复制消费位点',
   'group delete': '删除消费组',
@@ -106,6 +110,7 @@ export default {
   'timer move': '修改投递时间',
   'token create': '创建令牌',
   'token delete': '删除令牌',
+  'password change': '修改密码',
   'sign out': '退出登录',
   'topic create': '创建主题',
   'topic delete': '删除主题',
