@@ -2,8 +2,6 @@ package io.ternmq.admin.common;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.JobAdmin;
-import io.ternmq.admin.problem.LimitKind;
-import io.ternmq.admin.problem.Limits;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Runs long admin jobs step by step, rate-limited. Jobs do not survive a restart. Thread-safe.
  */
 public final class Jobs implements JobAdmin {
-    static final int RUNNING_MAX = LimitKind.ADMIN_JOBS.max();
+    public static final int RUNNING_MAX = 16;
     static final int ENDED_MAX = 100;
     static final int FAILURES_MAX = 20;
     /** The maximum number of step outcomes kept per job. The outcomes of later steps are not recorded. */
@@ -39,13 +37,14 @@ public final class Jobs implements JobAdmin {
     private final LongSupplier newId;
     private final Function<RuntimeException, @Nullable String> rejection;
     private final BiConsumer<String, Throwable> errorLog;
-    private final Limits limits;
+    private final Runnable onTooMany;
 
     /**
      * @param clockMs epoch milliseconds
      * @param label the shard's name in outcomes; null if there is only one
      * @param rejection classifies an exception thrown by a step: returns an error text if only that step fails, or null
      *     to abort the whole job
+     * @param onTooMany is called when a job is rejected because {@link #RUNNING_MAX} are running
      */
     public Jobs(
             ScheduledExecutorService threads,
@@ -54,8 +53,8 @@ public final class Jobs implements JobAdmin {
             Supplier<@Nullable String> label,
             Function<RuntimeException, @Nullable String> rejection,
             BiConsumer<String, Throwable> errorLog,
-            Limits limits) {
-        this.limits = limits;
+            Runnable onTooMany) {
+        this.onTooMany = onTooMany;
         this.rejection = rejection;
         this.errorLog = errorLog;
         this.newId = newId;
@@ -89,7 +88,7 @@ public final class Jobs implements JobAdmin {
         long running =
                 runs.values().stream().filter(run -> run.state == State.RUNNING).count();
         if (running >= RUNNING_MAX) {
-            limits.hit(LimitKind.ADMIN_JOBS, "");
+            onTooMany.run();
             throw new AdminException(
                     AdminException.Kind.BUSY,
                     "busy",

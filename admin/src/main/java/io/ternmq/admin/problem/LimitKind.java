@@ -1,5 +1,6 @@
 package io.ternmq.admin.problem;
 
+import io.ternmq.admin.common.Jobs;
 import java.util.Locale;
 
 /**
@@ -49,7 +50,7 @@ public enum LimitKind {
             Effect.PAUSES_CLIENT,
             Unit.COUNT,
             "the send rate of one connection",
-            Size.setting("connection.send-rate"),
+            Size.setting("connection.send-rate", "none by default"),
             "The connection is slowed down. gRPC rejects the sends that are over a second ahead.",
             "raise connection.send-rate or connection.send-byte-rate"),
     CONNECTION_GROUPS(
@@ -151,7 +152,7 @@ public enum LimitKind {
             Effect.PAUSES_CLIENT,
             Unit.COUNT,
             "unacknowledged messages of a group",
-            Size.setting("group.open-messages-max"),
+            Size.setting("group.open-messages-max", "one for each KiB of heap"),
             "The group gets no new messages. One group may have half of what the others leave free.",
             "acknowledge messages sooner, or raise group.open-messages-max and TERN_HEAP"),
     PARTITION_OPEN_MESSAGES(
@@ -205,6 +206,13 @@ public enum LimitKind {
             Size.setting("transaction.undecided-max"),
             "Further transactional messages are rejected.",
             "make the producers commit or roll back, or raise transaction.undecided-max"),
+    TRANSACTION_CHECKS(
+            Effect.PAUSES_CLIENT,
+            Unit.BYTES,
+            "transaction checks that producers have yet to read",
+            Size.fixed(8 << 20),
+            "Checks are skipped, and repeated later.",
+            "make the producers' transaction checkers faster"),
     DEDUPLICATION_IDS(
             Effect.SHARED,
             Unit.COUNT,
@@ -288,9 +296,16 @@ public enum LimitKind {
             Effect.REJECTS_CLIENT,
             Unit.COUNT,
             "running jobs, such as redrives",
-            Size.fixed(16),
+            Size.fixed(Jobs.RUNNING_MAX),
             "Further jobs are rejected.",
             "wait for a job to end, or cancel one"),
+    RUNNING_BACKUPS(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "running backups of one shard",
+            Size.fixed(8),
+            "Further backups are rejected.",
+            "wait for a backup to end; an abandoned one ends after 5 minutes"),
     ALERT_DEFINITIONS(
             Effect.REJECTS_CLIENT,
             Unit.COUNT,
@@ -319,8 +334,15 @@ public enum LimitKind {
             Unit.COUNT,
             "partitions of one member of a Kafka share group",
             Size.fixed(16_384),
-            "Fetches fail with SHARE_SESSION_LIMIT_REACHED.",
+            "Fetches fail with SHARE_SESSION_LIMIT_REACHED. A subscription to over 1,024 topics is rejected.",
             "subscribe to fewer topics in one consumer"),
+    KAFKA_PATTERNS(
+            Effect.OVERLOAD,
+            Unit.COUNT,
+            "subscriptions of Kafka's consumers whose regular expression waits to be matched",
+            Size.fixed(2_000),
+            "The consumers retry.",
+            "subscribe by name, or use simpler expressions"),
     KAFKA_PRODUCERS(
             Effect.SHARED,
             Unit.COUNT,
@@ -422,7 +444,7 @@ public enum LimitKind {
             "the time for which an offline MQTT session keeps its messages",
             Size.setting("mqtt.session-expiry-max"),
             "The session ends, and its queued messages are dropped.",
-            "make the client ask for a longer expiry, or raise mqtt.session-expiry-max"),
+            "raise mqtt.session-expiry-max, or delete the sessions of retired clients"),
     MQTT_SLOW_SUBSCRIBER(
             Effect.REJECTS_CLIENT,
             Unit.COUNT,
@@ -430,6 +452,20 @@ public enum LimitKind {
             Size.described("5 s"),
             "Its QoS 0 messages are dropped.",
             "make the client read faster, or raise TERN_HEAP"),
+    MQTT_DELIVERY_MEMORY(
+            Effect.OVERLOAD,
+            Unit.BYTES,
+            "memory for routing MQTT messages and resuming sessions",
+            Size.described("what is left of memory-deliveries"),
+            "Deliveries wait until subscribers have read earlier ones.",
+            "raise TERN_HEAP if subscribers fall behind"),
+    MQTT_BRIDGE_STATES(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "states that MQTT bridges publish under $SYS",
+            Size.setting("connection.count-max"),
+            "The oldest state is dropped, also when memory is short.",
+            "give each bridge a fixed client id"),
     MQTT_IN_FLIGHT(
             Effect.PAUSES_CLIENT,
             Unit.COUNT,
@@ -529,10 +565,15 @@ public enum LimitKind {
         BYTES
     }
 
-    /** Where the size of a limit comes from. Exactly one component is set. */
+    /** Where the size of a limit comes from.  */
     private record Size(String setting, int fixed, String text) {
         static Size setting(String key) {
             return new Size(key, 0, "");
+        }
+
+        /** For a setting whose default value does not tell the size. */
+        static Size setting(String key, String text) {
+            return new Size(key, 0, text);
         }
 
         static Size fixed(int max) {
@@ -562,7 +603,7 @@ public enum LimitKind {
                 Effect.SHARED,
                 Unit.BYTES,
                 "memory for " + content,
-                Size.setting("memory.budget-size"),
+                Size.setting("memory.budget-size", "a share of it, by default of 60 % of the heap"),
                 "Requests that need more are rejected.",
                 "raise TERN_HEAP, which the budget follows, or delete what is no longer needed");
     }
@@ -603,7 +644,7 @@ public enum LimitKind {
         return fixedMax;
     }
 
-    /** Returns the size for the manual; empty if a {@link #setting} decides it. */
+    /** Returns the size for the manual; empty if the default of the {@link #setting} tells it. */
     public String sizeText() {
         return fixedMax == 0 ? sizeText : format(fixedMax);
     }

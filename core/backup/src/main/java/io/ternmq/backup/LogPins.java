@@ -4,6 +4,7 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.BackupAdmin.Base;
 import io.ternmq.admin.BackupAdmin.Extent;
 import io.ternmq.admin.BackupAdmin.PinnedLog;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.log.DataFormat;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /** The pins that backups hold on one shard's log. Thread-safe; blocks on the shard and the disk. */
 final class LogPins implements AutoCloseable {
-    static final int COUNT_MAX = 8;
+    static final int COUNT_MAX = LimitKind.RUNNING_BACKUPS.max();
 
     /** An idle pin is released after this time, so that a crashed backup does not block retention. */
     static final long IDLE_MS_MAX = TimeUnit.MINUTES.toMillis(5);
@@ -115,6 +116,9 @@ final class LogPins implements AutoCloseable {
 
     private synchronized long add(LogPin log) {
         if (isClosed || pins.size() >= COUNT_MAX) {
+            if (!isClosed) {
+                shard.memory().limits().hit(LimitKind.RUNNING_BACKUPS, "");
+            }
             close(log);
             throw new AdminException(
                     AdminException.Kind.BUSY,

@@ -85,7 +85,8 @@ public final class Coordinator implements AutoCloseable {
     Coordinator(LocalShard shard, PartitionDirectory directory, long retentionMs, long initialDelayMs) {
         this.initialDelayMs = initialDelayMs;
         this.topics = AssignableTopics.of(directory);
-        this.matcher = new TopicMatcher(directory, shard::timeMs);
+        this.matcher = new TopicMatcher(
+                directory, shard::timeMs, shard.memory().limits().get(LimitKind.KAFKA_PATTERNS));
         this.shard = shard;
         this.broker = shard.broker();
         this.rules = new ConsumerRules(broker, shard.identity().creation(), true);

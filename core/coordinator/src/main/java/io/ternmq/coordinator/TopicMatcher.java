@@ -1,5 +1,7 @@
 package io.ternmq.coordinator;
 
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.node.messaging.PartitionDirectory;
 import io.ternmq.node.messaging.TopicPartitions;
 import io.ternmq.protocol.access.Principal;
@@ -17,18 +19,21 @@ import java.util.function.LongSupplier;
  * expressions. Thread-safe.
  */
 final class TopicMatcher implements AutoCloseable {
-    private static final int WAITING_MAX = 2 * GroupLimits.MEMBERS_MAX;
+    private static final int WAITING_MAX = LimitKind.KAFKA_PATTERNS.max();
     private static final long MATCH_MS_MAX = 5_000;
     private static final long IDLE_MS = 10_000;
 
     private final PartitionDirectory directory;
     private final LongSupplier timeMs;
+    private final Limit limit;
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
             0, 1, IDLE_MS, TimeUnit.MILLISECONDS, new ArrayBlockingQueue<>(WAITING_MAX), TopicMatcher::newThread);
 
-    TopicMatcher(PartitionDirectory directory, LongSupplier timeMs) {
+    TopicMatcher(PartitionDirectory directory, LongSupplier timeMs, Limit limit) {
         this.directory = directory;
         this.timeMs = timeMs;
+        this.limit = limit;
+        limit.measure(() -> new Limit.Use(thread.getQueue().size(), WAITING_MAX));
     }
 
     private static Thread newThread(Runnable work) {
@@ -42,6 +47,7 @@ final class TopicMatcher implements AutoCloseable {
         try {
             thread.execute(() -> result.accept(match(regex, principal)));
         } catch (RejectedExecutionException full) {
+            limit.hit(principal.name());
             result.accept(GroupReply.failed(
                     GroupError.COORDINATOR_NOT_AVAILABLE, "too many regular expressions are waiting"));
         }

@@ -74,7 +74,7 @@ public final class AdminExecutor implements AutoCloseable {
                         ? rejected.detail()
                         : failure instanceof AdminException rejection ? rejection.detail() : null,
                 LOG::error,
-                broker.memory().limits());
+                () -> broker.memory().limits().hit(LimitKind.ADMIN_JOBS, ""));
         this.shared = new AdminService.Shared(
                 shard, new ConsumerRules(broker, creation), jobs, new Backlog(shard), new ReentrantLock());
     }

@@ -1,5 +1,6 @@
 package io.ternmq.broker.core;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.account.Authorizer;
 import io.ternmq.broker.member.CoordinatedMembers;
@@ -102,7 +103,12 @@ public final class Broker implements AutoCloseable {
         this.traffic = new Traffic(shard::timeMs);
         this.throttles = new GroupThrottles(shard::timeMs);
         this.transactionChecks = new TransactionCheckRouter(
-                shard.reader(), membership, authentication.authorizer(), readers, shard::timeMs);
+                shard.reader(),
+                membership,
+                authentication.authorizer(),
+                readers,
+                shard::timeMs,
+                shard.memory().limits().get(LimitKind.TRANSACTION_CHECKS));
         shard.transactions().setCheckHook(transactionChecks);
         membership.addProducerListener(transactionChecks::onProducerJoined);
         this.consumerInspector = new ConsumerInspector(membership, authentication.authorizer());

@@ -1,5 +1,7 @@
 package io.ternmq.broker.core;
 
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.broker.account.Authorizer;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.log.LogReader;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class TransactionCheckRouter implements TransactionCheckHook {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionCheckRouter.class);
     /** Limit on the bytes of checks waiting to be written. A single check may exceed it. */
-    static final long WAITING_BYTES_MAX = 8L * 1024 * 1024;
+    static final long WAITING_BYTES_MAX = LimitKind.TRANSACTION_CHECKS.max();
 
     private final LogReader log;
     private final Membership membership;
@@ -41,11 +43,18 @@ public final class TransactionCheckRouter implements TransactionCheckHook {
     private final OfflineProducers offlineProducers = new OfflineProducers();
     private final MissedChecks missed = new MissedChecks();
     private final EpochClock clock;
+    private final Limit limit;
 
     private record Target(Member member, DuplexConnection connection) {}
 
     TransactionCheckRouter(
-            LogReader log, Membership membership, Authorizer authorizer, Readers readers, EpochClock clock) {
+            LogReader log,
+            Membership membership,
+            Authorizer authorizer,
+            Readers readers,
+            EpochClock clock,
+            Limit limit) {
+        this.limit = limit;
         this.authorizer = authorizer;
         this.log = log;
         this.membership = membership;
@@ -100,6 +109,7 @@ public final class TransactionCheckRouter implements TransactionCheckHook {
             missed.add(half);
         } else if (waitingBytes.get() > WAITING_BYTES_MAX
                 || !producer.connection().isWritable()) {
+            limit.hit(producer.member().clientId());
             logSkipped(half, "its producers are reading too slowly");
         } else {
             missed.remove(half);

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.admin.JobAdmin;
 import io.ternmq.admin.common.Jobs;
-import io.ternmq.admin.problem.Limits;
 import io.ternmq.protocol.request.RejectedException;
 import java.time.Duration;
 import java.util.concurrent.Executors;
@@ -24,7 +23,7 @@ class JobsTest {
             () -> null,
             failure -> failure instanceof RejectedException rejected ? rejected.detail() : null,
             (text, failure) -> {},
-            new Limits(() -> 0));
+            () -> {});
     private final AtomicInteger ends = new AtomicInteger();
 
     @AfterEach

@@ -1,6 +1,7 @@
 package io.ternmq.node.account;
 
 import io.ternmq.admin.AccountAdmin;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.admin.Accounts;
 import io.ternmq.protocol.access.AccessMode;
@@ -24,6 +25,11 @@ public final class DatabaseAccounts {
 
     public Authentication authentication() {
         return authentication;
+    }
+
+    /** Returns the limits on users, tokens and logins. */
+    public Limits limits() {
+        return authentication.limits();
     }
 
     public AccountAdmin admin(Principal caller) {

@@ -20,6 +20,7 @@ import io.ternmq.admin.TransactionAdmin;
 import io.ternmq.admin.common.DefinitionRules;
 import io.ternmq.admin.common.Jobs;
 import io.ternmq.admin.common.SingleShardAdmin;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.Limits;
 import io.ternmq.engine.DaemonThreads;
 import io.ternmq.jdbc.sql.DatabaseClock;
@@ -90,7 +91,7 @@ public final class DatabaseAdmin extends SingleShardAdmin {
                         ? failure.getMessage()
                         : null,
                 LOG::error,
-                limits);
+                () -> limits.hit(LimitKind.ADMIN_JOBS, ""));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.ternmq.kafka.share;
 
 import io.ternmq.admin.NameEscaping;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.kafka.api.ShareGroupHeartbeatApi.AssignedTopic;
 import io.ternmq.kafka.api.ShareGroupHeartbeatApi.Assignment;
 import io.ternmq.kafka.api.ShareGroupHeartbeatApi.Request;
@@ -113,6 +114,7 @@ final class ShareHeartbeatHandler implements ApiHandler<Request, Response> {
                     "subscribed topics: null (expected: those of the new member)");
         }
         if (names.size() > TOPICS_MAX) {
+            client.hit(LimitKind.KAFKA_SHARE_PARTITIONS);
             throw new ShareException(
                     KafkaError.INVALID_REQUEST,
                     "subscribed topics: " + names.size() + " (expected: at most " + TOPICS_MAX + ")");

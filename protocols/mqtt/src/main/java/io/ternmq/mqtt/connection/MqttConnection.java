@@ -451,6 +451,9 @@ final class MqttConnection implements SessionConnection {
         if (isEnded) {
             return;
         }
+        if (writer.hasTooManyUnreadReplies()) {
+            hit(LimitKind.RESPONSE_MEMORY);
+        }
         if (reader.isPaused() && (channel.isWritable() || progressMs == nowMs)) {
             // Reading is paused, so the client's pings go unseen. Restart the keep-alive timeout.
             lastPacketMs = nowMs;

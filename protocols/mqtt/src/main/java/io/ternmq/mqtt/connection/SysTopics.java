@@ -1,6 +1,7 @@
 package io.ternmq.mqtt.connection;
 
 import io.ternmq.admin.Right;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.mqtt.session.SubscriptionRequest;
 import io.ternmq.mqtt.topic.FilterTree;
@@ -103,6 +104,7 @@ final class SysTopics {
                     && (bridges.size() >= connections.limits().connectionsMax()
                             || !pubSub.memory().hasCapacity(MemoryUse.SUBSCRIPTIONS, stateBytes(topic)))) {
                 String oldest = bridges.iterator().next();
+                pubSub.memory().limits().hit(LimitKind.MQTT_BRIDGE_STATES, oldest);
                 bridges.remove(oldest);
                 byVersion.remove(Objects.requireNonNull(byTopic.remove(oldest)).version());
                 bridgeCharge.add(-stateBytes(oldest));

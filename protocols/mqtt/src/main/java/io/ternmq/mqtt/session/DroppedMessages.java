@@ -11,7 +11,10 @@ final class DroppedMessages {
     enum Cause {
         OVERFLOW("too many are queued (see mqtt.session-messages-max)", LimitKind.MQTT_SESSION_MESSAGES),
         DELETED("retention or an administrator has deleted them", null),
-        SESSION_EXPIRED("its session has expired (see mqtt.session-expiry-max)", LimitKind.MQTT_SESSION_EXPIRY);
+        /** After the time that its client has asked for, which is no limit of the server. */
+        SESSION_EXPIRED("its session has expired", null),
+        SESSION_EXPIRED_AT_LIMIT(
+                "its session has expired (see mqtt.session-expiry-max)", LimitKind.MQTT_SESSION_EXPIRY);
 
         private final String text;
         private final @Nullable LimitKind limit;

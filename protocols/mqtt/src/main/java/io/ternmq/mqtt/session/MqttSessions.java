@@ -482,7 +482,9 @@ public final class MqttSessions {
                         .report(
                                 session.clientId(),
                                 queue == null ? 0 : queue.unacknowledgedCount(),
-                                DroppedMessages.Cause.SESSION_EXPIRED);
+                                session.expiryS() >= limits.expirySMax()
+                                        ? DroppedMessages.Cause.SESSION_EXPIRED_AT_LIMIT
+                                        : DroppedMessages.Cause.SESSION_EXPIRED);
                 endNow(session);
             } else if (queue != null) {
                 queue.persist();

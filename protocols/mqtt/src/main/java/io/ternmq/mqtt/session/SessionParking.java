@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.limit.MemoryUse;
@@ -285,6 +286,9 @@ final class SessionParking {
                 unchargedCount--;
                 startLater();
             });
+        }
+        if (!resumptions.isEmpty() && unchargedCount < UNCHARGED_COUNT_MAX) {
+            context.account().limits().hit(LimitKind.MQTT_DELIVERY_MEMORY, "");
         }
     }
 

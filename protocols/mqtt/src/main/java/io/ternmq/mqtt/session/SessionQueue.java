@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
@@ -279,7 +280,11 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
         boolean mayGrow = flight.size() < TRACKED_MAX_WHILE_FULL
                 || next.offset() < sentTo
                 || context.account().hasCapacity(MemoryUse.METADATA, MqttDelivery.HEAP_BYTES);
-        return isIdFree && mayGrow ? next : null;
+        if (isIdFree && mayGrow) {
+            return next;
+        }
+        context.account().limits().hit(LimitKind.MQTT_IN_FLIGHT, "");
+        return null;
     }
 
     /** Removes the first delivery and returns the new first one, or null. */

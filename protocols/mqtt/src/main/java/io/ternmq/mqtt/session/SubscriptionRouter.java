@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.mqtt.message.ApplicationMessage;
 import io.ternmq.protocol.limit.MemoryUse;
@@ -77,6 +78,7 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
     private void route(TailSource from, List<ApplicationMessage> messages, int[] topicIds, int begin, Runnable next) {
         if (context.memory().isTight()
                 || (referenceBytes > 0 && !context.account().hasCapacity(MemoryUse.DELIVERIES, REFERENCES_BYTES_MAX))) {
+            context.account().limits().hit(LimitKind.MQTT_DELIVERY_MEMORY, "");
             pubSub.later(DeliveryMemory.RETRY_MS, () -> route(from, messages, topicIds, begin, next));
             return;
         }

@@ -467,6 +467,9 @@ final class GatewaySession {
         ageMs += SWEEP_MS;
         activeMs = pending.isEmpty() ? activeMs : ageMs;
         writableMs = unwrittenCount == 0 || (client.isWritable() && outbound.hasCapacity()) ? ageMs : writableMs;
+        if (!outbound.hasCapacity()) {
+            hit(LimitKind.RESPONSE_MEMORY);
+        }
         if (writableMs != ageMs && progress.hasAdvanced(client, SWEEP_MS)) {
             progressMs = ageMs;
             markActive();

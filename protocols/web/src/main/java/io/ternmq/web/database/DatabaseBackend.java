@@ -108,7 +108,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
         History history = options.recordsHistory ? new History(clock, options.directory.resolve("history")) : null;
         this.memory = options.budget.openForNode(clock);
         this.threads = new AdminThreads("tern-admin", memory.limits());
-        this.limits = List.of(memory.limits(), accounts.authentication().limits());
+        this.limits = List.of(memory.limits(), accounts.limits());
         var processMetrics = new ProcessMetrics(options.directory);
         this.services = new DatabaseCallerAdmin.Services(
                 settings,
