@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.ternmq.admin.BackupAdmin.BackupSummary;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.backup.BackupCatalog.Checked;
 import io.ternmq.log.DataFormat;
 import io.ternmq.log.LogPin;
@@ -308,6 +309,12 @@ class BackupTest {
                     .limit(LogPins.COUNT_MAX)
                     .toList();
             assertThatThrownBy(pins::pin).hasMessage("backups: 8 running, which is the limit; wait for one to finish");
+            assertThat(node.local()
+                            .memory()
+                            .limits()
+                            .get(LimitKind.RUNNING_BACKUPS)
+                            .hits())
+                    .isOne();
 
             clock.addAndGet(LogPins.IDLE_MS_MAX);
             pins.read(ids.get(0), LogPin::logId);

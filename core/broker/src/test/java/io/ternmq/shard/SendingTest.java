@@ -2,6 +2,7 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.KeyHash;
@@ -118,6 +119,8 @@ class SendingTest {
         assertThat(many.refused.errorCode()).isEqualTo(ErrorCode.TOO_LARGE);
         assertThat(much.refused).isNotNull();
         assertThat(much.refused.errorCode()).isEqualTo(ErrorCode.TOO_LARGE);
+        assertThat(shard.shard().memory().limits().get(LimitKind.MESSAGE_SIZE).hits())
+                .isEqualTo(2);
         assertThat(sender.send("orders", "one", Map.of()).offsets).containsExactly(0L);
     }
 

@@ -473,6 +473,7 @@ class LaneTest {
         }
         Consuming.Take oneMore = blue.ask(8, Consuming.INVISIBLE_MS, LONG_MS);
         assertThat(oneMore.result()).isEqualTo(ReceiveOutcome.Kind.TOO_MANY_WAIT);
+        assertThat(shard.limitProblems()).singleElement().asString().startsWith("group-lanes: limit reached once by ");
         base.inLane("lane7", "member7").leave();
         join(blue);
     }

@@ -54,6 +54,11 @@ class LeaseRangeTest {
             Consuming.Take waiting = script.group.ask(8, Consuming.INVISIBLE_MS, 10_000);
             assertThat(rest.command.leased().get(0).offsets().length).isEqualTo(QUEUE_IN_FLIGHT_MAX / 2);
             assertThat(waiting.answered).isFalse();
+            assertThat(script.shard.limitProblems())
+                    .singleElement()
+                    .asString()
+                    .startsWith("partition-open-messages: limit reached")
+                    .contains("by billing");
 
             long[] offsets = LongStream.range(200, 600).toArray();
             assertThat(script.acknowledge(LeaseHandle.of("billing", "orders", 0, first.command.popTimeMs(), offsets)))

@@ -2,6 +2,7 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.admin.problem.LimitRules;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadLimits;
@@ -114,6 +115,13 @@ final class ShardFixture implements AutoCloseable {
 
     Shard shard() {
         return shard;
+    }
+
+    /** Returns the details of the problems that the shard's limits report. */
+    List<String> limitProblems() {
+        return LimitRules.check(List.of(shard.memory().limits())).stream()
+                .map(problem -> problem.subject() + ": " + problem.detail())
+                .toList();
     }
 
     CommitLog log() {

@@ -350,9 +350,19 @@ class TransactionTest {
         shard.prepare("orders", "a");
         ShardFixture.Sent second = shard.prepare("orders", "b");
 
+        assertThat(shard.limitProblems())
+                .singleElement()
+                .asString()
+                .startsWith("pending-transactions: limit nearly reached")
+                .endsWith("2 of 2 in use");
+
         ShardFixture.Sent refused = shard.prepare("orders", "c");
 
         assertThat(refused.errorCode).isEqualTo(ErrorCode.BUSY);
+        assertThat(shard.limitProblems())
+                .singleElement()
+                .asString()
+                .startsWith("pending-transactions: limit reached once");
         shard.end(second, Verdict.ROLL_BACK);
         assertThat(shard.prepare("orders", "d").stored).isTrue();
     }

@@ -18,6 +18,7 @@ import io.grpc.stub.MetadataUtils;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CreationRules;
 import io.ternmq.broker.member.Membership;
@@ -269,6 +270,10 @@ final class GrpcFixture implements AutoCloseable {
                 .filter(ReceiveMessageResponse::hasMessage)
                 .map(ReceiveMessageResponse::getMessage)
                 .toList();
+    }
+
+    long hits(LimitKind limit) {
+        return node.memory().limits().get(limit).hits();
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.limit.Rate;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -70,6 +71,7 @@ class GrpcLimitsTest {
             assertThatThrownBy(() -> fixture.client().sendMessage(large(65 * KIB)))
                     .isInstanceOf(StatusRuntimeException.class)
                     .hasMessageContaining("RESOURCE_EXHAUSTED");
+            await().until(() -> fixture.hits(LimitKind.REQUEST_SIZE) > 0);
         }
     }
 
@@ -100,6 +102,7 @@ class GrpcLimitsTest {
             assertThatThrownBy(() -> fixture.client("c3").sendMessage(large(1)))
                     .isInstanceOf(StatusRuntimeException.class)
                     .hasMessageContaining("UNAVAILABLE");
+            await().until(() -> fixture.hits(LimitKind.CONNECTIONS) > 0);
         }
     }
 
@@ -131,6 +134,7 @@ class GrpcLimitsTest {
                         .hasMessageContaining("RESOURCE_EXHAUSTED: too many calls");
             });
 
+            assertThat(fixture.hits(LimitKind.GRPC_CALLS)).isPositive();
             calls.forEach(call -> call.cancel("gives up", null));
             await().ignoreExceptions()
                     .until(() -> client.sendMessage(large(1)).getStatus().getCode() == Code.OK);
@@ -153,6 +157,7 @@ class GrpcLimitsTest {
             assertThat(fixture.client().sendMessage(large(1)).getStatus().getCode())
                     .isEqualTo(Code.OK);
 
+            assertThat(fixture.hits(LimitKind.CONNECTION_SEND_RATE)).isPositive();
             fixture.clock.advance(10_000);
             assertThat(client.sendMessage(large(1)).getStatus().getCode()).isEqualTo(Code.OK);
         }
@@ -186,6 +191,7 @@ class GrpcLimitsTest {
             var second = new TelemetryClient(channel, "c1", names);
             assertThat(second.awaitEnd()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
 
+            assertThat(fixture.hits(LimitKind.GRPC_CLIENTS)).isOne();
             first.close();
             assertThat(first.awaitEnd()).isEqualTo(Status.Code.OK);
             assertThat(new TelemetryClient(channel, "c1", names).await(1)).hasSize(1);

@@ -40,6 +40,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Timestamp;
 import io.grpc.StatusRuntimeException;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.RetryPolicy;
@@ -195,6 +196,7 @@ class StatusCodesTest {
         assertThat(sent(message(""))).isEqualTo(Code.MESSAGE_BODY_EMPTY);
         ByteString large = ByteString.copyFrom(new byte[4 * 1024 * 1024 + 1]);
         assertThat(sent(message("x").setBody(large))).isEqualTo(Code.MESSAGE_BODY_TOO_LARGE);
+        assertThat(fixture.hits(LimitKind.MESSAGE_SIZE)).isPositive();
     }
 
     @Test

@@ -16,6 +16,7 @@ import static io.ternmq.mqtt.WireClient.props;
 import static io.ternmq.mqtt.WireScene.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.WireClient.Packet;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.protocol.limit.MemoryUse;
@@ -59,6 +60,10 @@ class ConnectionLimitTest {
         assertLogged(setting);
     }
 
+    private static void assertCounted(LimitKind limit) {
+        assertThat(scene.server.broker().memory().limits().get(limit).hits()).isPositive();
+    }
+
     private static void assertLogged(String setting) {
         until(() -> scene.warnings.stream().anyMatch(line -> line.contains(setting)));
     }
@@ -71,6 +76,7 @@ class ConnectionLimitTest {
         Packet rejection = scene.socket(5).connect(CLEAN, 60, NONE, "fourth").expect(CONNACK);
         assertThat(rejection.code()).isEqualTo(0x97);
         assertNamed("connection.count-max", rejection.reason());
+        assertCounted(LimitKind.CONNECTIONS);
         assertThat(scene.socket(4)
                         .connect(CLEAN, 60, NONE, "fourth")
                         .expect(CONNACK)
@@ -85,6 +91,7 @@ class ConnectionLimitTest {
         WireClient client = scene.socket(5).connect(CLEAN, 0, NONE, "size");
         assertThat(client.expect(CONNACK).property(0x27)).isEqualTo(LIMITS.packetBytesMax());
         assertNamed("mqtt.packet-size-max", client.raw(0x30, 0x80, 0x80, 0x40).expectEnd(0x95));
+        assertCounted(LimitKind.MQTT_PACKET_SIZE);
     }
 
     @Test
@@ -92,6 +99,7 @@ class ConnectionLimitTest {
         WireClient client = scene.client(5).store(QOS_1, topic, "x".repeat(5_000));
         client.publish(0, topic, 0, props(0x03, "x".repeat(1_024)), "");
         assertNamed("mqtt.header-size-max", client.expectEnd(0x95));
+        assertCounted(LimitKind.MQTT_HEADER_SIZE);
     }
 
     @Test
@@ -122,6 +130,7 @@ class ConnectionLimitTest {
                 .expect(PUBACK);
         assertThat(rejection.code()).isEqualTo(0x83);
         assertNamed("mqtt.properties-size-max", rejection.reason());
+        assertCounted(LimitKind.MQTT_PROPERTIES_SIZE);
     }
 
     @Test
@@ -136,6 +145,7 @@ class ConnectionLimitTest {
         assertThat(scene.server.row("will/first")).isNotEmpty();
         assertThat(scene.server.row("will/second")).isEmpty();
         assertLogged("mqtt.wills-size-max");
+        assertCounted(LimitKind.MQTT_WILLS);
         second.drop();
         assertThat(watcher.take().payload()).isEqualTo("gone");
     }
@@ -164,6 +174,7 @@ class ConnectionLimitTest {
         client.store(0, topic, "").ping();
         assertNamed(
                 "mqtt.receive-max", client.publish(QOS_1, topic, 104, NONE, "").expectEnd(0x93));
+        assertCounted(LimitKind.MQTT_RECEIVE);
 
         WireClient unaware = scene.socket(4).connect(CLEAN, 60, NONE, "unaware").accepted();
         for (int packetId = 1; packetId <= 5; packetId++) {
@@ -178,6 +189,7 @@ class ConnectionLimitTest {
         int first = client.expect(PUBLISH).packetId();
         client.expect(PUBLISH);
         assertThat(client.ping().reply(PUBACK, first).take().payload()).isEqualTo("c");
+        assertCounted(LimitKind.MQTT_IN_FLIGHT);
     }
 
     @Test
@@ -241,6 +253,7 @@ class ConnectionLimitTest {
             scene.server.clock.advance(1_000);
             return scene.warnings.stream().anyMatch(line -> line.contains("connection.stall-timeout"));
         });
+        assertCounted(LimitKind.CONNECTION_STALL);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.ternmq.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.protocol.mqtt.TopicFilter;
@@ -90,6 +91,12 @@ class PagedRetainedTest {
             rejected.waitForCompletion();
             assertThat(rejected.getReasonCodes()).containsExactly(0x97);
             assertThat(rejected.getResponseProperties().getReasonString()).contains("mqtt.retained-max");
+            assertThat(server.broker()
+                            .memory()
+                            .limits()
+                            .get(LimitKind.MQTT_RETAINED)
+                            .hits())
+                    .isOne();
 
             from.retain("a/1", "replaced");
             from.retain("a/2", "");

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.admin.MqttAdmin;
 import io.ternmq.admin.Page;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.LimitRules;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.protocol.message.SysFlag;
@@ -323,8 +325,19 @@ class ParkedSessionsTest {
         try (var client =
                 new PacketClient(server.port()).connect("home", false, 0, HOUR_S)) { // Paho fails on this SUBACK.
             var unusedConnack = client.next();
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(LimitRules.check(
+                                    List.of(server.broker().memory().limits())))
+                            .anyMatch(problem ->
+                                    problem.detail().matches("limit nearly reached: subscriptions .* mostly by home")));
             var unusedSuback = client.subscribe("one/more").next();
             assertThat(client.lastPacket()).contains("mqtt.subscriptions-max").endsWith(Character.toString(0x97));
+            assertThat(server.broker()
+                            .memory()
+                            .limits()
+                            .get(LimitKind.MQTT_SUBSCRIPTIONS)
+                            .hits())
+                    .isOne();
         }
         try (var client = persistent("home")) {
             client.client.unsubscribe(

@@ -3,6 +3,7 @@ package io.ternmq.remoting;
 import static io.ternmq.remoting.LeasesOverTheWire.assertDone;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.broker.member.QueueLocks;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -167,6 +168,12 @@ class LockTest {
         assertThat(locked).isEqualTo(QueueLocks.COUNT_MAX);
         RemotingFrame refused = ask(other, RequestCode.LOCK_BATCH_MQ, "b", "orders", 0);
         assertThat(refused.code()).isEqualTo(ResponseCode.SYSTEM_BUSY);
+        assertThat(broker.shard()
+                        .memory()
+                        .limits()
+                        .get(LimitKind.PARTITION_LOCKS)
+                        .hits())
+                .isPositive();
         broker.clock.advance(MINUTE_MS);
         broker.removeSilent();
         assertThat(lock(other, "b", 0)).containsExactly(0);

@@ -278,7 +278,8 @@ class DevicesTest {
                                     .asInt()
                             == 2);
             assertThat(api(first.server()).text("GET", "/metrics", ""))
-                    .containsPattern("ternmq_mqtt_dropped_messages_total\\S* 2");
+                    .containsPattern("ternmq_mqtt_dropped_messages_total\\S* 2")
+                    .containsPattern("ternmq_limit_hits_total\\S*\"mqtt-session-messages\"\\S* [12]");
         }
         TernServer server = start(settings);
         HttpApi api = api(server);

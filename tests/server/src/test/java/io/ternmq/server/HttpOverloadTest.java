@@ -63,7 +63,9 @@ class HttpOverloadTest {
 
     @AfterEach
     void theServerStillWorks() throws Exception {
-        assertThat(Files.readString(log)).doesNotContain("OutOf", "ERROR");
+        // A reached limit is logged as an error, and these tests reach the memory budget on purpose.
+        assertThat(Files.readString(log).replace("ERROR problems: Problem limit-reached", ""))
+                .doesNotContain("OutOf", "ERROR");
         await().atMost(PATIENCE)
                 .until(() -> api.send("POST", "topics/after/messages", "{\"body\":\"" + "x".repeat(4_000_000) + "\"}")
                                 .statusCode()

@@ -152,6 +152,8 @@ class LiveSettingsTest {
 
             set(api, "group.open-messages-max", "1024");
             assertThat(takeAll(api)).as("one group gets half").isEqualTo(512);
+            assertThat(api.get("problems").toString())
+                    .contains("group-open-messages", "512 of 512 in use, mostly by billing");
             set(api, "group.open-messages-max", "2048");
             assertThat(takeAll(api)).isEqualTo(188);
 

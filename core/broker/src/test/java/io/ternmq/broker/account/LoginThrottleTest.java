@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.Limits;
 import io.ternmq.log.TurnedClock;
@@ -17,8 +18,8 @@ class LoginThrottleTest {
     private static final HostAddress THERE = HostAddress.of(new byte[] {10, 0, 0, 2}, 1234);
 
     private final TurnedClock clock = new TurnedClock(1_000_000);
-    private final LoginThrottle loginThrottle =
-            new LoginThrottle(clock, new Limits(clock::time).get(LimitKind.FAILED_LOGINS));
+    private final Limit limit = new Limits(clock::time).get(LimitKind.FAILED_LOGINS);
+    private final LoginThrottle loginThrottle = new LoginThrottle(clock, limit);
 
     private void fail(int times) {
         for (int i = 0; i < times; i++) {
@@ -34,6 +35,7 @@ class LoginThrottleTest {
         assertThatThrownBy(() -> loginThrottle.admit(HERE_AGAIN, "anna"))
                 .isInstanceOf(RejectedException.class)
                 .hasMessageContaining("too many logins of 'anna' failed");
+        assertThat(limit.hits()).isOne();
         assertThatCode(() -> loginThrottle.admit(HERE, "bert")).doesNotThrowAnyException();
         assertThatCode(() -> loginThrottle.admit(THERE, "anna")).doesNotThrowAnyException();
         clock.advance(1_000);

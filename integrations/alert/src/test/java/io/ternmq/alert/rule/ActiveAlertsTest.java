@@ -7,6 +7,7 @@ import io.ternmq.admin.AlertRule;
 import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.Limits;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,17 @@ class ActiveAlertsTest {
         assertThat(alerts.list()).hasSize(1);
         look(120_000, false);
         assertThat(alerts.list()).isEmpty();
+    }
+
+    @Test
+    void alertsBeyondTheLimitAreCounted() {
+        for (int i = 0; i < ActiveAlerts.COUNT_MAX; i++) {
+            alerts.restore(new Alert("other", "subject-" + i, Instant.EPOCH, ""), 0);
+        }
+
+        look(0, true);
+
+        assertThat(limit.hits()).isOne();
     }
 
     @Test

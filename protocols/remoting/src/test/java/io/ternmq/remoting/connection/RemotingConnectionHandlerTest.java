@@ -8,6 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CreationRules;
@@ -64,6 +65,10 @@ class RemotingConnectionHandlerTest {
             new AdmissionControl(limits(), shard.node().memory());
     private final EmbeddedChannel channel = connect();
 
+    private long hits(LimitKind limit) {
+        return shard.node().memory().limits().get(limit).hits();
+    }
+
     @Test
     void answersOfOneReadGoOutTogether() {
         ByteBuf two = Unpooled.buffer();
@@ -109,6 +114,7 @@ class RemotingConnectionHandlerTest {
         }
         assertThat(channel.config().isAutoRead()).isFalse();
 
+        assertThat(hits(LimitKind.CONNECTION_REQUESTS)).isOne();
         held.get(0).succeed();
         assertThat(channel.config().isAutoRead()).isFalse();
         held.get(1).succeed();
@@ -125,6 +131,7 @@ class RemotingConnectionHandlerTest {
         assertThat(connection.beginWaiting()).isTrue();
         assertThat(connection.beginWaiting()).isTrue();
         assertThat(connection.beginWaiting()).isFalse();
+        assertThat(hits(LimitKind.CONNECTION_LONG_POLLS)).isOne();
         assertThat(channel.config().isAutoRead()).isTrue();
         connection.endWaiting();
         assertThat(connection.beginWaiting()).isTrue();
@@ -135,6 +142,7 @@ class RemotingConnectionHandlerTest {
         channel.writeInbound(request(HELD, 1, "x".repeat(60_000)));
         channel.writeInbound(request(ECHO, 2, "x".repeat(60_000)));
         assertThat(answers()).extracting(RemotingFrame::code).containsExactly(ResponseCode.SYSTEM_BUSY);
+        assertThat(hits(LimitKind.IN_FLIGHT_BYTES)).isOne();
 
         held.get(0).succeed();
         channel.writeInbound(request(ECHO, 3, "x".repeat(60_000)));
@@ -222,6 +230,7 @@ class RemotingConnectionHandlerTest {
         assertThat(answers()).extracting(RemotingFrame::opaque).containsExactly(1);
         assertThat(channel.config().isAutoRead()).isFalse();
 
+        assertThat(hits(LimitKind.CONNECTION_SEND_RATE)).isOne();
         channel.advanceTimeBy(10, TimeUnit.SECONDS);
 
         assertThat(answers()).extracting(RemotingFrame::opaque).containsExactly(2);

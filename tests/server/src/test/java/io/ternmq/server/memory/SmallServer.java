@@ -86,7 +86,9 @@ final class SmallServer implements AutoCloseable {
     }
 
     void assertHealthy() throws IOException {
-        assertThat(Files.readString(folder.resolve("out")) + log()).doesNotContain("OutOf", " ERROR ", "\tat ");
+        // A reached limit is logged as an error, and these tests reach the limits on purpose.
+        assertThat(Files.readString(folder.resolve("out")) + log().replace("ERROR problems: Problem limit-reached", ""))
+                .doesNotContain("OutOf", " ERROR ", "\tat ");
         assertThat(process.isAlive()).isTrue();
     }
 
