@@ -182,7 +182,7 @@ public final class ClusteredServer implements AutoCloseable {
                     server.runtime,
                     config.cluster().own().port(),
                     server.shards.stream().map(NodeShard::log).toList());
-            server.runtime.services().listeners().setReplicas(server::replicas);
+            server.runtime.services().listeners().setReplicas(server::replicas, server::leaderId);
             server.kafka = KafkaListener.open(server.runtime, config.cluster().own(), http::isOpen);
             server.addition.start();
             http.markShardsStarted();
@@ -290,6 +290,15 @@ public final class ClusteredServer implements AutoCloseable {
     private ListenerDirectory.ShardReplicas replicas(int number) {
         ClusterNode node = number < shards.size() ? shard(number).node() : null;
         return BrokerReplicas.of(number, node);
+    }
+
+    private int leaderId(int number) {
+        NodeAddress leader = number < shards.size() ? shard(number).remoteLeader() : null;
+        return leader == null ? ListenerDirectory.NO_LEADER : KafkaListener.brokerId(leader);
+    }
+
+    ListenerDirectory listeners() {
+        return runtime.services().listeners();
     }
 
     /** Returns the Kafka port, or 0 if Kafka is disabled or its optional port is in use. */

@@ -1,5 +1,6 @@
 package io.ternmq.server;
 
+import io.ternmq.node.discovery.ListenerDirectory;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.node.ShardHandle;
@@ -24,6 +25,7 @@ public final class Clusters {
     private static boolean hasLeaders(ClusteredServer node) {
         return node.isReady()
                 && node.node().router().shards().stream()
-                        .noneMatch(shard -> shard.state() == ShardHandle.State.LEADERLESS);
+                        .noneMatch(shard -> shard.state() == ShardHandle.State.LEADERLESS
+                        || (node.kafkaPort() != 0 && node.listeners().leader(shard.number()) == ListenerDirectory.NO_LEADER));
     }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.node.discovery;
 
+import java.util.function.IntUnaryOperator;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.Caller;
 import io.ternmq.node.Node;
@@ -20,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes that have a Kafka listener, and the shards that they lead. Each node announces itself to the metadata
- * shard's leader, and gets the other nodes' announcements in return. Nothing is stored: this only steers clients, and a
- * node forwards what it receives for a shard that it does not lead. Thread-safe.
+ * shard's leader, and gets the other nodes' announcements in return. Nothing is stored. Who leads a shard is taken from
+ * that shard's Raft group, because the announcements stop while the metadata shard elects a leader. Thread-safe.
  */
 public final class ListenerDirectory {
 
@@ -30,7 +31,7 @@ public final class ListenerDirectory {
 
     private static final long ANNOUNCE_MS = 250;
 
-    /** How long a node counts as a shard's leader without repeating its announcement. */
+    /** How long an announcement counts as current. Every running node repeats its own within this time. */
     private static final long LEADER_MS = 1_000;
 
     /**
@@ -43,6 +44,7 @@ public final class ListenerDirectory {
     private final NanoClock clock;
     private final Table known;
     private volatile @Nullable Listener own;
+    private volatile IntUnaryOperator raftLeaders = shard -> NO_LEADER;
     private volatile IntFunction<ShardReplicas> localView =
             shard -> new ShardReplicas(shard, List.of(), List.of(), null);
 
@@ -89,7 +91,10 @@ public final class ListenerDirectory {
     public record Listener(
             int id, String host, int port, @Nullable String zone) {}
 
-    /** @param ageMs the time since the node made the announcement */
+    /**
+     * @param ledShards read only by nodes of version 0.3 and earlier
+     * @param ageMs the time since the node made the announcement
+     */
     record Announcement(Listener listener, List<Integer> ledShards, long ageMs, List<ShardReplicas> replicas) {}
 
     record Announcements(List<Announcement> all) {}
@@ -110,6 +115,8 @@ public final class ListenerDirectory {
         private final NanoClock clock;
         private final Map<Integer, Entry> entries = new ConcurrentHashMap<>();
 
+        private volatile boolean isComplete;
+
         private record Entry(
                 Listener listener, List<Integer> ledShards, long announcedMs, List<ShardReplicas> replicas) {}
 
@@ -128,8 +135,24 @@ public final class ListenerDirectory {
                     (old, given) -> given.announcedMs >= old.announcedMs ? given : old);
         }
 
+        /** Call once announcements have been exchanged for so long that every running listener is in the table. */
         void expire() {
+            isComplete = true;
             entries.values().removeIf(entry -> nowMs() - entry.announcedMs > LISTED_MS);
+        }
+
+        /**
+         * Returns the listener for the clients of a shard that another node leads. If that node has no listener, all
+         * nodes name the same substitute, which forwards. With two substitutes, a producer's batches could overtake each
+         * other.
+         *
+         * @param leaderId the id that the leader's listener would have, or {@link #NO_LEADER}
+         */
+        int listenerOf(int leaderId, int ownId) {
+            if (leaderId == NO_LEADER || entries.containsKey(leaderId)) {
+                return leaderId;
+            }
+            return isComplete ? entries.keySet().stream().reduce(ownId, Math::min) : NO_LEADER;
         }
 
         /** Returns the newest announcement first. */
@@ -151,8 +174,14 @@ public final class ListenerDirectory {
         node.serve(new PerShard<>(metadata -> known), AnnounceListener.class);
     }
 
-    /** Call in a cluster. The function must not block; it knows who is in sync only for the shards that this node leads. */
-    public void setReplicas(IntFunction<ShardReplicas> byShard) {
+    /**
+     * Call in a cluster. The functions take a shard's number, and must not block.
+     *
+     * @param byShard knows who is in sync only for the shards that this node leads
+     * @param leaders returns the listener id for the address of the shard's leader, or {@link #NO_LEADER}
+     */
+    public void setReplicas(IntFunction<ShardReplicas> byShard, IntUnaryOperator leaders) {
+        raftLeaders = leaders;
         localView = byShard;
     }
 
@@ -219,22 +248,12 @@ public final class ListenerDirectory {
         return List.copyOf(byId.values());
     }
 
-    /**
-     * Returns the id of the listener that a shard's clients should use, or {@link #NO_LEADER}. That is this node's id if
-     * the leader has announced no listener.
-     */
+    /** Returns the id of the listener that a shard's clients should use, or {@link #NO_LEADER} if it is not known. */
     public int leader(int shard) {
-        int ownId = own().id;
         return switch (node.router().shard(shard).state()) {
-            case LOCAL -> ownId;
+            case LOCAL -> own().id;
             case LEADERLESS -> NO_LEADER;
-            case REMOTE ->
-                known.announcements().stream()
-                        .filter(other -> other.ageMs < LEADER_MS && other.listener.id != ownId)
-                        .filter(other -> other.ledShards.contains(shard))
-                        .mapToInt(other -> other.listener.id)
-                        .findFirst()
-                        .orElse(ownId);
+            case REMOTE -> known.listenerOf(raftLeaders.applyAsInt(shard), own().id);
         };
     }
 }

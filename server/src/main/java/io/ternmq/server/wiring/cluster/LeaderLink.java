@@ -24,6 +24,7 @@ final class LeaderLink implements AutoCloseable {
     private final long electionTimeoutMs;
     private final Limits limits;
     private @Nullable RemoteLeader leader;
+    private volatile @Nullable NodeAddress leaderAddress;
     private boolean isClosed;
 
     LeaderLink(NodeRuntime runtime, ClusterSettings settings, LongSupplier replicaPosition) {
@@ -49,7 +50,14 @@ final class LeaderLink implements AutoCloseable {
                         loop,
                         electionTimeoutMs,
                         limits);
+        leaderAddress = address;
         handle.follow(leader);
+    }
+
+    /** Returns the address last given to {@link #follow}. */
+    @Nullable
+    NodeAddress address() {
+        return leaderAddress;
     }
 
     @Override

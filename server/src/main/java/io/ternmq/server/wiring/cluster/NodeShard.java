@@ -177,6 +177,12 @@ public final class NodeShard implements ShardHost, MetadataShardView, AutoClosea
         return () -> startedNode().log();
     }
 
+    /** Returns the other node that leads this shard, by its address for the metadata shard; null if none is known. */
+    public @Nullable NodeAddress remoteLeader() {
+        NodeAddress leader = link.address();
+        return leader == null ? null : config.cluster().shard().baseAddress(leader);
+    }
+
     /** Returns whether this node leads this shard and serves its clients. */
     public boolean isServedHere() {
         return serving != null;
