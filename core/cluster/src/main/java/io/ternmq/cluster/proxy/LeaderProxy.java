@@ -42,9 +42,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LeaderProxy implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderProxy.class);
-    /** The maximum number of proxied connections; further ones are rejected. The leader has its own limit. */
-    private static final int CONNECTIONS_MAX = 8_192;
-
     private static final long RETRY_MS = 50;
     private static final long WAIT_MS_MAX = 3_000;
     private static final int CONNECT_MS_MAX = 1_000;
@@ -57,6 +54,7 @@ public final class LeaderProxy implements AutoCloseable {
     private final BooleanSupplier expectsLeader;
     private final EventLoops loops;
     private final OutboundMemory memory;
+    private final ProxyAdmission admission;
     private final List<Socket> reserved = new ArrayList<>();
     private final List<Channel> listening = new ArrayList<>();
     private boolean isListening;
@@ -94,12 +92,14 @@ public final class LeaderProxy implements AutoCloseable {
     public LeaderProxy(
             EventLoops loops,
             OutboundMemory memory,
+            ProxyAdmission admission,
             String host,
             List<Integer> ports,
             Supplier<@Nullable ServingNode> leader,
             BooleanSupplier expectsLeader) {
         this.loops = loops;
         this.memory = memory;
+        this.admission = admission;
         this.host = host;
         this.ports = ports;
         this.leader = leader;
@@ -242,7 +242,7 @@ public final class LeaderProxy implements AutoCloseable {
     }
 
     private void accept(Channel client, int portIndex) {
-        if (clients.size() >= CONNECTIONS_MAX) {
+        if (!admission.admit(client, portIndex)) {
             var unused = client.close();
             return;
         }

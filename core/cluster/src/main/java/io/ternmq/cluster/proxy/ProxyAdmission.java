@@ -1,0 +1,58 @@
+package io.ternmq.cluster.proxy;
+
+import io.netty.channel.Channel;
+import io.ternmq.admin.problem.Limit;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.net.ProxyProtocol;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
+
+/**
+ * Limits the connections that a follower proxies. Each port has the limit that its protocol has on the leader, so the
+ * clients of one protocol cannot keep out those of another. Thread-safe.
+ */
+public final class ProxyAdmission {
+    /** The estimated heap size of the two idle channels of a proxied connection. */
+    static final int CONNECTION_BYTES = 3_500;
+
+    private final MemoryAccount memory;
+    private final IntSupplier connectionsMax;
+    private final Limit limit;
+    private final Map<Integer, AtomicInteger> countByPortIndex = new ConcurrentHashMap<>();
+
+    /** @param connectionsMax the current value of {@code connection.count-max} */
+    public ProxyAdmission(int shard, MemoryAccount memory, IntSupplier connectionsMax) {
+        this.memory = memory;
+        this.connectionsMax = connectionsMax;
+        this.limit = memory.limits().get(LimitKind.CONNECTIONS);
+        limit.measure("the proxy to the leader of shard " + shard, this::fullestPort);
+    }
+
+    private Limit.Use fullestPort() {
+        int count = countByPortIndex.values().stream().mapToInt(AtomicInteger::get).max().orElse(0);
+        return new Limit.Use(count, connectionsMax.getAsInt());
+    }
+
+    /** Returns whether the connection may stay. If so, it counts until it is closed. */
+    boolean admit(Channel client, int portIndex) {
+        AtomicInteger count = countByPortIndex.computeIfAbsent(portIndex, first -> new AtomicInteger());
+        MemoryUse use = memory.lendsToConnection(CONNECTION_BYTES) ? MemoryUse.BORROWED : MemoryUse.CONNECTIONS;
+        if (count.incrementAndGet() > connectionsMax.getAsInt()) {
+            limit.hit(ProxyProtocol.clientName(client));
+        } else if (!memory.tryCharge(use, CONNECTION_BYTES)) {
+            String unused = memory.reportRejection(MemoryUse.CONNECTIONS, ProxyProtocol.clientName(client));
+        } else {
+            client.closeFuture().addListener(closed -> {
+                count.decrementAndGet();
+                memory.release(use, CONNECTION_BYTES);
+            });
+            return true;
+        }
+        count.decrementAndGet();
+        return false;
+    }
+}
