@@ -1,9 +1,9 @@
 package io.ternmq.server;
 
-import io.ternmq.node.discovery.ListenerDirectory;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.node.ShardHandle;
+import io.ternmq.node.discovery.ListenerDirectory;
 import java.time.Duration;
 import java.util.Collection;
 
@@ -26,6 +26,7 @@ public final class Clusters {
         return node.isReady()
                 && node.node().router().shards().stream()
                         .noneMatch(shard -> shard.state() == ShardHandle.State.LEADERLESS
-                        || (node.kafkaPort() != 0 && node.listeners().leader(shard.number()) == ListenerDirectory.NO_LEADER));
+                                || (node.kafkaPort() != 0
+                                        && node.listeners().leader(shard.number()) == ListenerDirectory.NO_LEADER));
     }
 }

@@ -54,7 +54,7 @@ public final class LeaderProxy implements AutoCloseable {
     private final BooleanSupplier expectsLeader;
     private final EventLoops loops;
     private final OutboundMemory memory;
-    private final ProxyAdmission admission;
+    private final Admission admission;
     private final List<Socket> reserved = new ArrayList<>();
     private final List<Channel> listening = new ArrayList<>();
     private boolean isListening;
@@ -71,6 +71,13 @@ public final class LeaderProxy implements AutoCloseable {
      * @param relayKey its {@link ProxyProtocol#RELAY_KEY}; 0 if it runs a version that cannot be told a client's address
      */
     public record ServingNode(String host, List<Integer> ports, long relayKey) {}
+
+    /** Limits the proxied connections. Called on their event loops. */
+    @FunctionalInterface
+    public interface Admission {
+        /** Returns whether the connection may stay. If so, it counts until it is closed. */
+        boolean admit(Channel client, int portIndex);
+    }
 
     /** Where client connections are sent. */
     public enum Mode {
@@ -92,7 +99,7 @@ public final class LeaderProxy implements AutoCloseable {
     public LeaderProxy(
             EventLoops loops,
             OutboundMemory memory,
-            ProxyAdmission admission,
+            Admission admission,
             String host,
             List<Integer> ports,
             Supplier<@Nullable ServingNode> leader,

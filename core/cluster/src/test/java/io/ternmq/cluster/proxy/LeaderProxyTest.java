@@ -1,11 +1,5 @@
 package io.ternmq.cluster.proxy;
 
-import io.ternmq.admin.problem.LimitRules;
-import io.netty.channel.embedded.EmbeddedChannel;
-import io.ternmq.protocol.limit.MemoryUse;
-import io.ternmq.protocol.limit.MemoryBudget;
-import io.ternmq.protocol.limit.MemoryAccount;
-import java.util.concurrent.atomic.AtomicInteger;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -46,9 +40,7 @@ class LeaderProxyTest {
 
     private final AtomicReference<@Nullable ServingNode> leader = new AtomicReference<>();
     private final AtomicBoolean expectsLeader = new AtomicBoolean(true);
-    private final MemoryAccount memory = new MemoryBudget(64 << 20).openForNode(() -> 0);
-    private final AtomicInteger connectionsMax = new AtomicInteger(4_096);
-    private final ProxyAdmission admission = new ProxyAdmission(0, memory, connectionsMax::get);
+    private final AtomicBoolean admits = new AtomicBoolean(true);
     private int port;
     private ServerSocket serving;
     private LeaderProxy leaderProxy;
@@ -58,7 +50,13 @@ class LeaderProxyTest {
         serving = listen(0);
         port = FreePorts.take();
         leaderProxy = new LeaderProxy(
-                LOOPS, new OutboundMemory(1 << 20), admission, HOST, List.of(port), leader::get, expectsLeader::get);
+                LOOPS,
+                new OutboundMemory(1 << 20),
+                (client, index) -> admits.get(),
+                HOST,
+                List.of(port),
+                leader::get,
+                expectsLeader::get);
         leaderProxy.listen();
     }
 
@@ -234,38 +232,13 @@ class LeaderProxyTest {
     }
 
     @Test
-    void theConnectionsOfAPortFollowTheSettingAndRejectionsAreAProblem() throws IOException {
-        connectionsMax.set(1);
+    void aClientThatIsNotAdmittedIsDisconnected() throws IOException {
         leader.set(there());
-        try (var first = new Socket(HOST, port);
-                Socket served = serving.accept();
-                var second = new Socket(HOST, port)) {
-            assertThat(second.getInputStream().read()).isEqualTo(-1);
-            assertThat(LimitRules.check(List.of(memory.limits()))).singleElement().satisfies(problem -> assertThat(problem.detail()).contains("limit reached once", HOST, "the proxy to the leader of shard 0"));
-            assertThat(admission.admit(new EmbeddedChannel(), 1)).as("another port").isTrue();
-
-            connectionsMax.set(2);
-            try (var third = new Socket(HOST, port);
-                    Socket alsoServed = serving.accept()) {
-                write(first, "one");
-                write(third, "two");
-                assertThat(read(served, 3) + read(alsoServed, 3)).isEqualTo("onetwo");
-            }
+        admits.set(false);
+        try (var client = new Socket(HOST, port)) {
+            client.setSoTimeout(ACCEPT_MS_MAX);
+            assertThat(client.getInputStream().read()).isEqualTo(-1);
         }
-    }
-
-    @Test
-    void proxiedConnectionsAreLimitedByMemoryAndGiveItBack() {
-        connectionsMax.set(Integer.MAX_VALUE);
-        var client = new EmbeddedChannel();
-        int count = 0;
-        while (admission.admit(client, 0)) {
-            count++;
-        }
-        assertThat(count).isBetween(1_000, (64 << 20) / ProxyAdmission.CONNECTION_BYTES);
-
-        var unused = client.close();
-        assertThat(admission.admit(new EmbeddedChannel(), 0)).isTrue();
     }
 
     @Test
@@ -273,7 +246,13 @@ class LeaderProxyTest {
         leaderProxy.reserve();
         assertThatThrownBy(() -> new Socket(HOST, port)).isInstanceOf(ConnectException.class);
         try (var other = new LeaderProxy(
-                LOOPS, new OutboundMemory(1 << 20), admission, HOST, List.of(port), leader::get, expectsLeader::get)) {
+                LOOPS,
+                new OutboundMemory(1 << 20),
+                (client, index) -> admits.get(),
+                HOST,
+                List.of(port),
+                leader::get,
+                expectsLeader::get)) {
             leaderProxy.listen();
             assertThatThrownBy(other::reserve).hasMessageContaining(HOST + ":" + port + " cannot be listened on");
         }

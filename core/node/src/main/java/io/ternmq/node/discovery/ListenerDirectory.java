@@ -1,6 +1,5 @@
 package io.ternmq.node.discovery;
 
-import java.util.function.IntUnaryOperator;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.Caller;
 import io.ternmq.node.Node;
@@ -16,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 

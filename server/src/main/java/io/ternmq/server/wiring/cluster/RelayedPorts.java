@@ -1,6 +1,5 @@
 package io.ternmq.server.wiring.cluster;
 
-import io.ternmq.cluster.proxy.ProxyAdmission;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.ternmq.cluster.proxy.LeaderProxy;
@@ -96,7 +95,10 @@ final class RelayedPorts implements AutoCloseable {
         this.leaderProxy = new LeaderProxy(
                 runtime.loops(),
                 runtime.node().memory().budget().outbound(),
-                new ProxyAdmission(config.cluster().shard().number(), runtime.node().memory(), () -> runtime.services().settings().limits().connectionsMax()),
+                new ProxyAdmission(
+                        config.cluster().shard().number(),
+                        runtime.node().memory(),
+                        () -> runtime.services().settings().limits().connectionsMax()),
                 config.listenHost(),
                 ports,
                 this::target,

@@ -1,8 +1,9 @@
-package io.ternmq.cluster.proxy;
+package io.ternmq.server.wiring.cluster;
 
 import io.netty.channel.Channel;
 import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.cluster.proxy.LeaderProxy;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.net.ProxyProtocol;
@@ -15,7 +16,7 @@ import java.util.function.IntSupplier;
  * Limits the connections that a follower proxies. Each port has the limit that its protocol has on the leader, so the
  * clients of one protocol cannot keep out those of another. Thread-safe.
  */
-public final class ProxyAdmission {
+final class ProxyAdmission implements LeaderProxy.Admission {
     /** The estimated heap size of the two idle channels of a proxied connection. */
     static final int CONNECTION_BYTES = 3_500;
 
@@ -25,7 +26,7 @@ public final class ProxyAdmission {
     private final Map<Integer, AtomicInteger> countByPortIndex = new ConcurrentHashMap<>();
 
     /** @param connectionsMax the current value of {@code connection.count-max} */
-    public ProxyAdmission(int shard, MemoryAccount memory, IntSupplier connectionsMax) {
+    ProxyAdmission(int shard, MemoryAccount memory, IntSupplier connectionsMax) {
         this.memory = memory;
         this.connectionsMax = connectionsMax;
         this.limit = memory.limits().get(LimitKind.CONNECTIONS);
@@ -33,12 +34,15 @@ public final class ProxyAdmission {
     }
 
     private Limit.Use fullestPort() {
-        int count = countByPortIndex.values().stream().mapToInt(AtomicInteger::get).max().orElse(0);
+        int count = countByPortIndex.values().stream()
+                .mapToInt(AtomicInteger::get)
+                .max()
+                .orElse(0);
         return new Limit.Use(count, connectionsMax.getAsInt());
     }
 
-    /** Returns whether the connection may stay. If so, it counts until it is closed. */
-    boolean admit(Channel client, int portIndex) {
+    @Override
+    public boolean admit(Channel client, int portIndex) {
         AtomicInteger count = countByPortIndex.computeIfAbsent(portIndex, first -> new AtomicInteger());
         MemoryUse use = memory.lendsToConnection(CONNECTION_BYTES) ? MemoryUse.BORROWED : MemoryUse.CONNECTIONS;
         if (count.incrementAndGet() > connectionsMax.getAsInt()) {
