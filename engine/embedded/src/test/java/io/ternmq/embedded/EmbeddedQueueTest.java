@@ -89,6 +89,9 @@ class EmbeddedQueueTest {
                     }
                 })
                 .isInstanceOf(InvalidRequestException.class);
+        assertThat(mq.admin().problems())
+                .anyMatch(problem -> problem.kind().equals("client-limited")
+                        && problem.subject().equals("message-size"));
     }
 
     @Test

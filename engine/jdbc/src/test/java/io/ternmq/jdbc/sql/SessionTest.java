@@ -3,7 +3,10 @@ package io.ternmq.jdbc.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.BusyException;
 import io.ternmq.TernMQException;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.LimitRules;
 import io.ternmq.jdbc.server.Sessions;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -36,6 +39,26 @@ class SessionTest {
         for (CompletableFuture<Boolean> each : asked) {
             assertThatThrownBy(each::join).hasCauseInstanceOf(TernMQException.class);
         }
+    }
+
+    @Test
+    void requestsBeyondTheLimitAreRejectedAndReported() throws Exception {
+        var waiting = new CountDownLatch(1);
+        var session =
+                Sessions.dedicated("test", () -> neverOpen(waiting), new PostgresDialect("tern_", 2), System::nanoTime);
+        var unused = session.submit("testing", connection -> true);
+        waiting.await();
+        for (int i = 0; i < LimitKind.DATABASE_REQUESTS.max(); i++) {
+            unused = session.submit("testing", connection -> true);
+        }
+
+        assertThatThrownBy(session.submit("testing", connection -> true)::join).hasCauseInstanceOf(BusyException.class);
+
+        assertThat(LimitRules.check(List.of(session.limits())))
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.kind() + ": " + problem.detail())
+                        .matches("overloaded: limit reached once: .* 10,000 of 10,000 in use \\(test\\)"));
+        Session.closeAll(Duration.ofMillis(50), session);
     }
 
     /** Pools and drivers ask the database once more when a connection is given back. */
