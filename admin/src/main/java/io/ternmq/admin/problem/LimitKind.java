@@ -92,7 +92,7 @@ public enum LimitKind {
             Effect.REJECTS_CLIENT,
             Unit.BYTES,
             "the size of a message or batch",
-            Size.described("4 MiB for a body, or the topic's max.message.bytes"),
+            Size.described("4 MiB for a body or kafka.message-size-max for Kafka, or the topic's max.message.bytes"),
             "The send is rejected.",
             "send smaller batches, or store large contents elsewhere and send a reference"),
     REQUEST_SIZE(

@@ -115,7 +115,12 @@ public final class CommitLog implements AutoCloseable {
     private static final long URGENT_CHECKPOINT_MS = 5_000;
 
     private final LogSettings settings;
-    private final CommandLimits limits;
+    private final CommandLimits usualLimits;
+    private final CommandLimits raisedLimits;
+    private final BooleanSupplier holdsLargeMessages;
+
+    /** The limits of the current command. */
+    private CommandLimits limits;
     private final Closeable lock;
     private final FlushedPositionFile flushedPosition;
     private final SegmentFiles files;
@@ -173,7 +178,10 @@ public final class CommitLog implements AutoCloseable {
             throws IOException {
         this.settings = settings;
         this.state = state;
-        limits = settings.limits();
+        usualLimits = settings.limits();
+        raisedLimits = settings.raisedLimits();
+        holdsLargeMessages = () -> state.featureLevel().has(Feature.LARGE_MESSAGES);
+        limits = usualLimits;
         copyHold = new CopyHold(clock);
         storageName = directory.storageName();
         this.directory = directory;
@@ -187,7 +195,7 @@ public final class CommitLog implements AutoCloseable {
                     () -> state.featureLevel().has(Feature.FREED_RANGES),
                     () -> files.active().begin());
             entries = new EntryBuilder(
-                    settings.commandBytesMax() + settings.entryBytes() + SPILL_BYTES + REPLICATED_SPILL_BYTES,
+                    CommandLimits.LARGEST.commandBytesMax() + settings.entryBytes() + SPILL_BYTES + REPLICATED_SPILL_BYTES,
                     sealed::areReplicasUpgraded,
                     boundaries);
             logFailureLatch = new LogFailureLatch(listener);
@@ -365,6 +373,7 @@ public final class CommitLog implements AutoCloseable {
     public void beginCommand() {
         logFailureLatch.check();
         offsets.clear();
+        limits = limits();
         entries.beginCommand();
     }
 
@@ -384,6 +393,7 @@ public final class CommitLog implements AutoCloseable {
      */
     public long appendMessage(
             DirectBuffer src, int index, int length, int queueNo, int tagHash, long[] keyHashes, int keyHashCount) {
+        allowForCopy(length);
         checkLimits(limits.messageProblem(length, keyHashCount), CommandLimits.messageBytes(length, keyHashCount));
         long offset = nextOffset(queueNo);
         long position = entries.appendMessage(src, index, length, offset);
@@ -445,6 +455,7 @@ public final class CommitLog implements AutoCloseable {
      * @return the record's new position
      */
     public long appendMoved(DirectBuffer src, int index, int length, int queueNo, int tagHash, long... keyHashes) {
+        allowForCopy(length);
         checkLimits(
                 limits.messageProblem(length, keyHashes.length), CommandLimits.messageBytes(length, keyHashes.length));
         long offset = src.getLong(index + MessageRecordLayout.QUEUE_OFFSET, ByteOrder.BIG_ENDIAN);
@@ -511,6 +522,16 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /** Must be called before any part of the record is written. */
+    /**
+     * A large message may have been accepted with a higher limit than this node has now. Its retries and moves must still
+     * be written. A producer's new message does not get here, because its size is checked before it is submitted.
+     */
+    private void allowForCopy(int recordBytes) {
+        if (recordBytes > MessageRecordLayout.RECORD_BYTES_MAX && holdsLargeMessages.getAsBoolean()) {
+            limits = CommandLimits.LARGEST;
+        }
+    }
+
     private void checkLimits(@Nullable String recordProblem, long bytes) {
         String problem = recordProblem == null ? limits.commandProblem(entries.commandBytes() + bytes) : recordProblem;
         if (problem != null) {
@@ -640,7 +661,7 @@ public final class CommitLog implements AutoCloseable {
 
     /** Returns the size limits for one command. Thread-safe. */
     public CommandLimits limits() {
-        return limits;
+        return holdsLargeMessages.getAsBoolean() ? raisedLimits : usualLimits;
     }
 
     public int recordBytesMax() {

@@ -606,7 +606,7 @@ public final class LogReader {
 
     private Probe probe(Segment segment, long position, ReadScratch scratch) throws IOException {
         long limit = Math.min(segment.end(), bounds.committedPosition());
-        return Probe.at(segment, position, limit, settings.recordBytesMax(), scratch);
+        return Probe.at(segment, position, limit, scratch);
     }
 
     /** Returns the timestamp of the oldest retained entry in epoch milliseconds, or -1 if it cannot be read. */

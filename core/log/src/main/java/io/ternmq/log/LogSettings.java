@@ -1,5 +1,6 @@
 package io.ternmq.log;
 
+import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.key.KeyIndex;
 import java.util.concurrent.ThreadLocalRandom;
@@ -13,6 +14,7 @@ import java.util.function.Consumer;
  * @param entryBytes size at which an entry is closed, at a command boundary
  * @param recordBytesMax maximum record size
  * @param commandBytesMax maximum command size, counted as in {@link CommandLimits}
+ * @param bodyBytesMax above the usual 4 MiB, it raises the two limits before it, from feature level 5 on
  * @param reserveBytes free disk space reserved for control records and for existing records that are copied to the end
  *     of the log
  * @param keyRunEntries number of keys per sorted run of the key index
@@ -26,6 +28,7 @@ public record LogSettings(
         int entryBytes,
         int recordBytesMax,
         int commandBytesMax,
+        int bodyBytesMax,
         RetentionPolicy retention,
         long reserveBytes,
         CheckpointInterval checkpoint,
@@ -44,6 +47,7 @@ public record LogSettings(
         requireRange("recordBytesMax", recordBytesMax, 128, 8 * MIB);
         long largest = CommandLimits.messageBytes(recordBytesMax, CommandLimits.KEYS_MAX);
         requireRange("commandBytesMax", commandBytesMax, largest, 16 * MIB);
+        requireRange("bodyBytesMax", bodyBytesMax, MessageRecordLayout.BODY_BYTES_MAX, MessageRecordLayout.LARGE_BODY_BYTES_MAX);
         requireRange("reserveBytes", reserveBytes, 0, Long.MAX_VALUE);
         requireRange("keyRunEntries", keyRunEntries, KeyIndex.RECORD_KEY_COUNT_MAX, 64 * KIB);
         requireRange("scrubBytesPerSecond", scrubBytesPerSecond, 0, Integer.MAX_VALUE);
@@ -91,6 +95,11 @@ public record LogSettings(
         return new CommandLimits(recordBytesMax, commandBytesMax);
     }
 
+    /** Returns the limits once every replica can hold large messages. */
+    CommandLimits raisedLimits() {
+        return bodyBytesMax > MessageRecordLayout.BODY_BYTES_MAX ? CommandLimits.forBodies(bodyBytesMax) : limits();
+    }
+
     /** Returns the defaults, with a new random log id. */
     public static LogSettings defaults() {
         return new LogSettings(
@@ -99,6 +108,7 @@ public record LogSettings(
                 256 * KIB,
                 4 * MIB + 64 * KIB,
                 10 * MIB,
+ MessageRecordLayout.BODY_BYTES_MAX,
                 new RetentionPolicy(72 * HOUR_MS, Long.MAX_VALUE),
                 64L * MIB,
                 new CheckpointInterval(128L * MIB, HOUR_MS / 6),
@@ -121,6 +131,10 @@ public record LogSettings(
             copy.recordBytesMax = newRecordBytesMax;
             copy.commandBytesMax = newCommandBytesMax;
         });
+    }
+
+    public LogSettings withBodyBytesMax(int newBodyBytesMax) {
+        return with(copy -> copy.bodyBytesMax = newBodyBytesMax);
     }
 
     public LogSettings withSpace(RetentionPolicy newRetention, long newReserveBytes) {
@@ -163,6 +177,7 @@ public record LogSettings(
                 copy.entryBytes,
                 copy.recordBytesMax,
                 copy.commandBytesMax,
+ copy.bodyBytesMax,
                 copy.retention,
                 copy.reserveBytes,
                 copy.checkpoint,
@@ -178,6 +193,7 @@ public record LogSettings(
         int entryBytes;
         int recordBytesMax;
         int commandBytesMax;
+        int bodyBytesMax;
         RetentionPolicy retention;
         long reserveBytes;
         CheckpointInterval checkpoint;
@@ -192,6 +208,7 @@ public record LogSettings(
             entryBytes = from.entryBytes;
             recordBytesMax = from.recordBytesMax;
             commandBytesMax = from.commandBytesMax;
+ bodyBytesMax = from.bodyBytesMax;
             retention = from.retention;
             reserveBytes = from.reserveBytes;
             checkpoint = from.checkpoint;

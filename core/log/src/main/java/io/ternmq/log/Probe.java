@@ -1,5 +1,6 @@
 package io.ternmq.log;
 
+import io.ternmq.log.append.CommandLimits;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
 import io.ternmq.log.entry.DeltaExpander;
@@ -26,7 +27,7 @@ enum Probe {
     private static final int RECORD_BYTES = MessageRecordLayout.PHYSICAL_OFFSET + Long.BYTES;
 
     /** @param limit the end of the segment or of the readable range, whichever is lower */
-    static Probe at(Segment segment, long position, long limit, int recordBytesMax, ReadScratch scratch)
+    static Probe at(Segment segment, long position, long limit, ReadScratch scratch)
             throws IOException {
         // Even the shortest delta leaves this many bytes, because the table of its entry follows.
         if (limit - position < RECORD_BYTES || !read(segment, position, RECORD_BYTES, scratch)) {
@@ -39,7 +40,7 @@ enum Probe {
         int length = record.getInt(MessageRecordLayout.TOTAL_SIZE, BIG_ENDIAN);
         int magic = record.getInt(MessageRecordLayout.MAGIC, BIG_ENDIAN);
         boolean isPlausible = length >= MessageRecordLayout.RECORD_BYTES_MIN
-                && length <= Math.min(recordBytesMax, limit - position)
+                && length <= Math.min(CommandLimits.LARGEST.recordBytesMax(), limit - position)
                 && MessageRecordLayout.isSingleMessage(magic)
                 && record.getLong(MessageRecordLayout.PHYSICAL_OFFSET, BIG_ENDIAN) == position;
         return isPlausible ? RECORD : NOTHING;

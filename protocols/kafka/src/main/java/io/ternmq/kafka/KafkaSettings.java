@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param rack the node's zone; null for none
  * @param allowsCertificateLogin whether a client certificate logs in the user in its common name
  * @param newTopicPartitions the partitions of a topic whose creator names no number
+ * @param bodyBytesMax the largest value of a record, from feature level 5 on
  * @param leaderOverlapMs how long a deposed leader may still serve reads, in a cluster
  * @param external null without an external address
  */
@@ -25,6 +26,7 @@ public record KafkaSettings(
         ServerTls tls,
         boolean allowsCertificateLogin,
         int newTopicPartitions,
+        int bodyBytesMax,
         long leaderOverlapMs,
         @Nullable External external) {
 

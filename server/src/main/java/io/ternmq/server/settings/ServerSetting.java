@@ -255,6 +255,12 @@ public final class ServerSetting {
             "1",
             "Partitions, in all shards together, of a topic that a Kafka client creates without naming a number.");
 
+    public static final Setting<Long> KAFKA_MESSAGE_SIZE_MAX = define(
+            "kafka.message-size-max",
+            Quantity.bytes(4 * MIB, 16 * MIB),
+            "4MiB",
+            "Largest value of a record that a Kafka producer may send. A higher limit needs more memory.");
+
     public static final Setting<Long> KAFKA_OFFSETS_RETENTION = define(
             "kafka.offsets-retention",
             Quantity.time(SECOND_MS, TEN_YEARS_MS),

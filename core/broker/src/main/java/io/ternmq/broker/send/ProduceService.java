@@ -233,7 +233,7 @@ public final class ProduceService {
     }
 
     private RecordWriter writer() {
-        return writers.get().at(shard.featureLevel());
+        return writers.get().at(shard.featureLevel(), shard.limits().bodyBytesMax());
     }
 
     private @Nullable Topic topic(String name) {

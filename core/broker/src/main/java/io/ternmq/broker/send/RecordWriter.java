@@ -58,9 +58,11 @@ final class RecordWriter {
     private boolean allowsWide;
 
     private FeatureLevel level = FeatureLevel.OLDEST;
+    private int bodyBytesMax;
 
     /** Call for each request. A writer must not refer to its shard, because its thread may outlive that. */
-    RecordWriter at(FeatureLevel shardLevel) {
+    RecordWriter at(FeatureLevel shardLevel, int shardBodyBytesMax) {
+        bodyBytesMax = shardBodyBytesMax;
         level = shardLevel;
         return this;
     }
@@ -92,10 +94,28 @@ final class RecordWriter {
     void load(ProduceRequest produceRequest, SendRules rules, long nowMs) {
         fields.clear();
         produceRequest.next(fields);
+        if (fields.bodyLength() > MessageRecordLayout.BODY_BYTES_MAX) {
+            admitLarge(produceRequest);
+        }
         apply(rules, produceRequest.isAppend(), nowMs);
         if (fields.propertiesBytes().capacity() > MessageRecordLayout.PROPERTIES_BYTES_MAX) {
             checkWide();
         }
+    }
+
+    /** Only Kafka's producers may send such a body, and the server itself, which may be sending it again. */
+    private void admitLarge(ProduceRequest produceRequest) {
+        if (!produceRequest.isAppend() && !(produceRequest instanceof AtomicProduceRequest)) {
+            return; // the encoder rejects it
+        }
+        if (fields.bodyLength() > bodyBytesMax) {
+            String remedy = level.has(Feature.LARGE_MESSAGES) ? "" : ", which needs 'tern upgrade finalize'";
+            throw new RejectedException(
+                    ErrorCode.TOO_LARGE,
+                    "body: " + fields.bodyLength() + " bytes (expected: at most " + bodyBytesMax
+                            + "; raise the server's kafka.message-size-max" + remedy + ")");
+        }
+        fields.allowLargeBody();
     }
 
     private void checkWide() {

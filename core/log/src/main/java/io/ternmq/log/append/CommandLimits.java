@@ -1,5 +1,6 @@
 package io.ternmq.log.append;
 
+import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.log.entry.BatchRow;
 import io.ternmq.log.entry.ControlRecordLayout;
 import io.ternmq.log.entry.EntryLayout;
@@ -17,6 +18,25 @@ import org.jspecify.annotations.Nullable;
  */
 public record CommandLimits(int recordBytesMax, int commandBytesMax) {
     public static final int KEYS_MAX = EntryLayout.KEYS_MAX;
+
+    /** The room in a record for everything except the body. */
+    private static final int RECORD_OVERHEAD_BYTES = 64 * 1024;
+
+    /** The room in a command beside one message of the largest size. */
+    private static final int COMMAND_OVERHEAD_BYTES = 6 * 1024 * 1024;
+
+    /** The limits that an entry can hold, and that every replica therefore accepts. */
+    public static final CommandLimits LARGEST = forBodies(MessageRecordLayout.LARGE_BODY_BYTES_MAX);
+
+    /** Returns the limits for bodies of this size. */
+    public static CommandLimits forBodies(int bodyBytes) {
+        return new CommandLimits(bodyBytes + RECORD_OVERHEAD_BYTES, bodyBytes + COMMAND_OVERHEAD_BYTES);
+    }
+
+    /** Returns the largest body that a Kafka producer may send. A small limit for records may still reject it. */
+    public int bodyBytesMax() {
+        return Math.max(MessageRecordLayout.BODY_BYTES_MAX, recordBytesMax - RECORD_OVERHEAD_BYTES);
+    }
 
     /**
      * Returns the number of bytes that a message occupies in the log.

@@ -35,7 +35,8 @@ public record AppendBatch(
                     queueId,
                     ByteBuffer.wrap(batch),
                     BatchValidator.ofThread(),
-                    shard.node().timeMs());
+                    shard.node().timeMs(),
+ shard.broker().shard().limits().bodyBytesMax());
         } catch (InvalidBatchException invalid) {
             callback.onRejected(new RejectedException(ErrorCode.BAD_MESSAGE, String.valueOf(invalid.getMessage())));
             return;

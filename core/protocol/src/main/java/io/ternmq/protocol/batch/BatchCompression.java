@@ -1,5 +1,6 @@
 package io.ternmq.protocol.batch;
 
+import io.ternmq.protocol.message.MessageRecordLayout;
 import io.airlift.compress.MalformedInputException;
 import io.airlift.compress.lz4.Lz4Decompressor;
 import io.airlift.compress.snappy.SnappyDecompressor;
@@ -33,6 +34,7 @@ public final class BatchCompression {
     public static final String FIELD = "codecs";
 
     private static final int BYTES_MAX = ProducedBatch.RECORDS_BYTES_MAX;
+    private static final int LARGE_BYTES_MAX = ProducedBatch.recordsBytesMax(MessageRecordLayout.LARGE_BODY_BYTES_MAX);
     private static final int GROWN_BYTES_MIN = 64 << 10;
 
     private BatchCompression() {}
@@ -99,7 +101,7 @@ public final class BatchCompression {
 
     /** Like {@link #records(ByteBuffer, byte[])}, for records of a known size. */
     public static ByteBuffer records(ByteBuffer batch, int recordsBytes) {
-        return records(batch, new byte[of(batch) == NONE ? 0 : Math.max(0, Math.min(recordsBytes, BYTES_MAX))]);
+        return records(batch, new byte[of(batch) == NONE ? 0 : Math.max(0, Math.min(recordsBytes, LARGE_BYTES_MAX))]);
     }
 
     /** @param level as in {@link java.util.zip.Deflater} */
@@ -142,9 +144,10 @@ public final class BatchCompression {
     }
 
     static byte[] ensure(byte[] buffer, long bytes) {
-        if (bytes > BYTES_MAX) {
+        int bytesMax = Math.max(BYTES_MAX, buffer.length);
+        if (bytes > bytesMax) {
             throw new InvalidBatchException(
-                    Reason.TOO_LARGE, "decompressed records", "more than " + BYTES_MAX + " bytes", "at most that");
+                    Reason.TOO_LARGE, "decompressed records", "more than " + bytesMax + " bytes", "at most that");
         }
         return bytes <= buffer.length
                 ? buffer

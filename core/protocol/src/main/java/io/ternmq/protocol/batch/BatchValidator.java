@@ -53,9 +53,9 @@ public final class BatchValidator {
      * @throws InvalidBatchException unless the buffer holds exactly one valid batch
      */
     @SuppressWarnings("ByteBufferBackingArray") // the array is kept as scratch space, not for its content
-    BatchSummary validate(String topic, ByteBuffer batch, BatchIds ids, int... bodyCrcs) {
+    BatchSummary validate(String topic, ByteBuffer batch, int recordsBytesMax, BatchIds ids, int... bodyCrcs) {
         checkHeader(batch);
-        ByteBuffer records = BatchCompression.records(batch, buffer);
+        ByteBuffer records = decompress(batch, recordsBytesMax);
         if (BatchCompression.of(batch) != BatchCompression.NONE && records.capacity() <= KEPT_BUFFER_BYTES_MAX) {
             buffer = records.array();
         }
@@ -81,7 +81,20 @@ public final class BatchValidator {
         return validate(
                 stored.topic(),
                 StoredBatch.copyOfBatch(stored),
+ ProducedBatch.RECORDS_BYTES_MAX,
                 new BatchIds(StoredBatch.firstId(stored), StoredBatch.trailer(stored)));
+    }
+
+    /** A buffer grows only to the usual limit, so the rare batch that may exceed it starts again in a larger one. */
+    private ByteBuffer decompress(ByteBuffer batch, int recordsBytesMax) {
+        try {
+            return BatchCompression.records(batch, buffer);
+        } catch (InvalidBatchException invalid) {
+            if (invalid.reason() != Reason.TOO_LARGE || recordsBytesMax <= ProducedBatch.RECORDS_BYTES_MAX) {
+                throw invalid;
+            }
+            return BatchCompression.records(batch, recordsBytesMax);
+        }
     }
 
     private static void checkHeader(ByteBuffer batch) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A producer's valid record batch for one partition. The broker stores it whole, or asks for its single messages. */
 public final class ProducedBatch implements ProduceRequest {
-    /** The most bytes that the records of one batch may have after decompression. */
+    /** The most bytes that the records of one batch may have after decompression, unless bodies may be large. */
     public static final int RECORDS_BYTES_MAX = 8 << 20;
 
     /** An upper bound for a record's fixed fields, topic and id. */
@@ -40,6 +40,11 @@ public final class ProducedBatch implements ProduceRequest {
      * @throws InvalidBatchException unless the buffer holds exactly one valid batch
      */
     public ProducedBatch(String topic, int queue, ByteBuffer batch, BatchValidator validator, long nowMs) {
+        this(topic, queue, batch, validator, nowMs, MessageRecordLayout.BODY_BYTES_MAX);
+    }
+
+    /** @param bodyBytesMax the server's limit, which determines how far the batch may expand */
+    public ProducedBatch(String topic, int queue, ByteBuffer batch, BatchValidator validator, long nowMs, int bodyBytesMax) {
         this.topic = topic;
         this.queue = queue;
         this.batch = batch;
@@ -47,7 +52,7 @@ public final class ProducedBatch implements ProduceRequest {
         this.trailer = null;
         this.routeSize = 0;
         this.bodyCrcs = new int[0];
-        this.summary = validator.validate(topic, batch, new BatchIds(firstId, null));
+        this.summary = validator.validate(topic, batch, recordsBytesMax(bodyBytesMax), new BatchIds(firstId, null));
     }
 
     /**
@@ -78,7 +83,12 @@ public final class ProducedBatch implements ProduceRequest {
         this.trailer = new BatchTrailer(Arrays.copyOfRange(body, end, body.length), batch.getInt(BatchLayout.COUNT));
         this.firstId = trailer.firstId();
         this.bodyCrcs = new int[needsBodyCrcs ? trailer.count() : 0];
-        this.summary = validator.validate(topic, batch, new BatchIds(firstId, trailer), bodyCrcs);
+        this.summary = validator.validate(topic, batch, RECORDS_BYTES_MAX, new BatchIds(firstId, trailer), bodyCrcs);
+    }
+
+    /** Returns how far a batch may expand if a body may have this size. */
+    public static int recordsBytesMax(int bodyBytesMax) {
+        return Math.max(RECORDS_BYTES_MAX, bodyBytesMax + (1 << 20));
     }
 
     /** Returns null for the batch of a Kafka producer. */
@@ -160,6 +170,7 @@ public final class ProducedBatch implements ProduceRequest {
                                 & ~(BatchLayout.COMPRESSION_MASK | BatchLayout.TRANSACTIONAL))
                         == 0
                 && CompressedFrames.isPortable(batch, summary.recordsBytes())
+                && (BatchCompression.of(batch) == BatchCompression.NONE || summary.recordsBytes() <= RECORDS_BYTES_MAX)
                 && bodyBytes <= MessageRecordLayout.BODY_BYTES_MAX
                 && Math.max(bodyBytes, summary.largestBytes()) + OVERHEAD_BYTES <= recordBytesMax;
     }

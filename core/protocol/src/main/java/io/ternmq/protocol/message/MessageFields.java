@@ -31,6 +31,7 @@ public final class MessageFields {
     private boolean region;
     private boolean isBatch;
     private boolean allowsWide;
+    private boolean allowsLargeBody;
 
     public MessageFields clear() {
         topicBytes.wrap(0, 0);
@@ -49,6 +50,7 @@ public final class MessageFields {
         region = false;
         isBatch = false;
         allowsWide = false;
+        allowsLargeBody = false;
         return this;
     }
 
@@ -72,6 +74,16 @@ public final class MessageFields {
     public MessageFields allowWide(boolean allowsWide) {
         this.allowsWide = allowsWide;
         return this;
+    }
+
+    /** Lets the body have up to {@link MessageRecordLayout#LARGE_BODY_BYTES_MAX} bytes. */
+    public MessageFields allowLargeBody() {
+        allowsLargeBody = true;
+        return this;
+    }
+
+    int bodyBytesMax() {
+        return allowsLargeBody ? MessageRecordLayout.LARGE_BODY_BYTES_MAX : MessageRecordLayout.BODY_BYTES_MAX;
     }
 
     boolean isWide() {
@@ -159,7 +171,7 @@ public final class MessageFields {
      * copy of a wide record may be wide, so a copy needs no higher feature level than its source.
      */
     public MessageFields copyOf(MessageRecord source) {
-        return clear().allowWide(source.isWide())
+        return clear().allowWide(source.isWide()).allowLargeBody()
                 .flag(source.flag())
                 .sysFlag(source.sysFlag())
                 .bornTimestamp(source.bornTimestamp())

@@ -20,7 +20,7 @@ public final class MessageRecordEncoder {
         int topicLength = checked("topic", fields.topicBytes().capacity(), 1, MessageRecordLayout.TOPIC_BYTES_MAX);
         int propertiesMax = MessageRecordLayout.propertiesBytesMax(fields.isWide(), fields.bodyLength());
         int propertiesLength = checked("properties", fields.propertiesBytes().capacity(), 0, propertiesMax);
-        int bodyLength = checked("body", fields.bodyLength(), 0, MessageRecordLayout.BODY_BYTES_MAX);
+        int bodyLength = checked("body", fields.bodyLength(), 0, fields.bodyBytesMax());
         return MessageRecordLayout.bodyLength(fields.effectiveSysFlag())
                 + Integer.BYTES
                 + bodyLength

@@ -59,6 +59,9 @@ public final class MessageRecordLayout {
     /** Maximum body size on the wire, after any compression. */
     public static final int BODY_BYTES_MAX = 4 * 1024 * 1024;
 
+    /** The largest body that the log can hold. Beyond {@link #BODY_BYTES_MAX}, only Kafka's producers can send one. */
+    public static final int LARGE_BODY_BYTES_MAX = 16 * 1024 * 1024;
+
     /** Record size without hosts, body, topic and properties, with {@link #MAGIC_V1}. */
     private static final int FIXED_BYTES =
             BORN_HOST + Long.BYTES + Integer.BYTES + Long.BYTES + Integer.BYTES + Byte.BYTES + Short.BYTES;

@@ -89,7 +89,7 @@ class ThinnedBatchTest {
         StoredBatch.describe(
                 batch,
                 trailer,
-                new BatchValidator().validate("topic", batch, new BatchIds(trailer.firstId(), trailer)),
+                new BatchValidator().validate("topic", batch, ProducedBatch.RECORDS_BYTES_MAX, new BatchIds(trailer.firstId(), trailer)),
                 trailer.firstId(),
                 fields);
         var encoder = new MessageRecordEncoder();

@@ -103,7 +103,7 @@ public final class DelayedDelivery {
 
     /** Returns the maximum size of one command's records. */
     long commandBytesMax() {
-        return (long) DueMessages.BYTES_MAX + log.recordBytesMax() + Decision.RECORDS_BYTES;
+        return (long) DueMessages.BYTES_MAX + log.limits().recordBytesMax() + Decision.RECORDS_BYTES;
     }
 
     DueMessages dueMessages() {

@@ -353,7 +353,7 @@ public final class SegmentCleaner {
             abandon(true, nowMs);
         } else if (nowMs - progressMs > STALL_MS
                 && !isCopied
-                && !log.hasSpace(log.recordBytesMax() + 3L * Decision.RECORDS_BYTES, true)) {
+                && !log.hasSpace(log.limits().recordBytesMax() + 3L * Decision.RECORDS_BYTES, true)) {
             abandon(false, nowMs);
             return Decision.RETRY_MS;
         }

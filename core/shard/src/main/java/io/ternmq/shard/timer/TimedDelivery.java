@@ -123,7 +123,7 @@ public final class TimedDelivery implements Relocator {
     }
 
     private boolean hasSpace() {
-        return log.hasSpace(2L * SlotMessages.BYTES_MAX + log.recordBytesMax(), true);
+        return log.hasSpace(2L * SlotMessages.BYTES_MAX + log.limits().recordBytesMax(), true);
     }
 
     /** Returns the next command, or null if nothing is due. */

@@ -1,5 +1,6 @@
 package io.ternmq.client.json;
 
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -28,9 +29,7 @@ public final class JsonObject {
     /** Enforced here, because Jackson has such a limit only since 2.15, and Spring Boot 2.7 pins 2.13. */
     private static final int NESTING_MAX = 16;
 
-    private static final JsonFactory FACTORY = JsonFactory.builder()
-            .enable(JsonReadFeature.ALLOW_UNQUOTED_FIELD_NAMES)
-            .build();
+    private static final JsonFactory FACTORY = newFactory();
 
     private final Map<String, Object> members;
 
@@ -73,6 +72,19 @@ public final class JsonObject {
             return read(json);
         } catch (IOException e) {
             throw unreadable(e);
+        }
+    }
+
+    /** The input is in memory already, and the largest body in Base64 exceeds Jackson's default limit for a string. */
+    private static JsonFactory newFactory() {
+        var builder = JsonFactory.builder().enable(JsonReadFeature.ALLOW_UNQUOTED_FIELD_NAMES);
+        try {
+            return builder.streamReadConstraints(StreamReadConstraints.builder()
+                            .maxStringLength(Integer.MAX_VALUE)
+                            .build())
+                    .build();
+        } catch (LinkageError olderJackson) { // an application's Jackson before 2.15 has no such limit
+            return builder.build();
         }
     }
 

@@ -71,6 +71,7 @@ export default {
   'kafka.port': 'Kafka 客户端的端口，同时接受 TLS 和明文。末尾带“?”时，若端口被占用，服务器将在不开放它的情况下启动。--port P 会将其设为带“?”的 P - 5。',
   'kafka.certificate-login': '未使用 SASL 的 Kafka 客户端是否以其证书通用名称（CN）对应的用户登录。设置了 tls.client-authorities 时生效。',
   'kafka.partitions': 'Kafka 客户端创建 Topic 而未指定分区数时使用的分区数。',
+  'kafka.message-size-max': 'Kafka 生产者可发送的单条记录的值的上限。调高后需要更多内存。',
   'kafka.offsets-retention': '仅被 Kafka 消费者使用过的消费组，闲置超过此时间后连同其位点一起删除。',
   'kafka.initial-rebalance-delay': '空的 classic 消费组在首次重平衡前等待更多成员加入的时间。',
   'kafka.transaction-timeout-max': 'Kafka 生产者可设置的 transaction.timeout.ms 的上限。',

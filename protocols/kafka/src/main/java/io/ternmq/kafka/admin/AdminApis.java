@@ -1,5 +1,6 @@
 package io.ternmq.kafka.admin;
 
+import java.util.function.Supplier;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.kafka.api.AlterConfigsApi;
 import io.ternmq.kafka.api.CreatePartitionsApi;
@@ -23,10 +24,11 @@ public final class AdminApis {
     private AdminApis() {}
 
     public static void addTo(
-            ApiTable table, AdminEntry admin, KafkaTopics topics, KafkaBrokers brokers, int newTopicPartitions) {
+            ApiTable table, AdminEntry admin, KafkaTopics topics, KafkaBrokers brokers, int newTopicPartitions, int bodyBytesMax) {
         var runner = new PartRunner(admin);
-        var brokerConfigs = new BrokerConfigs(admin, brokers, newTopicPartitions);
-        var topicConfigs = new TopicConfigs(brokerConfigs, topics, () -> featureLevel(topics, admin));
+        Supplier<FeatureLevel> level = () -> featureLevel(topics, admin);
+        var brokerConfigs = new BrokerConfigs(admin, brokers, newTopicPartitions, bodyBytesMax, level);
+        var topicConfigs = new TopicConfigs(brokerConfigs, topics, level);
         var configs = new ConfigsHandler(runner, List.of(topicConfigs, brokerConfigs, new GroupConfigs(admin)));
         var changes = new TopicsHandler(runner, topics);
         table.add(CreateTopicsApi.API, new CreateTopicsHandler(runner, topics, topicConfigs, newTopicPartitions));

@@ -1,5 +1,9 @@
 package io.ternmq.kafka.admin;
 
+import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.upgrade.Feature;
+import java.util.function.Supplier;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.text.DurationText;
 import io.ternmq.admin.text.SizeText;
@@ -47,8 +51,12 @@ final class BrokerConfigs implements ConfigResource {
     private final AdminEntry entry;
     private final KafkaBrokers brokers;
     private final int newTopicPartitions;
+    private final int bodyBytesMax;
+    private final Supplier<FeatureLevel> level;
 
-    BrokerConfigs(AdminEntry entry, KafkaBrokers brokers, int newTopicPartitions) {
+    BrokerConfigs(AdminEntry entry, KafkaBrokers brokers, int newTopicPartitions, int bodyBytesMax, Supplier<FeatureLevel> level) {
+ this.bodyBytesMax = bodyBytesMax;
+ this.level = level;
         this.brokers = brokers;
         this.entry = entry;
         this.newTopicPartitions = newTopicPartitions;
@@ -101,7 +109,7 @@ final class BrokerConfigs implements ConfigResource {
 
     /** Returns the size of the largest record that the server accepts. */
     long messageBytesMax() {
-        return TopicSetting.MAX_MESSAGE_BYTES.number(Map.of());
+        return bodyBytesMax > MessageRecordLayout.BODY_BYTES_MAX && level.get().has(Feature.LARGE_MESSAGES) ? bodyBytesMax : MessageRecordLayout.BODY_BYTES_MAX;
     }
 
     int replicationFactor() {

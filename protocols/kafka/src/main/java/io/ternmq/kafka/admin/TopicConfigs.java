@@ -38,6 +38,7 @@ final class TopicConfigs implements ConfigResource {
     private static final String COMPACT = "compact";
     private static final String RETENTION_MS = TopicSetting.RETENTION_MS.key();
     private static final String RETENTION_BYTES = TopicSetting.RETENTION_BYTES.key();
+    private static final String MAX_MESSAGE_BYTES = TopicSetting.MAX_MESSAGE_BYTES.key();
     private static final byte TYPE = 2;
 
     private final BrokerConfigs broker;
@@ -88,8 +89,17 @@ final class TopicConfigs implements ConfigResource {
     List<Entry> entries(Map<String, String> attributes) {
         Map<String, Entry> entries = new TreeMap<>();
         defaults().forEach((name, value) -> entries.put(name, new Entry(name, value, Source.DEFAULT, false)));
-        values(attributes).forEach((name, value) -> entries.put(name, new Entry(name, value, Source.TOPIC, false)));
+        Map<String, String> values = values(attributes);
+        // Tools size their batches by this setting, so it shows what holds. The topic keeps the value that was set.
+        values.computeIfPresent(
+                MAX_MESSAGE_BYTES,
+                (name, value) -> exceedsServerLimit(value) ? Long.toString(broker.messageBytesMax()) : value);
+        values.forEach((name, value) -> entries.put(name, new Entry(name, value, Source.TOPIC, false)));
         return List.copyOf(entries.values());
+    }
+
+    private boolean exceedsServerLimit(String messageBytesMax) {
+        return TopicSetting.MAX_MESSAGE_BYTES.number(Map.of(MAX_MESSAGE_BYTES, messageBytesMax)) > broker.messageBytesMax();
     }
 
     /** Lists every setting of Kafka 4, because tools such as Spring's KafkaAdmin change only those that are listed. */
@@ -102,6 +112,7 @@ final class TopicConfigs implements ConfigResource {
                 .filter(setting -> !setting.isObsolete())
                 .forEach(setting -> defaults.put(setting.key(), setting.value(Map.of())));
         defaults.put(CLEANUP_POLICY, DELETE);
+        defaults.computeIfPresent(MAX_MESSAGE_BYTES, (name, usual) -> Long.toString(broker.messageBytesMax()));
         defaults.put(RETENTION_MS, Long.toString(broker.retentionMs()));
         defaults.put(TopicSetting.MIN_INSYNC_REPLICAS.key(), Integer.toString(broker.quorum()));
         return defaults;
@@ -203,8 +214,8 @@ final class TopicConfigs implements ConfigResource {
                 throw new AdminRejection(KafkaError.INVALID_CONFIG, problem);
             }
             ignored.add(setting.key() + " (a partition has one replica)");
-        } else if (setting == TopicSetting.MAX_MESSAGE_BYTES && Long.parseLong(value) > setting.number(Map.of())) {
-            ignored.add(setting.key() + " above " + setting.number(Map.of()) + " (the server's limit for a value)");
+        } else if (setting == TopicSetting.MAX_MESSAGE_BYTES && exceedsServerLimit(value)) {
+            ignored.add(setting.key() + " above " + broker.messageBytesMax() + " (the server's kafka.message-size-max)");
         }
     }
 

@@ -21,13 +21,17 @@ final class BatchAppender {
     /** The heap estimate of a message until it is stored, without its content. */
     private static final int MESSAGE_BYTES = 256;
 
-    private static final long BATCH_HEAP_BYTES_MAX = 2L * ProducedBatch.RECORDS_BYTES_MAX;
+    private final long batchHeapBytesMax;
+
+    private final int bodyBytesMax;
 
     private final Messaging messaging;
     private final MemoryAccount memory;
     private final AtomicInteger inFlightCount = new AtomicInteger();
 
-    BatchAppender(Messaging messaging) {
+    BatchAppender(Messaging messaging, int bodyBytesMax) {
+        this.bodyBytesMax = bodyBytesMax;
+        this.batchHeapBytesMax = (long) ProducedBatch.recordsBytesMax(bodyBytesMax) + ProducedBatch.RECORDS_BYTES_MAX;
         this.messaging = messaging;
         this.memory = messaging.node().memory();
     }
@@ -39,7 +43,8 @@ final class BatchAppender {
                 pending.topic().queue(pending.partition()),
                 pending.records(),
                 BatchValidator.ofThread(),
-                messaging.node().timeMs());
+                messaging.node().timeMs(),
+ bodyBytesMax);
     }
 
     static long heapBytes(ProducedBatch batch) {
@@ -49,7 +54,7 @@ final class BatchAppender {
     /** Makes one attempt. */
     void append(KafkaConnection client, ArrivedBatch pending, ProducedBatch batch, Callback<Appended> callback) {
         long bytes = heapBytes(batch);
-        if (bytes > BATCH_HEAP_BYTES_MAX) {
+        if (bytes > batchHeapBytesMax) {
             client.hit(LimitKind.MESSAGE_SIZE);
             callback.onRejected(new RejectedException(
                     ErrorCode.TOO_LARGE, "records: " + batch.count() + " (expected: a smaller batch)"));

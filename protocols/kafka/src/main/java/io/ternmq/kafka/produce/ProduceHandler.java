@@ -36,10 +36,10 @@ public final class ProduceHandler implements ApiHandler<Request, Response> {
     private final BatchAppender appender;
     private final CoordinatedTransactions transactions;
 
-    public ProduceHandler(Messaging messaging, KafkaTopics topics) {
+    public ProduceHandler(Messaging messaging, KafkaTopics topics, int bodyBytesMax) {
         this.messaging = messaging;
         this.topics = topics;
-        this.appender = new BatchAppender(messaging);
+        this.appender = new BatchAppender(messaging, bodyBytesMax);
         this.transactions = new CoordinatedTransactions(messaging);
     }
 

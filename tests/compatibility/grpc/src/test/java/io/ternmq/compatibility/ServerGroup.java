@@ -76,6 +76,27 @@ public final class ServerGroup implements AutoCloseable {
         return output;
     }
 
+    public String kafkaAddress() {
+        return servers.get(0).kafkaAddress();
+    }
+
+    /** Kills one server after the other, and starts it with these settings. */
+    public void restart(Map<String, String> settings) {
+        for (ServerProcess server : servers) {
+            server.kill();
+            server.startAgain(settings);
+        }
+    }
+
+    /** Returns the output of all servers. */
+    public String logs() throws IOException {
+        var logs = new StringBuilder();
+        for (ServerProcess server : servers) {
+            logs.append(Files.readString(server.log()));
+        }
+        return logs.toString();
+    }
+
     @Override
     public void close() {
         servers.forEach(ServerProcess::close);

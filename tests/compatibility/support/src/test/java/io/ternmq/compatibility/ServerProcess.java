@@ -53,6 +53,10 @@ final class ServerProcess implements AutoCloseable {
     /** As the value of an MQTT or HTTP port setting: each server gets a free port. */
     static final String OWN_PORT = "own";
 
+    /** The launcher's variables that can stand among the settings, with their options for a start without it. */
+    private static final Map<String, String> MEMORY_OPTIONS =
+            Map.of("TERN_HEAP", "-Xmx", "TERN_DIRECT", "-XX:MaxDirectMemorySize=");
+
     private final List<String> command;
     private final Path folder;
     private final String host;
@@ -499,7 +503,15 @@ final class ServerProcess implements AutoCloseable {
         var command = new ArrayList<>(BEFORE.isEmpty() ? ownLauncher() : List.of(LAUNCHER_BEFORE));
         command.add("server");
         command.addAll(List.of("--data", folder.resolve("data").toString(), "--port", Integer.toString(port)));
-        settings.forEach((key, value) -> command.addAll(List.of("--set", key + "=" + value)));
+        settings.forEach((key, value) -> {
+            if (MEMORY_OPTIONS.containsKey(key)) {
+                String option = MEMORY_OPTIONS.get(key);
+                command.replaceAll(part -> part.startsWith(option) ? option + value : part);
+                command.addAll(0, List.of("env", key + "=" + value));
+            } else {
+                command.addAll(List.of("--set", key + "=" + value));
+            }
+        });
         return command;
     }
 

@@ -1,5 +1,6 @@
 package io.ternmq.server.kafka;
 
+import java.util.concurrent.Callable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -81,6 +82,36 @@ class KafkaTopicSettingsTest {
             assertThat(own(admin, topic)).isEqualTo(settings);
         }
         assertThat(attributes(topic)).containsEntry("retention.time", "forever");
+    }
+
+    @Test
+    void aSizeAboveTheServersLimitReadsBackAsThatLimitUntilTheUpgradeIsFinalized(@TempDir Path data) throws Exception {
+        var topic = new ConfigResource(ConfigResource.Type.TOPIC, "large");
+        try (var older = KafkaSetup.server(data, 1, "kafka.message-size-max=6MiB", "feature.level=4");
+                Admin client = Admin.create(older.clientSettings());
+                var producer = older.producer("max.request.size=10485760")) {
+            create(client, topic.name(), Map.of("max.message.bytes", "10485760"));
+            Callable<String> shown = () -> client.describeConfigs(List.of(topic))
+                    .all()
+                    .get()
+                    .get(topic)
+                    .get("max.message.bytes")
+                    .value();
+            var record = new ProducerRecord<byte[], byte[]>(topic.name(), new byte[5_000_000]);
+            assertThat(shown.call()).isEqualTo("4194304");
+            assertThatThrownBy(() -> producer.send(record).get()).hasMessageContaining("tern upgrade finalize");
+
+            older.tern("upgrade finalize", data.resolve("no-credentials"));
+
+            assertThat(shown.call()).isEqualTo("6291456");
+            assertThat(producer.send(record).get().offset()).isZero();
+        }
+    }
+
+    @Test
+    void aServerWithTooLittleMemoryForLargeRecordsDoesNotStart(@TempDir Path data) {
+        assertThatThrownBy(() -> KafkaSetup.server(data, 1, "kafka.message-size-max=16MiB", "memory.budget-size=200MiB"))
+                .hasMessageContaining("kafka.message-size-max: needs a memory budget of 256 MiB");
     }
 
     @Test
