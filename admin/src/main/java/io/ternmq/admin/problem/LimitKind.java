@@ -329,6 +329,13 @@ public enum LimitKind {
             Size.described("1,000 members, 1 MiB of subscriptions or assignments, 4 MiB of state"),
             "Joins fail with GROUP_MAX_SIZE_REACHED.",
             "split the group"),
+    KAFKA_FETCH_SESSIONS(
+            Effect.PAUSES_CLIENT,
+            Unit.BYTES,
+            "memory for Kafka's fetch sessions",
+            Size.described("a tenth of the memory budget, and a quarter of that for one session"),
+            "The consumer gets no session, and names all its partitions in each request.",
+            "raise TERN_HEAP if the consumers' bandwidth matters"),
     KAFKA_SHARE_PARTITIONS(
             Effect.REJECTS_CLIENT,
             Unit.COUNT,

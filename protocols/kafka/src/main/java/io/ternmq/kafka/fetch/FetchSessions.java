@@ -1,5 +1,6 @@
 package io.ternmq.kafka.fetch;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.limit.MemoryAccount;
@@ -30,7 +31,7 @@ final class FetchSessions {
 
     Slot of(KafkaConnection connection) {
         return connection.attachment(Slot.class, () -> {
-            var slot = new Slot();
+            var slot = new Slot(connection);
             connection.onClose(slot::close);
             return slot;
         });
@@ -39,7 +40,12 @@ final class FetchSessions {
     /** Holds the session of one connection. Confined to its event loop. */
     final class Slot {
         private final Charge charge = memory.newCharge(MemoryUse.SUBSCRIPTIONS);
+        private final KafkaConnection connection;
         private @Nullable FetchSession session;
+
+        private Slot(KafkaConnection connection) {
+            this.connection = connection;
+        }
 
         @Nullable
         FetchSession find(int id) {
@@ -71,6 +77,7 @@ final class FetchSessions {
                     && charge.tryAdd(growth);
             if (!fits) {
                 usedBytes.addAndGet(-growth);
+                connection.hit(LimitKind.KAFKA_FETCH_SESSIONS);
             }
             return fits;
         }
