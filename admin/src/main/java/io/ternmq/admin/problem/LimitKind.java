@@ -92,7 +92,9 @@ public enum LimitKind {
             Effect.REJECTS_CLIENT,
             Unit.BYTES,
             "the size of a message or batch",
-            Size.described("4 MiB for a body or kafka.message-size-max for Kafka, or the topic's max.message.bytes"),
+            Size.setting(
+                    "kafka.message-size-max",
+                    "4 MiB for a body, up to 16 MiB for Kafka; or the topic's max.message.bytes"),
             "The send is rejected.",
             "send smaller batches, or store large contents elsewhere and send a reference"),
     REQUEST_SIZE(

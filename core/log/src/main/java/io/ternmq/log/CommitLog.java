@@ -121,6 +121,7 @@ public final class CommitLog implements AutoCloseable {
 
     /** The limits of the current command. */
     private CommandLimits limits;
+
     private final Closeable lock;
     private final FlushedPositionFile flushedPosition;
     private final SegmentFiles files;
@@ -195,7 +196,10 @@ public final class CommitLog implements AutoCloseable {
                     () -> state.featureLevel().has(Feature.FREED_RANGES),
                     () -> files.active().begin());
             entries = new EntryBuilder(
-                    CommandLimits.LARGEST.commandBytesMax() + settings.entryBytes() + SPILL_BYTES + REPLICATED_SPILL_BYTES,
+                    CommandLimits.LARGEST.commandBytesMax()
+                            + settings.entryBytes()
+                            + SPILL_BYTES
+                            + REPLICATED_SPILL_BYTES,
                     sealed::areReplicasUpgraded,
                     boundaries);
             logFailureLatch = new LogFailureLatch(listener);
@@ -210,7 +214,7 @@ public final class CommitLog implements AutoCloseable {
                     listener);
             corruptionTracker = new CorruptionTracker(listener);
             EntryLocator entryLocator = new EntryLocator(flusher::logId);
-            reader = new LogReader(files, indexes, corruptionTracker, bounds, settings, entryLocator);
+            reader = new LogReader(files, indexes, corruptionTracker, bounds, entryLocator);
             entryReader = new EntryReader(files, flusher::logId, corruptionTracker);
             segmentRepairer = new SegmentRepairer(files, entryLocator, flusher, corruptionTracker);
             checkpoints = new Checkpoints(directory);

@@ -54,7 +54,6 @@ public final class LogReader {
     private final Indexes indexes;
     private final CorruptionTracker corruptionTracker;
     private final PublishedBounds bounds;
-    private final LogSettings settings;
     private final EntryLocator entryLocator;
     private final BatchCache batches = new BatchCache();
 
@@ -63,13 +62,11 @@ public final class LogReader {
             Indexes indexes,
             CorruptionTracker corruptionTracker,
             PublishedBounds bounds,
-            LogSettings settings,
             EntryLocator entryLocator) {
         this.files = files;
         this.indexes = indexes;
         this.corruptionTracker = corruptionTracker;
         this.bounds = bounds;
-        this.settings = settings;
         this.entryLocator = entryLocator;
     }
 

@@ -1,8 +1,8 @@
 package io.ternmq.log;
 
-import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.key.KeyIndex;
+import io.ternmq.protocol.message.MessageRecordLayout;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
@@ -47,7 +47,11 @@ public record LogSettings(
         requireRange("recordBytesMax", recordBytesMax, 128, 8 * MIB);
         long largest = CommandLimits.messageBytes(recordBytesMax, CommandLimits.KEYS_MAX);
         requireRange("commandBytesMax", commandBytesMax, largest, 16 * MIB);
-        requireRange("bodyBytesMax", bodyBytesMax, MessageRecordLayout.BODY_BYTES_MAX, MessageRecordLayout.LARGE_BODY_BYTES_MAX);
+        requireRange(
+                "bodyBytesMax",
+                bodyBytesMax,
+                MessageRecordLayout.BODY_BYTES_MAX,
+                MessageRecordLayout.LARGE_BODY_BYTES_MAX);
         requireRange("reserveBytes", reserveBytes, 0, Long.MAX_VALUE);
         requireRange("keyRunEntries", keyRunEntries, KeyIndex.RECORD_KEY_COUNT_MAX, 64 * KIB);
         requireRange("scrubBytesPerSecond", scrubBytesPerSecond, 0, Integer.MAX_VALUE);
@@ -108,7 +112,7 @@ public record LogSettings(
                 256 * KIB,
                 4 * MIB + 64 * KIB,
                 10 * MIB,
- MessageRecordLayout.BODY_BYTES_MAX,
+                MessageRecordLayout.BODY_BYTES_MAX,
                 new RetentionPolicy(72 * HOUR_MS, Long.MAX_VALUE),
                 64L * MIB,
                 new CheckpointInterval(128L * MIB, HOUR_MS / 6),
@@ -177,7 +181,7 @@ public record LogSettings(
                 copy.entryBytes,
                 copy.recordBytesMax,
                 copy.commandBytesMax,
- copy.bodyBytesMax,
+                copy.bodyBytesMax,
                 copy.retention,
                 copy.reserveBytes,
                 copy.checkpoint,
@@ -208,7 +212,7 @@ public record LogSettings(
             entryBytes = from.entryBytes;
             recordBytesMax = from.recordBytesMax;
             commandBytesMax = from.commandBytesMax;
- bodyBytesMax = from.bodyBytesMax;
+            bodyBytesMax = from.bodyBytesMax;
             retention = from.retention;
             reserveBytes = from.reserveBytes;
             checkpoint = from.checkpoint;

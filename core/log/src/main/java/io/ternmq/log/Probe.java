@@ -1,8 +1,8 @@
 package io.ternmq.log;
 
-import io.ternmq.log.append.CommandLimits;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
+import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.entry.DeltaExpander;
 import io.ternmq.log.entry.RecordBatchBuilder;
 import io.ternmq.log.segment.Segment;
@@ -27,8 +27,7 @@ enum Probe {
     private static final int RECORD_BYTES = MessageRecordLayout.PHYSICAL_OFFSET + Long.BYTES;
 
     /** @param limit the end of the segment or of the readable range, whichever is lower */
-    static Probe at(Segment segment, long position, long limit, ReadScratch scratch)
-            throws IOException {
+    static Probe at(Segment segment, long position, long limit, ReadScratch scratch) throws IOException {
         // Even the shortest delta leaves this many bytes, because the table of its entry follows.
         if (limit - position < RECORD_BYTES || !read(segment, position, RECORD_BYTES, scratch)) {
             return NOTHING;

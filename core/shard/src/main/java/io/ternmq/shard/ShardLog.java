@@ -5,6 +5,7 @@ import io.ternmq.log.append.EntryCommitter;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.state.StateTable;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * is confined to one thread until then, and owned by the shard afterwards.
  */
 public final class ShardLog implements AutoCloseable {
+    private static final long EXPIRY_INTERVAL_MS = 1_000;
+
     private final CommitLog log;
     private final ShardState state;
     private final Catalog catalog = new Catalog();
@@ -39,6 +42,7 @@ public final class ShardLog implements AutoCloseable {
     private final MemoryAccount memory;
     private final Charge metadata;
     private final Charge transactions;
+    private long expiredMs;
 
     private ShardLog(CommitLog log, ShardState state, @Nullable RecentSends recentSends, MemoryAccount memory) {
         this.memory = memory;
@@ -87,6 +91,22 @@ public final class ShardLog implements AutoCloseable {
         metadata.resize(state.metadataBytes());
         transactions.resize(state.transactionBytes());
         memory.updatePartitions(state.topics().indexRowCount(), state.topics().createdQueueCount());
+    }
+
+    /**
+     * Gives back the memory of expired deduplication ids once their category is in demand. A topic drops them itself
+     * only with its next message, which may never come.
+     */
+    void releaseExpired(long nowMs) {
+        if (Math.abs(nowMs - expiredMs) >= EXPIRY_INTERVAL_MS
+                && state.deduplication().count() > 0) {
+            expiredMs = nowMs;
+            MemoryBudget budget = memory.budget();
+            if (budget.usedBytes(MemoryUse.TRANSACTIONS) > budget.reservedBytes(MemoryUse.TRANSACTIONS) / 2) {
+                state.expireDeduplicationIds(nowMs);
+                chargeState();
+            }
+        }
     }
 
     MemoryAccount memory() {
@@ -147,6 +167,7 @@ public final class ShardLog implements AutoCloseable {
 
     /** Publishes state changes to the catalog. A follower calls this between batches. */
     public void publish() {
+        releaseExpired(log.lastTimeMs());
         chargeState();
         state.publish(catalog, log.committedPosition());
     }

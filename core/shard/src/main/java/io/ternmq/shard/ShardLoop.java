@@ -451,6 +451,7 @@ final class ShardLoop {
         clockSkewMonitor.check(nowMs);
         batch.clear(nowMs);
         writers = 0;
+        memory.releaseExpired(nowMs);
         int done = batch.resumeYielded() + memory.purgeAbandoned(nowMs);
         if (!isReadOnly()) {
             done += recordClockJump() + beginEpochs() + recordVersions();

@@ -45,6 +45,10 @@ final class ShardMemory {
         waiting.resize(waiters.heapBytes() + leases.waitingBytes());
     }
 
+    void releaseExpired(long nowMs) {
+        opened.releaseExpired(nowMs);
+    }
+
     /**
      * Ends the long polls of disconnected clients if long polls use much memory. Returns the number ended. Without
      * this, they would stay until their deadline.

@@ -53,13 +53,17 @@ final class KafkaApis {
 
         table.add(MetadataApi.API, new MetadataHandler(topics, brokers, settings.newTopicPartitions()));
         TransactionApis.addTo(table, messaging, topics, brokers);
-        table.add(ProduceApi.API, ApiTable.Mode.PIPELINED, new ProduceHandler(messaging, topics, settings.bodyBytesMax()));
+        table.add(
+                ProduceApi.API,
+                ApiTable.Mode.PIPELINED,
+                new ProduceHandler(messaging, topics, settings.bodyBytesMax()));
         table.add(
                 FetchApi.API,
                 new FetchHandler(messaging, topics, backend.isCluster() ? settings.leaderOverlapMs() : 0));
         table.add(ListOffsetsApi.API, new ListOffsetsHandler(messaging, topics));
         table.add(OffsetForLeaderEpochApi.API, new OffsetForLeaderEpochHandler(messaging, topics));
-        AdminApis.addTo(table, backend.admin(), topics, brokers, settings.newTopicPartitions(), settings.bodyBytesMax());
+        AdminApis.addTo(
+                table, backend.admin(), topics, brokers, settings.newTopicPartitions(), settings.bodyBytesMax());
         AccessApis.addTo(table, backend.admin(), messaging.node().authentication());
         SaslHandler.addTo(
                 table,

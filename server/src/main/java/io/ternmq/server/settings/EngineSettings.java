@@ -107,7 +107,8 @@ public final class EngineSettings {
                 flush == ShardSettings.Flush.SYNC ? Math.min(log.zeroFillAheadBytes(), segmentBytes) : 0;
         return log.withSizes(segmentBytes, zeroFillAheadBytes, log.entryBytes())
                 .withSpace(retentionPolicy, config.get(ServerSetting.RESERVE_SIZE))
-                .withBodyBytesMax(config.get(ServerSetting.KAFKA_MESSAGE_SIZE_MAX).intValue())
+                .withBodyBytesMax(
+                        config.get(ServerSetting.KAFKA_MESSAGE_SIZE_MAX).intValue())
                 .withCheckpoint(checkpoint)
                 .withScrub(config.get(ServerSetting.SCRUB_RATE).intValue());
     }

@@ -1,8 +1,8 @@
 package io.ternmq.server.settings;
 
 import io.netty.util.internal.PlatformDependent;
-import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.kafka.KafkaSettings;
+import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.remoting.RemotingSettings;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,8 @@ final class KafkaPlan {
 
     private static final long MIB = 1 << 20;
 
-    // A large message is held several times on its way, on the heap and in the buffers of each shard and of the network.
+    // A large message is held several times on its way, on the heap and in the buffers of each shard and of the
+    // network.
     private static final int BUDGET_COPIES = 16;
     private static final int DIRECT_COPIES_PER_SHARD = 4;
     private static final long DIRECT_BYTES_OTHERWISE = 128 * MIB;
@@ -39,7 +40,7 @@ final class KafkaPlan {
                 remoting.tls().withClientAuth(config.get(ServerSetting.TLS_KAFKA_CLIENT_AUTH)),
                 config.get(ServerSetting.KAFKA_CERTIFICATE_LOGIN),
                 config.get(ServerSetting.KAFKA_PARTITIONS),
- bodyBytesMax(config),
+                bodyBytesMax(config),
                 config.get(ServerSetting.CLUSTER_ELECTION_TIMEOUT),
                 EngineSettings.externalAddress(config)
                         .or(() -> EngineSettings.externalKafkaAddress(config))
@@ -53,7 +54,10 @@ final class KafkaPlan {
         if (bytes > MessageRecordLayout.BODY_BYTES_MAX) {
             int shards = Math.max(config.get(ServerSetting.SHARDS), config.get(ServerSetting.CLUSTER_SHARDS));
             requireMemory(
-                    "a memory budget", EngineSettings.memory(config).sizeBytes(), BUDGET_COPIES * bytes, "TERN_HEAP, of which it is 60 %");
+                    "a memory budget",
+                    EngineSettings.memory(config).sizeBytes(),
+                    BUDGET_COPIES * bytes,
+                    "TERN_HEAP, of which it is 60 %");
             requireMemory(
                     "direct memory",
                     PlatformDependent.maxDirectMemory(),
@@ -66,7 +70,8 @@ final class KafkaPlan {
     private static void requireMemory(String kind, long bytes, long neededBytes, String remedy) {
         if (bytes < neededBytes) {
             throw new SettingException(ServerSetting.KAFKA_MESSAGE_SIZE_MAX.key() + ": needs " + kind + " of "
-                    + (neededBytes + MIB - 1) / MIB + " MiB, but the server has " + bytes / MIB + " MiB; raise " + remedy);
+                    + (neededBytes + MIB - 1) / MIB + " MiB, but the server has " + bytes / MIB + " MiB; raise "
+                    + remedy);
         }
     }
 

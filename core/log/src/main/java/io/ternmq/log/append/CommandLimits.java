@@ -1,11 +1,11 @@
 package io.ternmq.log.append;
 
-import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.log.entry.BatchRow;
 import io.ternmq.log.entry.ControlRecordLayout;
 import io.ternmq.log.entry.EntryLayout;
 import io.ternmq.log.index.IndexedSize;
 import io.ternmq.protocol.batch.BatchSummary;
+import io.ternmq.protocol.message.MessageRecordLayout;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -36,7 +36,7 @@ public record AppendBatch(
                     ByteBuffer.wrap(batch),
                     BatchValidator.ofThread(),
                     shard.node().timeMs(),
- shard.broker().shard().limits().bodyBytesMax());
+                    shard.broker().shard().limits().bodyBytesMax());
         } catch (InvalidBatchException invalid) {
             callback.onRejected(new RejectedException(ErrorCode.BAD_MESSAGE, String.valueOf(invalid.getMessage())));
             return;

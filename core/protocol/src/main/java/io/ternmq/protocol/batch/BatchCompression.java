@@ -1,6 +1,5 @@
 package io.ternmq.protocol.batch;
 
-import io.ternmq.protocol.message.MessageRecordLayout;
 import io.airlift.compress.MalformedInputException;
 import io.airlift.compress.lz4.Lz4Decompressor;
 import io.airlift.compress.snappy.SnappyDecompressor;
@@ -8,6 +7,7 @@ import io.airlift.compress.zstd.ZstdCompressor;
 import io.airlift.compress.zstd.ZstdDecompressor;
 import io.airlift.compress.zstd.ZstdInputStream;
 import io.ternmq.protocol.batch.InvalidBatchException.Reason;
+import io.ternmq.protocol.message.MessageRecordLayout;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -81,7 +81,7 @@ public final class BatchValidator {
         return validate(
                 stored.topic(),
                 StoredBatch.copyOfBatch(stored),
- ProducedBatch.RECORDS_BYTES_MAX,
+                ProducedBatch.RECORDS_BYTES_MAX,
                 new BatchIds(StoredBatch.firstId(stored), StoredBatch.trailer(stored)));
     }
 

@@ -44,7 +44,8 @@ public final class ProducedBatch implements ProduceRequest {
     }
 
     /** @param bodyBytesMax the server's limit, which determines how far the batch may expand */
-    public ProducedBatch(String topic, int queue, ByteBuffer batch, BatchValidator validator, long nowMs, int bodyBytesMax) {
+    public ProducedBatch(
+            String topic, int queue, ByteBuffer batch, BatchValidator validator, long nowMs, int bodyBytesMax) {
         this.topic = topic;
         this.queue = queue;
         this.batch = batch;

@@ -140,6 +140,11 @@ public final class MemoryAccount implements AutoCloseable {
         return reason;
     }
 
+    /** Returns how many more bytes fit, including what is left of the category's guarantee; 0 or more. */
+    public long freeBytes(MemoryUse use) {
+        return Math.max(availableBytes(use), budget.guaranteedBytes(use) - budget.usedBytes(use));
+    }
+
     /** Releases everything; later charges have no effect. */
     @Override
     public void close() {

@@ -171,7 +171,8 @@ public final class MessageFields {
      * copy of a wide record may be wide, so a copy needs no higher feature level than its source.
      */
     public MessageFields copyOf(MessageRecord source) {
-        return clear().allowWide(source.isWide()).allowLargeBody()
+        return clear().allowWide(source.isWide())
+                .allowLargeBody()
                 .flag(source.flag())
                 .sysFlag(source.sysFlag())
                 .bornTimestamp(source.bornTimestamp())

@@ -41,6 +41,13 @@ public final class RejectedException extends RuntimeException {
         return new RejectedException(ErrorCode.BUSY, memory.reportRejection(use));
     }
 
+    /** Like {@link #overBudget}, and names the topic or group that wanted more, to the client and to the operator. */
+    public static RejectedException overShare(MemoryAccount memory, MemoryUse use, String owner, long ownedBytes) {
+        return new RejectedException(
+                ErrorCode.BUSY,
+                memory.reportRejection(use, owner) + "; '" + owner + "' has " + ownedBytes / 1024 + " KiB");
+    }
+
     public ErrorCode errorCode() {
         return errorCode;
     }

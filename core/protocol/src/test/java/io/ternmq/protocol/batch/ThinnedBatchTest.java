@@ -89,7 +89,12 @@ class ThinnedBatchTest {
         StoredBatch.describe(
                 batch,
                 trailer,
-                new BatchValidator().validate("topic", batch, ProducedBatch.RECORDS_BYTES_MAX, new BatchIds(trailer.firstId(), trailer)),
+                new BatchValidator()
+                        .validate(
+                                "topic",
+                                batch,
+                                ProducedBatch.RECORDS_BYTES_MAX,
+                                new BatchIds(trailer.firstId(), trailer)),
                 trailer.firstId(),
                 fields);
         var encoder = new MessageRecordEncoder();

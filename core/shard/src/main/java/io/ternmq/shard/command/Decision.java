@@ -4,6 +4,7 @@ import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.index.MovedMarker;
 import io.ternmq.log.index.Removal;
 import io.ternmq.protocol.batch.BatchSummary;
+import io.ternmq.protocol.limit.FairShare;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.MessageRecord;
@@ -95,6 +96,17 @@ public interface Decision {
     default void requireMemory(MemoryUse use, long bytes) {
         if (!memory().hasCapacity(use, bytes)) {
             throw RejectedException.overBudget(memory(), use);
+        }
+    }
+
+    /**
+     * Like {@link #requireMemory}, but rejects a large owner before the category is full, so that the others can go on.
+     *
+     * @param owner the topic or group that has {@code ownedBytes} of this kind of state
+     */
+    default void requireShare(MemoryUse use, long bytes, String owner, long ownedBytes) {
+        if (!memory().hasCapacity(use, bytes) || FairShare.isExceeded(ownedBytes, memory().freeBytes(use))) {
+            throw RejectedException.overShare(memory(), use, owner, ownedBytes);
         }
     }
 

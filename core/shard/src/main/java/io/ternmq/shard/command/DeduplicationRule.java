@@ -2,6 +2,7 @@ package io.ternmq.shard.command;
 
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.attribute.TopicSetting;
+import io.ternmq.protocol.limit.FairShare;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
@@ -105,23 +106,30 @@ public final class DeduplicationRule implements DuplicateDetectingRule {
     @Override
     public boolean admits(Command command, Decision decision) {
         DeduplicationTable known = decision.state().deduplication();
-        long bytes = (long) HeapBytes.DEDUPLICATION_ID * ids.length;
-        if (known.count() + ids.length > IDS_MAX || !decision.memory().hasCapacity(MemoryUse.TRANSACTIONS, bytes)) {
-            int before = known.count();
+        if (!hasShareOfIds(known)) {
             decision.state().expireDeduplicationIds(decision.nowMs());
-            bytes -= (long) HeapBytes.DEDUPLICATION_ID * (before - known.count());
         }
-        decision.requireMemory(MemoryUse.TRANSACTIONS, bytes);
-        if (known.count() + ids.length > IDS_MAX) {
+        decision.requireShare(
+                MemoryUse.TRANSACTIONS,
+                (long) HeapBytes.DEDUPLICATION_ID * ids.length,
+                topic.name(),
+                (long) HeapBytes.DEDUPLICATION_ID * known.count(topic.name()));
+        if (!hasShareOfIds(known)) {
             decision.memory().limits().hit(LimitKind.DEDUPLICATION_IDS, topic.name());
             command.reject(
                     ErrorCode.BUSY,
                     TopicSetting.DEDUPLICATION_WINDOW.key() + ": " + known.count()
-                            + " ids are tracked (expected: at most " + IDS_MAX
-                            + "; shorten the window or increase the heap)");
+                            + " ids are tracked, " + known.count(topic.name())
+                            + " of them for this topic (expected: at most " + IDS_MAX
+                            + ", with room for other topics; shorten the window or increase the heap)");
             return false;
         }
         return rule.admits(command, decision);
+    }
+
+    private boolean hasShareOfIds(DeduplicationTable known) {
+        int free = IDS_MAX - known.count();
+        return ids.length <= free && !FairShare.isExceeded(known.count(topic.name()), free);
     }
 
     @Override

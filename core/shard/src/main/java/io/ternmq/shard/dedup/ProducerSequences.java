@@ -1,6 +1,8 @@
 package io.ternmq.shard.dedup;
 
 import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.protocol.limit.FairShare;
+import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -88,12 +90,16 @@ public final class ProducerSequences {
                     "pairs of a producer and a partition with the same hash: full (expected: at most "
                             + ProducerTable.PART_PAIRS_MAX + "); add a shard");
         }
-        long bytes = producers.pairBytes(topic) + spareBytes(producers);
-        if (!decision.memory().hasCapacity(MemoryUse.TRANSACTIONS, bytes)
-                && !expire(decision, decision.nowMs() - IDLE_MS_MIN)) {
-            throw RejectedException.overBudget(decision.memory(), MemoryUse.TRANSACTIONS);
+        if (!hasShare(decision.memory(), producers, topic) && !expire(decision, decision.nowMs() - IDLE_MS_MIN)) {
+            throw RejectedException.overShare(
+                    decision.memory(), MemoryUse.TRANSACTIONS, topic, producers.heapBytes(topic));
         }
         return true;
+    }
+
+    private static boolean hasShare(MemoryAccount memory, ProducerTable producers, String topic) {
+        long freeBytes = memory.freeBytes(MemoryUse.TRANSACTIONS) - spareBytes(producers);
+        return producers.pairBytes(topic) <= freeBytes && !FairShare.isExceeded(producers.heapBytes(topic), freeBytes);
     }
 
     /** Drops the state of the producers that were already idle for too long at the given time. */

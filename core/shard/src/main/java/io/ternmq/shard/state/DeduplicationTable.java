@@ -70,6 +70,18 @@ public final class DeduplicationTable {
         return count;
     }
 
+    /** Like {@link #count()}, for one topic. */
+    public int count(String topic) {
+        Window window = bucket(topic).get(topic);
+        int ids = 0;
+        if (window != null) {
+            for (Slice slice : window.slices) {
+                ids += slice.sends.size();
+            }
+        }
+        return ids;
+    }
+
     /**
      * Drops the expired ids of all topics. Without this call, a topic's expired ids are dropped only when the topic
      * gets its next message.

@@ -28,8 +28,6 @@ public final class HalfMessages {
     /** Returned by {@link #nextCheckMs} when nothing is pending. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    private static final int INTERNED_GROUPS_MAX = 4_096;
-
     private final List<Long2ObjectHashMap<HalfMessage>> buckets = Stream.generate(Long2ObjectHashMap<HalfMessage>::new)
             .limit(StateBuckets.COUNT)
             .toList();
@@ -38,8 +36,17 @@ public final class HalfMessages {
             .toList();
     private final TreeSet<HalfMessage> byNextCheck =
             new TreeSet<>(Comparator.comparingLong(HalfMessage::nextCheckMs).thenComparingLong(HalfMessage::id));
-    /** Interns group names, which many half messages share. */
-    private final Map<String, String> groups = new HashMap<>();
+    private final Map<String, ProducerGroup> groups = new HashMap<>();
+
+    /** A group's half messages share this instance of its name. */
+    private static final class ProducerGroup {
+        final String name;
+        int count;
+
+        ProducerGroup(String name) {
+            this.name = name;
+        }
+    }
 
     public @Nullable HalfMessage get(long id) {
         return bucket(id).get(id);
@@ -55,6 +62,11 @@ public final class HalfMessages {
 
     public int count() {
         return byNextCheck.size();
+    }
+
+    public int count(String producerGroup) {
+        ProducerGroup group = groups.get(producerGroup);
+        return group == null ? 0 : group.count;
     }
 
     /** Returns when the next check is due, in epoch milliseconds, or {@link #NEVER}. */
@@ -146,8 +158,9 @@ public final class HalfMessages {
 
     private void put(HalfMessage half) {
         HalfMessage old = bucket(half.id()).put(half.id(), half);
+        groups.computeIfAbsent(half.producerGroup(), ProducerGroup::new).count++;
         if (old != null) {
-            byNextCheck.remove(old);
+            forget(old);
         }
         byNextCheck.add(half);
     }
@@ -155,18 +168,21 @@ public final class HalfMessages {
     private void remove(long id) {
         HalfMessage old = bucket(id).remove(id);
         if (old != null) {
-            byNextCheck.remove(old);
+            forget(old);
         }
     }
 
+    private void forget(HalfMessage old) {
+        byNextCheck.remove(old);
+        groups.computeIfPresent(old.producerGroup(), (name, group) -> --group.count == 0 ? null : group);
+    }
+
     private HalfMessage withSharedName(HalfMessage half) {
-        if (groups.size() >= INTERNED_GROUPS_MAX) {
-            groups.clear();
-        }
-        String known = groups.putIfAbsent(half.producerGroup(), half.producerGroup());
+        ProducerGroup known = groups.get(half.producerGroup());
         return known == null
                 ? half
-                : new HalfMessage(half.id(), half.offset(), half.position(), known, half.checks(), half.nextCheckMs());
+                : new HalfMessage(
+                        half.id(), half.offset(), half.position(), known.name, half.checks(), half.nextCheckMs());
     }
 
     private Long2ObjectHashMap<HalfMessage> bucket(long id) {

@@ -133,6 +133,12 @@ public final class ProducerTable {
                 : legacyBytes;
     }
 
+    /** Returns the charge for the topic's pairs. */
+    public long heapBytes(String topic) {
+        TopicPairs pairs = topics.get(topic);
+        return pairs == null ? 0 : pairs.count * pairBytes(topic);
+    }
+
     /** Returns the charge for one more pair in the topic. */
     public long pairBytes(String topic) {
         return isCompact() ? HeapBytes.PRODUCER : HeapBytes.ofLegacyProducer(topic);

@@ -1,6 +1,7 @@
 package io.ternmq.shard.transaction;
 
 import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.protocol.limit.FairShare;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.AppendRule;
@@ -25,16 +26,19 @@ final class PrepareRule implements AppendRule {
 
     @Override
     public boolean admits(Command command, Decision decision) {
-        decision.requireMemory(MemoryUse.TRANSACTIONS, HeapBytes.HALF_MESSAGE);
         int count = decision.state().halfMessages().count();
-        if (count >= pendingMax) {
+        long ownCount = decision.state().halfMessages().count(producerGroup);
+        decision.requireShare(
+                MemoryUse.TRANSACTIONS, HeapBytes.HALF_MESSAGE, producerGroup, ownCount * HeapBytes.HALF_MESSAGE);
+        boolean hasRoom = count < pendingMax && !FairShare.isExceeded(ownCount, (long) pendingMax - count);
+        if (!hasRoom) {
             decision.memory().limits().hit(LimitKind.PENDING_TRANSACTIONS, producerGroup);
             command.reject(
                     ErrorCode.BUSY,
-                    "transactions: " + count + " pending, and the limit is " + pendingMax
-                            + "; commit or roll back some");
+                    "transactions: " + count + " pending, and the limit is " + pendingMax + "; this producer group has "
+                            + ownCount + " and must leave room for others; commit or roll back some");
         }
-        return count < pendingMax;
+        return hasRoom;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.ternmq.kafka.admin;
 
-import java.util.function.Supplier;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.kafka.api.AlterConfigsApi;
 import io.ternmq.kafka.api.CreatePartitionsApi;
@@ -18,13 +17,19 @@ import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.AdminEntry;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Connects the administration APIs to their handlers. */
 public final class AdminApis {
     private AdminApis() {}
 
     public static void addTo(
-            ApiTable table, AdminEntry admin, KafkaTopics topics, KafkaBrokers brokers, int newTopicPartitions, int bodyBytesMax) {
+            ApiTable table,
+            AdminEntry admin,
+            KafkaTopics topics,
+            KafkaBrokers brokers,
+            int newTopicPartitions,
+            int bodyBytesMax) {
         var runner = new PartRunner(admin);
         Supplier<FeatureLevel> level = () -> featureLevel(topics, admin);
         var brokerConfigs = new BrokerConfigs(admin, brokers, newTopicPartitions, bodyBytesMax, level);

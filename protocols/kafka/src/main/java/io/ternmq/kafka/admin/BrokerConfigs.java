@@ -1,9 +1,5 @@
 package io.ternmq.kafka.admin;
 
-import io.ternmq.protocol.message.MessageRecordLayout;
-import io.ternmq.protocol.upgrade.FeatureLevel;
-import io.ternmq.protocol.upgrade.Feature;
-import java.util.function.Supplier;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.text.DurationText;
 import io.ternmq.admin.text.SizeText;
@@ -14,6 +10,9 @@ import io.ternmq.kafka.metadata.KafkaBrokers;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.AdminEntry;
 import io.ternmq.protocol.attribute.TopicSetting;
+import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.upgrade.Feature;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -54,9 +54,14 @@ final class BrokerConfigs implements ConfigResource {
     private final int bodyBytesMax;
     private final Supplier<FeatureLevel> level;
 
-    BrokerConfigs(AdminEntry entry, KafkaBrokers brokers, int newTopicPartitions, int bodyBytesMax, Supplier<FeatureLevel> level) {
- this.bodyBytesMax = bodyBytesMax;
- this.level = level;
+    BrokerConfigs(
+            AdminEntry entry,
+            KafkaBrokers brokers,
+            int newTopicPartitions,
+            int bodyBytesMax,
+            Supplier<FeatureLevel> level) {
+        this.bodyBytesMax = bodyBytesMax;
+        this.level = level;
         this.brokers = brokers;
         this.entry = entry;
         this.newTopicPartitions = newTopicPartitions;
@@ -109,7 +114,9 @@ final class BrokerConfigs implements ConfigResource {
 
     /** Returns the size of the largest record that the server accepts. */
     long messageBytesMax() {
-        return bodyBytesMax > MessageRecordLayout.BODY_BYTES_MAX && level.get().has(Feature.LARGE_MESSAGES) ? bodyBytesMax : MessageRecordLayout.BODY_BYTES_MAX;
+        return bodyBytesMax > MessageRecordLayout.BODY_BYTES_MAX && level.get().has(Feature.LARGE_MESSAGES)
+                ? bodyBytesMax
+                : MessageRecordLayout.BODY_BYTES_MAX;
     }
 
     int replicationFactor() {

@@ -99,7 +99,8 @@ final class TopicConfigs implements ConfigResource {
     }
 
     private boolean exceedsServerLimit(String messageBytesMax) {
-        return TopicSetting.MAX_MESSAGE_BYTES.number(Map.of(MAX_MESSAGE_BYTES, messageBytesMax)) > broker.messageBytesMax();
+        return TopicSetting.MAX_MESSAGE_BYTES.number(Map.of(MAX_MESSAGE_BYTES, messageBytesMax))
+                > broker.messageBytesMax();
     }
 
     /** Lists every setting of Kafka 4, because tools such as Spring's KafkaAdmin change only those that are listed. */
@@ -215,7 +216,8 @@ final class TopicConfigs implements ConfigResource {
             }
             ignored.add(setting.key() + " (a partition has one replica)");
         } else if (setting == TopicSetting.MAX_MESSAGE_BYTES && exceedsServerLimit(value)) {
-            ignored.add(setting.key() + " above " + broker.messageBytesMax() + " (the server's kafka.message-size-max)");
+            ignored.add(
+                    setting.key() + " above " + broker.messageBytesMax() + " (the server's kafka.message-size-max)");
         }
     }
 

@@ -44,7 +44,7 @@ final class BatchAppender {
                 pending.records(),
                 BatchValidator.ofThread(),
                 messaging.node().timeMs(),
- bodyBytesMax);
+                bodyBytesMax);
     }
 
     static long heapBytes(ProducedBatch batch) {

@@ -1,6 +1,5 @@
 package io.ternmq.server.kafka;
 
-import java.util.concurrent.Callable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -110,7 +110,8 @@ class KafkaTopicSettingsTest {
 
     @Test
     void aServerWithTooLittleMemoryForLargeRecordsDoesNotStart(@TempDir Path data) {
-        assertThatThrownBy(() -> KafkaSetup.server(data, 1, "kafka.message-size-max=16MiB", "memory.budget-size=200MiB"))
+        assertThatThrownBy(
+                        () -> KafkaSetup.server(data, 1, "kafka.message-size-max=16MiB", "memory.budget-size=200MiB"))
                 .hasMessageContaining("kafka.message-size-max: needs a memory budget of 256 MiB");
     }
 

@@ -87,7 +87,7 @@ class LargeMessagesTest {
         servers = ServerGroup.standalone(SETTINGS);
         int unused = createTopic();
         byte[] body = body(NEARLY_LARGEST);
-         send(body, "none");
+        send(body, "none");
 
         servers.restart(Map.of("kafka.message-size-max", "4MiB"));
 
@@ -141,9 +141,12 @@ class LargeMessagesTest {
 
     private void send(ProducerRecord<byte[], byte[]> record, String compression) throws Exception {
         Map<String, Object> settings = Map.of(
-                "bootstrap.servers", servers.kafkaAddress(),
-                "max.request.size", 2 * LARGEST,
-                "compression.type", compression);
+                "bootstrap.servers",
+                servers.kafkaAddress(),
+                "max.request.size",
+                2 * LARGEST,
+                "compression.type",
+                compression);
         try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
             producer.send(record).get();
         }
@@ -152,7 +155,8 @@ class LargeMessagesTest {
     /** Returns the hash codes of the bodies. */
     private List<Integer> read(int count) {
         List<Integer> read = new ArrayList<>();
-        Map<String, Object> settings = Map.of("bootstrap.servers", servers.kafkaAddress(), "auto.offset.reset", "earliest");
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", servers.kafkaAddress(), "auto.offset.reset", "earliest");
         try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             consumer.assign(List.of(new TopicPartition(TOPIC, 0)));
             patiently().pollInSameThread().until(() -> {
@@ -179,7 +183,9 @@ class LargeMessagesTest {
     }
 
     private static ConditionFactory patiently() {
-        return Awaitility.await().dontCatchUncaughtExceptions().atMost(Duration.ofSeconds(Long.getLong("ternmq.contract.timeout", 120)));
+        return Awaitility.await()
+                .dontCatchUncaughtExceptions()
+                .atMost(Duration.ofSeconds(Long.getLong("ternmq.contract.timeout", 120)));
     }
 
     /** The first MiB is random, so that compressing the body is quick. */
