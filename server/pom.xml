@@ -99,6 +99,10 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <groupId>com.nimbusds</groupId>
+      <artifactId>nimbus-jose-jwt</artifactId>
+    </dependency>
+    <dependency>
       <!-- Loaded only where an address names a registry. -->
       <groupId>io.ternmq</groupId>
       <artifactId>ternmq-registry</artifactId>

@@ -31,6 +31,7 @@ final class CommandTree {
             "user",
             "grant",
             "token",
+            "login",
             "settings",
             "mqtt",
             "upgrade",
@@ -82,6 +83,7 @@ final class CommandTree {
         commands.put("user", () -> SecurityCommandFactory.user(context));
         commands.put("grant", () -> SecurityCommandFactory.grant(context));
         commands.put("token", () -> SecurityCommandFactory.token(context));
+        commands.put("login", () -> SecurityCommandFactory.login(context));
         commands.put("context", () -> SecurityCommandFactory.context(context));
         commands.put("settings", () -> OperatorCommandFactory.settings(context));
         commands.put("audit", () -> SecurityCommandFactory.audit(context));

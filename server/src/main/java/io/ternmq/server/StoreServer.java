@@ -12,6 +12,8 @@ import io.ternmq.log.storage.OwnerOnly;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.server.diagnostics.NodeInspector;
+import io.ternmq.server.oidc.OidcProvider;
+import io.ternmq.server.oidc.OidcSettings;
 import io.ternmq.server.settings.DataDirectory;
 import io.ternmq.server.settings.LiveSettings;
 import io.ternmq.server.settings.ServerConfig;
@@ -26,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server for a queue in a database. It provides the console, REST API, metrics, alerts and users, but not RocketMQ's
@@ -39,8 +42,15 @@ public final class StoreServer implements AutoCloseable {
     private final DatabaseBackend backend;
     private final HttpServer http;
     private final LiveSettings live;
+    private final @Nullable OidcProvider provider;
 
-    private StoreServer(JdbcEngine engine, DatabaseBackend backend, HttpServer http, LiveSettings live) {
+    private StoreServer(
+            JdbcEngine engine,
+            DatabaseBackend backend,
+            HttpServer http,
+            LiveSettings live,
+            @Nullable OidcProvider provider) {
+        this.provider = provider;
         this.live = live;
         this.engine = engine;
         this.backend = backend;
@@ -61,6 +71,8 @@ public final class StoreServer implements AutoCloseable {
         DatabaseBackend.Options options = plan.backend();
         JdbcEngine engine = open(plan);
         DatabaseBackend backend = null;
+        OidcSettings oidc = plan.logins().oidc();
+        OidcProvider provider = oidc == null ? null : new OidcProvider(oidc, engine.clock()::millis);
         try {
             engine.limitReadAhead(Runtime.getRuntime().maxMemory() / HEAP_PER_READ_AHEAD);
             backend = new DatabaseBackend(engine, options);
@@ -79,6 +91,10 @@ public final class StoreServer implements AutoCloseable {
             if (options.access() == AccessMode.REQUIRED) {
                 FirstAdministrator.createIfAbsent(owner.accounts(), DataDirectory.firstAdministrator(directory));
             }
+            if (provider != null) {
+                backend.trust(provider);
+                engine.problems().watch(provider::problems);
+            }
             Credentials lost = plan.logins().recovery();
             if (lost != null) {
                 var unused = AdministratorRecovery.restore(lost, backend).join();
@@ -87,8 +103,11 @@ public final class StoreServer implements AutoCloseable {
             HttpSettings settings = plan.http().settings(live, 0, engine.clock()::millis, true);
             HttpServer http = HttpServer.start(settings, backend.http(), HttpGate.OPEN);
             live.followRegistry(config);
-            return new StoreServer(engine, backend, http, live);
+            return new StoreServer(engine, backend, http, live, provider);
         } catch (RuntimeException failure) {
+            if (provider != null) {
+                provider.close();
+            }
             if (backend != null) {
                 backend.close();
             }
@@ -122,6 +141,9 @@ public final class StoreServer implements AutoCloseable {
     /** Lets requests in progress finish, gives up this server's partitions, and disconnects. */
     @Override
     public void close() {
+        if (provider != null) {
+            provider.close();
+        }
         live.close();
         http.drain();
         http.close();

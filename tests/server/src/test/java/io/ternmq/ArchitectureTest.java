@@ -3,6 +3,7 @@ package io.ternmq;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.conditions.ArchPredicates.are;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -338,7 +339,7 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .haveNameMatching("(.*\\.)?io\\.grpc\\.(.*\\.)?(internal\\.|Internal).*");
 
-    /** What answers clients shall not begin to ask others by itself. */
+    /** What answers clients shall not begin to ask others by itself. It asks only its identity provider. */
     @ArchTest
     static final ArchRule onlyCommandsUseTheClient = noClasses()
             .that()
@@ -346,8 +347,8 @@ class ArchitectureTest {
             .and()
             .resideOutsideOfPackage("io.ternmq.server.cli..")
             .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("io.ternmq.client..", "io.ternmq.cli.client..");
+            .dependOnClassesThat(resideInAnyPackage("io.ternmq.client..", "io.ternmq.cli.client..")
+                    .and(not(resideInAnyPackage("io.ternmq.client.oauth", "io.ternmq.client.json"))));
 
     @ArchTest
     static final ArchRule theServersPackagesPointDownwards = layeredArchitecture()
@@ -365,15 +366,19 @@ class ArchitectureTest {
             .definedBy("io.ternmq.server.diagnostics")
             .layer("settings")
             .definedBy("io.ternmq.server.settings")
+            .layer("oidc")
+            .definedBy("io.ternmq.server.oidc")
             .whereLayer("commands")
             .mayNotBeAccessedByAnyLayer()
             .whereLayer("cluster wiring")
             .mayOnlyAccessLayers("wiring", "diagnostics", "settings")
             .whereLayer("wiring")
-            .mayOnlyAccessLayers("diagnostics", "settings")
+            .mayOnlyAccessLayers("diagnostics", "settings", "oidc")
             .whereLayer("diagnostics")
             .mayOnlyAccessLayers("settings")
             .whereLayer("settings")
+            .mayOnlyAccessLayers("oidc")
+            .whereLayer("oidc")
             .mayNotAccessAnyLayer();
 
     @ArchTest

@@ -131,6 +131,11 @@ public enum ProblemKind {
             "health",
             "a node without the key cannot check users' secrets or notify alert channels",
             "restore the file access.key, or copy it from another node"),
+    PROVIDER_UNREACHABLE(
+            Weight.DEGRADING,
+            "health",
+            "nobody can sign in through the identity provider, and tokens signed with a new key are rejected",
+            "check the provider, and the settings oidc.issuer and oidc.trust"),
     SETUP_TOKEN(
             Weight.ADVICE,
             "setup token",

@@ -9,6 +9,7 @@ import io.ternmq.admin.MonitorAdmin.Health;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.client.admin.Brokers;
 import io.ternmq.client.admin.RemotingAdmin;
+import io.ternmq.client.oauth.BearerToken;
 import io.ternmq.client.offset.OffsetClient;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
@@ -60,7 +61,16 @@ public final class CliConnection implements AutoCloseable {
 
             NanoClock nanoClock,
             Optional<Credentials> credentials,
-            Optional<Tls> tls) {
+            Optional<Tls> tls,
+            Optional<BearerToken.Source> tokens) {
+        public Options(
+                ServerList nameServers,
+                Duration timeout,
+                NanoClock nanoClock,
+                Optional<Credentials> credentials,
+                Optional<Tls> tls) {
+            this(nameServers, timeout, nanoClock, credentials, tls, Optional.empty());
+        }
 
         long timeoutMs() {
             return timeout.toMillis();
@@ -88,7 +98,8 @@ public final class CliConnection implements AutoCloseable {
                 (int) options.timeoutMs(),
                 defaults.backOffMsMin(),
                 defaults.backOffMsMax());
-        return new ConnectionSettings(IO_THREADS, limits, options.credentials(), options.tls(), options.timeout());
+        return new ConnectionSettings(
+                IO_THREADS, limits, options.credentials(), options.tls(), options.timeout(), options.tokens());
     }
 
     public Options options() {

@@ -7,15 +7,18 @@ import io.ternmq.cli.text.TextFile;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +27,7 @@ import java.util.stream.Stream;
  */
 public record Contexts(Path directory) {
     private static final String SUFFIX = ".context";
+    private static final String LOGIN_SUFFIX = ".login";
     private static final String CURRENT = "current";
 
     public static Contexts ofUser() {
@@ -58,8 +62,9 @@ public record Contexts(Path directory) {
                         "context: '" + name + "' (expected: one of " + names() + "; 'tern context add' creates one)"));
     }
 
-    /** Creates or replaces a context. */
+    /** Creates or replaces a context. Its tokens are deleted, since they may be for another server. */
     public void put(String name, Map<String, String> options) {
+        deleteLogin(name);
         write(file(name, SUFFIX), options);
     }
 
@@ -78,7 +83,34 @@ public record Contexts(Path directory) {
         if (current().equals(Optional.of(name))) {
             useNone();
         }
+        deleteLogin(name);
         remove(file(name, SUFFIX));
+    }
+
+    /** Returns the tokens that {@code tern login} has saved for a context. */
+    public Optional<Map<String, String>> login(String name) {
+        return properties(file(name, LOGIN_SUFFIX));
+    }
+
+    void putLogin(String name, Map<String, String> login) {
+        write(file(name, LOGIN_SUFFIX), login);
+    }
+
+    public void deleteLogin(String name) {
+        remove(file(name, LOGIN_SUFFIX));
+    }
+
+    /** Runs the work while no other command renews a token, because a refresh token may work only once. */
+    <T> T locked(Supplier<T> work) {
+        Path lock = directory.resolve("lock");
+        synchronized (Contexts.class) {
+            try (var channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                var unused = channel.lock(); // closing the channel releases it
+                return work.get();
+            } catch (IOException unwritable) {
+                throw failure("lock", lock, unwritable);
+            }
+        }
     }
 
     private Path file(String name, String suffix) {

@@ -12,11 +12,13 @@ import io.ternmq.cli.argument.Amounts;
 import io.ternmq.cli.argument.DatabaseUrl;
 import io.ternmq.cli.client.CliConnection;
 import io.ternmq.cli.client.Contexts;
-import io.ternmq.cli.client.CredentialsFile;
+import io.ternmq.cli.client.SavedLogin;
 import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.cli.rest.RestConnection;
 import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.cli.text.CredentialsFile;
 import io.ternmq.client.ServerAddress;
+import io.ternmq.client.oauth.BearerToken;
 import io.ternmq.client.route.ServerList;
 import io.ternmq.jdbc.DatabaseTools;
 import io.ternmq.protocol.remoting.HostPort;
@@ -208,10 +210,33 @@ public final class ServerOptions {
         return Objects.requireNonNullElse(value(token, "token", "TERN_HTTP_TOKEN"), "");
     }
 
-    /** @param option names the URL in the error message */
-    public RestConnection http(String option, String url, Duration callTimeout) {
+    /** Returns what {@code tern login} has saved for the context, unless an option gives another login. */
+    private Optional<BearerToken.Source> savedLogin(CommandContext command) {
+        Contexts contexts = Contexts.ofUser();
+        return context()
+                .filter(name -> token == null
+                        && credentials == null
+                        && contexts.login(name).isPresent())
+                .map(name -> new SavedLogin(contexts, name, command.clock()));
+    }
+
+    /** Connects with this token and no other login. */
+    public RestConnection httpWithToken(String url, String bearer) {
         try {
-            return new RestConnection(url, token(), credentials(), tls(), callTimeout);
+            return new RestConnection(url, bearer, Optional.empty(), tls(), timeout());
+        } catch (UsageException otherOption) {
+            throw otherOption;
+        } catch (IllegalArgumentException invalid) {
+            throw new UsageException("--console: " + invalid.getMessage());
+        }
+    }
+
+    /** @param option names the URL in the error message */
+    public RestConnection http(CommandContext context, String option, String url, Duration callTimeout) {
+        try {
+            var connection = new RestConnection(url, token(), credentials(), tls(), callTimeout);
+            savedLogin(context).ifPresent(connection::useTokens);
+            return connection;
         } catch (UsageException otherOption) {
             throw otherOption;
         } catch (IllegalArgumentException invalid) {
@@ -219,8 +244,8 @@ public final class ServerOptions {
         }
     }
 
-    public RestConnection http() {
-        return http("--connect", connect(), timeout());
+    public RestConnection http(CommandContext context) {
+        return http(context, "--connect", connect(), timeout());
     }
 
     public boolean isMqtt() {
@@ -248,7 +273,14 @@ public final class ServerOptions {
         Credentials login = isHttp() && !token().isEmpty()
                 ? new Credentials("token", token())
                 : credentials().orElse(null);
-        return new CliMqttClient(address, secure, login, clientId, timeout());
+        return new CliMqttClient(
+                address,
+                secure,
+                savedLogin(context)
+                        .map(saved -> new Credentials("token", saved.fetch().value()))
+                        .orElse(login),
+                clientId,
+                timeout());
     }
 
     public boolean isDatabase() {
@@ -370,6 +402,7 @@ public final class ServerOptions {
         settings.forEach(queue::set);
         registry(context).forEach(queue::set);
         credentials().ifPresent(queue::credentials);
+        savedLogin(context).ifPresent(queue::using);
         tls().ifPresent(queue::tls);
         return tls().isPresent() ? readingTlsFiles(queue::open) : checked(queue::open);
     }
@@ -465,8 +498,8 @@ public final class ServerOptions {
             }
         }
         if (isHttp()) {
-            return work.run(
-                    patient(context, http("--connect", connect(), callTimeout).admin()));
+            return work.run(patient(
+                    context, http(context, "--connect", connect(), callTimeout).admin()));
         }
         try (CliConnection connection = open(context)) {
             return work.run(patient(context, connection.serverAdmin(callTimeout)));
@@ -491,7 +524,8 @@ public final class ServerOptions {
     }
 
     public CliConnection open(CommandContext context) {
-        var options = new CliConnection.Options(servers(context), timeout(), context.nanoClock(), credentials(), tls());
+        var options = new CliConnection.Options(
+                servers(context), timeout(), context.nanoClock(), credentials(), tls(), savedLogin(context));
         return readingTlsFiles(() -> new CliConnection(options));
     }
 

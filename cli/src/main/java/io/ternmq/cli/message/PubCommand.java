@@ -151,7 +151,7 @@ final class PubCommand extends QueueCommand {
         try (TernMQ queue = server.isHttp() ? null : server.api(context, true, ApiSender.SETTINGS);
                 MessageBodies source = bodies.open(context.console().in(), common.json())) {
             PipelinedSender.Transport transport = queue == null
-                    ? new RestTopic(server.http(), topic)::send
+                    ? new RestTopic(server.http(context), topic)::send
                     : new ApiSender(queue, topic, server.isDatabase(), server.timeout());
             var sender = new PipelinedSender(context, transport, this::findStored, options);
             try {

@@ -286,7 +286,7 @@ final class SubCommand extends QueueCommand {
     }
 
     private void leaseOverHttp(String name, Filter filter, StartAt startAt, MessagePrinter printer) {
-        RestConnection connection = server.http();
+        RestConnection connection = server.http(context);
         warnIfTopicMissing(EscapingAdmin.of(connection.admin()), printer);
         var rest = new RestTopic(connection, topic);
         if (startAt == StartAt.LATEST) {

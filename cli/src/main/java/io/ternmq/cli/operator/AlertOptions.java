@@ -43,7 +43,7 @@ final class AlertOptions {
                 !server.isConnectGiven() && (address != null || !server.token().isEmpty());
         if (url != null || (!server.isHttp() && (server.isTokenGiven() || isImplied))) {
             return ServerOptions.complete(
-                    server.http("--http", address == null ? DEFAULT_URL : address, timeout)
+                    server.http(context, "--http", address == null ? DEFAULT_URL : address, timeout)
                             .admin(),
                     work);
         }

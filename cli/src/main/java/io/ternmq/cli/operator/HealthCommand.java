@@ -73,7 +73,7 @@ final class HealthCommand extends QueueCommand {
     private Health health() {
         try {
             if (server.isHttp()) {
-                return server.http().admin().monitor().health();
+                return server.http(context).admin().monitor().health();
             }
             if (server.isDatabase()) {
                 try (TernMQ queue = server.api(context, Map.of())) {

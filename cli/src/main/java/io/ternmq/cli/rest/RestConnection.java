@@ -13,6 +13,7 @@ import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.client.admin.RemoteAdmin;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.json.JsonText;
+import io.ternmq.client.oauth.BearerToken;
 import io.ternmq.pem.CertificateFailure;
 import io.ternmq.pem.ClientFiles;
 import io.ternmq.pem.Reloading;
@@ -32,6 +33,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +44,7 @@ public final class RestConnection {
     private static final String JSON = "application/json";
 
     private final String url;
-    private final String token;
+    private Supplier<String> token;
     private final Duration timeout;
     private final CookieManager cookies = new CookieManager();
     private final @Nullable ClientFiles<SSLContext> tls;
@@ -58,7 +60,7 @@ public final class RestConnection {
     public RestConnection(
             String url, String token, Optional<Credentials> credentials, Optional<Tls> tls, Duration timeout) {
         this.url = url.replaceAll("/+$", "");
-        this.token = token;
+        this.token = () -> token;
         this.timeout = timeout;
         this.pendingLogin = token.isEmpty() ? credentials.orElse(null) : null;
         URI parsed = URI.create(this.url);
@@ -83,6 +85,17 @@ public final class RestConnection {
             client = (context == null ? builder : builder.sslContext(context)).build();
         }
         return client;
+    }
+
+    /** Asks the source for the token of each request, and uses no other login. */
+    public void useTokens(BearerToken.Source source) {
+        token = () -> source.fetch().value();
+        pendingLogin = null;
+    }
+
+    /** @param path below {@code /api/v1} */
+    public JsonObject get(String path) {
+        return JsonObject.read(new String(send(path, HttpRequest.newBuilder(), false), StandardCharsets.UTF_8));
     }
 
     public static boolean isHttp(String address) {
@@ -131,12 +144,19 @@ public final class RestConnection {
     }
 
     private byte[] send(String path, String type, byte[] body, boolean isChange) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + "/api/v1" + path))
-                .header("Content-Type", type)
-                .timeout(timeout.plus(RestTopic.WAIT_MAX))
-                .POST(HttpRequest.BodyPublishers.ofByteArray(body));
-        if (!token.isEmpty()) {
-            request.header("Authorization", "Bearer " + token);
+        return send(
+                path,
+                HttpRequest.newBuilder()
+                        .header("Content-Type", type)
+                        .POST(HttpRequest.BodyPublishers.ofByteArray(body)),
+                isChange);
+    }
+
+    private byte[] send(String path, HttpRequest.Builder request, boolean isChange) {
+        request.uri(URI.create(url + "/api/v1" + path)).timeout(timeout.plus(RestTopic.WAIT_MAX));
+        String bearer = token.get();
+        if (!bearer.isEmpty()) {
+            request.header("Authorization", "Bearer " + bearer);
         }
         try {
             HttpResponse<byte[]> response = client().send(request.build(), HttpResponse.BodyHandlers.ofByteArray());

@@ -24,6 +24,10 @@ public final class SecurityCommandFactory {
         return new CommandLine(new ContextCommands(context));
     }
 
+    public static CommandLine login(CommandContext context) {
+        return new CommandLine(new LoginCommand(context));
+    }
+
     public static CommandLine audit(CommandContext context) {
         return new CommandLine(new AuditCommand(context));
     }

@@ -8,7 +8,6 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Role;
 import io.ternmq.cli.argument.Amounts;
-import io.ternmq.cli.client.CredentialsFile;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.ServerOptions;
 import io.ternmq.cli.terminal.CommonOptions;
@@ -17,7 +16,9 @@ import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.HelpOption;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.cli.text.CredentialsFile;
 import io.ternmq.cli.text.TextFile;
+import io.ternmq.protocol.access.IdentityProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,6 +97,7 @@ final class UserCommands extends HelpOption {
                 "  tern user create admin --role admin --save admin.credentials",
                 "  export TERN_CREDENTIALS=admin.credentials",
                 "  tern user create shop",
+                "  tern user create oidc-group:shop    # rights for a group of the identity provider; gets no secret",
                 "  tern user create anna --role reader --password-file -"
             })
     int create(
@@ -111,7 +113,9 @@ final class UserCommands extends HelpOption {
                     @Nullable
                     Path save) {
         AccountChange given = options.change(context.console());
-        boolean isGenerated = given.secret() == null && given.password() == null;
+        boolean isOfProvider =
+                name.startsWith(IdentityProvider.USER_PREFIX) || name.startsWith(IdentityProvider.GROUP_PREFIX);
+        boolean isGenerated = given.secret() == null && given.password() == null && !isOfProvider;
         String secret = isGenerated ? randomSecret() : given.secret();
         var change = new AccountChange(given.role(), given.enabled(), given.password(), secret, null);
         if (save != null && secret == null) {

@@ -1,6 +1,5 @@
 package io.ternmq.pubsub;
 
-import io.ternmq.broker.account.AccessToken;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.account.Authorizer;
 import io.ternmq.protocol.access.Principal;
@@ -47,7 +46,7 @@ public final class MqttAccess {
             return authentication.anonymous();
         }
         Principal principal;
-        if (password != null && password.startsWith(AccessToken.PREFIX)) {
+        if (password != null && authentication.isToken(password)) {
             principal = authentication.byToken(from, password);
         } else if (name != null) {
             principal = authentication.login(from, name, password == null ? "" : password);
@@ -62,7 +61,7 @@ public final class MqttAccess {
     public boolean needsPasswordHash(@Nullable String name, @Nullable String password) {
         return name != null
                 && password != null
-                && !password.startsWith(AccessToken.PREFIX)
+                && !authentication.isToken(password)
                 && authentication.needsPasswordHash(name);
     }
 

@@ -2,6 +2,7 @@ package io.ternmq.client;
 
 import io.ternmq.admin.text.DurationText;
 import io.ternmq.client.message.BatchCodecs;
+import io.ternmq.client.oauth.OAuthSettings;
 import io.ternmq.client.wire.ConnectionLimits;
 import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.engine.Quantities;
@@ -30,6 +31,7 @@ record ClientSettings(
         int ioThreads,
         ConnectionLimits limits,
         Map<String, String> registry,
+        Map<String, String> oauth,
         String zone) {
 
     private static final int IO_THREADS_DEFAULT = 2;
@@ -70,6 +72,7 @@ record ClientSettings(
                         defaults.backOffMsMin(),
                         defaults.backOffMsMax()),
                 reader.withPrefix(REGISTRY),
+                reader.withPrefix(OAuthSettings.PREFIX),
                 reader.optionalText(ZONE));
         reader.rejectUnknown();
         return read;

@@ -16,6 +16,8 @@ import io.ternmq.client.lease.PopContext;
 import io.ternmq.client.member.ClientRegistration;
 import io.ternmq.client.member.OffsetResetListeners;
 import io.ternmq.client.message.Bodies;
+import io.ternmq.client.oauth.BearerToken;
+import io.ternmq.client.oauth.OAuthSettings;
 import io.ternmq.client.offset.Lags;
 import io.ternmq.client.offset.OffsetClient;
 import io.ternmq.client.offset.PullClient;
@@ -118,7 +120,10 @@ final class ServerEngine implements Engine {
                         settings.limits(),
                         options.credentials(),
                         options.tls(),
-                        settings.requestTimeout()),
+                        settings.requestTimeout(),
+                        options.resource()
+                                .map(BearerToken.Source.class::cast)
+                                .or(() -> OAuthSettings.source(settings.oauth(), options.credentials()))),
                 nanoClock);
         this.serverList = nameServers;
         NameServers names = new NameServers(connections, nameServers);

@@ -1,6 +1,7 @@
 package io.ternmq.client;
 
 import io.ternmq.TernMQ;
+import io.ternmq.client.oauth.BearerToken;
 import io.ternmq.client.route.ServerList;
 import io.ternmq.protocol.BufferAccess;
 import io.ternmq.runtime.EngineMQ;
@@ -24,7 +25,7 @@ public final class TernProvider implements EngineProvider {
     @Override
     public TernMQ open(Address address, OpenOptions options) {
         BufferAccess.open();
-        if (options.resource().isPresent()) {
+        if (options.resource().isPresent() && !(options.resource().get() instanceof BearerToken.Source)) {
             throw new IllegalArgumentException("using: a "
                     + options.resource().get().getClass().getName() + " with '" + address
                     + "' (expected: nothing with a server; a DataSource is for the address jdbc:)");

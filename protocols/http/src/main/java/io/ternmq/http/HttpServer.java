@@ -24,6 +24,7 @@ import io.ternmq.http.api.MemberResource;
 import io.ternmq.http.api.MessageResource;
 import io.ternmq.http.api.MqttResource;
 import io.ternmq.http.api.PendingMessageResource;
+import io.ternmq.http.api.ProviderLoginResource;
 import io.ternmq.http.api.ScheduleResource;
 import io.ternmq.http.api.SearchResource;
 import io.ternmq.http.api.ServerResource;
@@ -50,6 +51,7 @@ import io.ternmq.http.openapi.OpenApi;
 import io.ternmq.http.page.PageRoute;
 import io.ternmq.http.websocket.MqttWebSockets;
 import io.ternmq.node.admin.AdminCaller;
+import io.ternmq.protocol.access.IdentityProvider;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.limit.RateLimitedLog;
@@ -218,6 +220,11 @@ public final class HttpServer implements AutoCloseable {
                         backend.authentication(),
                         backend.admin().as(AdminCaller.OWNER).capabilities())
                 .operations());
+        IdentityProvider provider = backend.authentication().provider();
+        if (provider != null) {
+            operations.addAll(
+                    new ProviderLoginResource(provider, backend.authentication(), sessionCookies).operations());
+        }
 
         documentedOperations = operations;
 

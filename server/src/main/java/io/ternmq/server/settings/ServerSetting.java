@@ -137,6 +137,60 @@ public final class ServerSetting {
             "File with the key that encrypts user secrets; created with the first secret. All nodes of "
                     + "a cluster need the same key. If empty: access.key in data.dir.");
 
+    public static final Setting<String> OIDC_ISSUER = define(
+            "oidc.issuer",
+            Text.matching("(https?://\\S+)?", "the provider's https address, or empty"),
+            "",
+            "Address of an OpenID Connect provider whose tokens the server accepts. Requires oidc.audience.");
+
+    public static final Setting<String> OIDC_AUDIENCE = define(
+            "oidc.audience",
+            Text.matching("\\S*", "a name without spaces, or empty"),
+            "",
+            "The value that the claim aud of a token must contain.");
+
+    public static final Setting<String> OIDC_USER_CLAIM = define(
+            "oidc.user-claim",
+            Text.matching("\\S+", "the name of a claim"),
+            "sub",
+            "The claim that names a user, in the audit log too. Users must not be able to choose its value.");
+
+    public static final Setting<String> OIDC_GROUPS_CLAIM = define(
+            "oidc.groups-claim",
+            Text.matching("\\S+", "the name of a claim"),
+            "groups",
+            "The claim that lists a user's groups, or a path such as realm_access.roles.");
+
+    public static final Setting<String> OIDC_CLIENT_ID = define(
+            "oidc.client-id",
+            Text.matching("\\S*", "a name without spaces, or empty"),
+            "",
+            "The provider's client for the console and 'tern login'. If empty: oidc.audience.");
+
+    public static final Setting<String> OIDC_CLIENT_SECRET_FILE = define(
+            "oidc.client-secret-file",
+            Text.file().orEmpty(),
+            "",
+            "File with the secret of oidc.client-id. If empty: the client is public.");
+
+    public static final Setting<String> OIDC_SCOPE = define(
+            "oidc.scope",
+            Text.matching("[ -~]+", "scopes, separated by spaces"),
+            "openid profile",
+            "The scopes that the console and 'tern login' ask for.");
+
+    public static final Setting<Long> OIDC_SESSION_TIME = define(
+            "oidc.session-time",
+            Quantity.time(300 * SECOND_MS, TEN_YEARS_MS),
+            "8h",
+            "Time after which the console asks the provider for a user's groups again, by a new sign-in.");
+
+    public static final Setting<String> OIDC_TRUST = define(
+            "oidc.trust",
+            Text.file().orEmpty(),
+            "",
+            "PEM file with the CA certificates of the provider. If empty: those of the JVM.");
+
     public static final Setting<String> TLS_CERTIFICATE = define(
             "tls.certificate",
             Text.file().orEmpty(),

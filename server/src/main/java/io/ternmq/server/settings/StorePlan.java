@@ -52,7 +52,7 @@ public record StorePlan(
             String text = config.rawValue(setting).text();
             boolean applies = setting.key()
                     .matches(
-                            "(store|data|access|tls|memory|logging)\\b.*|.*\\.(port|name)|server\\.(host|advertise)|http\\.(?!enabled).*"
+                            "(store|data|access|oidc|tls|memory|logging)\\b.*|.*\\.(port|name)|server\\.(host|advertise)|http\\.(?!enabled).*"
                                     + "|registry\\.(credentials|tls).*");
             boolean isOffAnyway = setting.key().matches("(grpc|mqtt)\\.enabled");
             if (!applies

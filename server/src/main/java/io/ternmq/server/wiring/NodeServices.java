@@ -38,6 +38,8 @@ import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.pubsub.PubSub;
 import io.ternmq.pubsub.UpgradeCheck;
 import io.ternmq.schedule.ScheduleService;
+import io.ternmq.server.oidc.OidcProvider;
+import io.ternmq.server.oidc.OidcSettings;
 import io.ternmq.server.settings.DataDirectory;
 import io.ternmq.server.settings.HttpPlan;
 import io.ternmq.server.settings.LiveSettingAdmin;
@@ -59,6 +61,7 @@ public final class NodeServices implements AutoCloseable {
     private final ListenerDirectory listeners;
     private final LiveSettings settings;
     private final @Nullable UpgradeCheck upgradeCheck;
+    private final @Nullable OidcProvider provider;
     private final boolean hasMqtt;
     private final ShardMqtt mqtt = new ShardMqtt();
     private final PerShard<ShardBackups> backups;
@@ -96,6 +99,13 @@ public final class NodeServices implements AutoCloseable {
                         store -> new LiveSettingAdmin(settings, store),
                         hasMqtt ? mqtt : null,
                         OpenTransactionAdmin::new));
+        OidcSettings oidc = plan.logins().oidc();
+        this.provider = oidc == null ? null : new OidcProvider(oidc, node.clock());
+        if (provider != null) {
+            node.authentication()
+                    .trust(provider, () -> node.router().metadata().catalog().featureLevel());
+            node.problems().watch(provider::problems);
+        }
         Credentials lost = plan.logins().recovery();
         if (lost != null) {
             AdministratorRecovery.restoreSoon(lost, admin, node.internalCaller().callerLoop(), "");
@@ -193,6 +203,9 @@ public final class NodeServices implements AutoCloseable {
     @Override
     public void close() {
         Optional.ofNullable(leaderlessAlerts).ifPresent(LeaderlessAlerts::close);
+        if (provider != null) {
+            provider.close();
+        }
         admin.close();
         node.close();
     }

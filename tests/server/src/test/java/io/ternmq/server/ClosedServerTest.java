@@ -19,7 +19,7 @@ import io.ternmq.Credentials;
 import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AccountChange;
 import io.ternmq.cli.client.CliConnection;
-import io.ternmq.cli.client.CredentialsFile;
+import io.ternmq.cli.text.CredentialsFile;
 import io.ternmq.client.route.ServerList;
 import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.ConnectionLimits;

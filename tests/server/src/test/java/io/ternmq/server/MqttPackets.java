@@ -47,11 +47,15 @@ public final class MqttPackets implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        byte[] packet = new byte[body.size() + 2]; // none is so long that its length needs a second byte
-        packet[0] = (byte) first;
-        packet[1] = (byte) body.size();
-        System.arraycopy(body.toByteArray(), 0, packet, 2, body.size());
-        return packet;
+        var packet = new ByteArrayOutputStream();
+        packet.write(first);
+        int length = body.size();
+        for (; length > 0x7F; length >>= 7) {
+            packet.write(length | 0x80);
+        }
+        packet.write(length);
+        packet.writeBytes(body.toByteArray());
+        return packet.toByteArray();
     }
 
     /**

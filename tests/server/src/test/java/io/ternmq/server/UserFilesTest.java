@@ -7,7 +7,7 @@ import io.ternmq.Credentials;
 import io.ternmq.Message;
 import io.ternmq.TernMQ;
 import io.ternmq.Tls;
-import io.ternmq.cli.client.CredentialsFile;
+import io.ternmq.cli.text.CredentialsFile;
 import io.ternmq.http.auth.ServerToken;
 import io.ternmq.server.settings.ServerSetting;
 import io.ternmq.server.settings.SettingException;

@@ -3,6 +3,7 @@ package io.ternmq.broker.account;
 import io.ternmq.admin.Acl;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Role;
+import io.ternmq.protocol.access.Principal;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +76,14 @@ public record Account(
                 previous,
                 List.of(),
                 List.of());
+    }
+
+    Principal principal() {
+        return new Principal(name, createdMs, role, grants, acls);
+    }
+
+    boolean hasCredentials() {
+        return passwordHash != null || sealedSecret != null || !scram.isEmpty();
     }
 
     Account withGrants(List<Grant> newGrants, List<Acl> newAcls) {

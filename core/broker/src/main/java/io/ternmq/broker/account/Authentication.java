@@ -5,6 +5,7 @@ import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.Limits;
 import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.protocol.access.Authenticator;
+import io.ternmq.protocol.access.IdentityProvider;
 import io.ternmq.protocol.access.PasswordHashing;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.ScramProof;
@@ -17,6 +18,8 @@ import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.state.StateType;
 import io.ternmq.protocol.state.StateValue;
+import io.ternmq.protocol.upgrade.Feature;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -51,6 +54,9 @@ public final class Authentication implements Authenticator {
     /** The user name under which failed logins by token are reported. */
     private static final String TOKEN_NAME = "(token)";
 
+    /** How the header of a JSON Web Token begins in Base64. */
+    private static final String JWT_PREFIX = "eyJ";
+
     private static final String WRONG_PASSWORD = "user or password is wrong";
     private static final String WRONG_PROOF =
             "user or secret is wrong (SCRAM needs a user with a secret; use PLAIN for a password)";
@@ -63,6 +69,9 @@ public final class Authentication implements Authenticator {
     private final VerifiedPasswords verifiedPasswords;
     private final Authorizer authorizer = new Authorizer(this);
     private final Map<String, CachedUser> cache = new ConcurrentHashMap<>();
+    private final ProviderUsers providerUsers;
+    private volatile @Nullable IdentityProvider provider;
+    private volatile Supplier<FeatureLevel> featureLevel = () -> FeatureLevel.NEWEST;
     private volatile AccessMode mode = AccessMode.AUTO;
     private volatile SecretKeys keys = SecretKeys.NONE;
     private volatile PasswordHashing hashing = PasswordHashing.NONE;
@@ -75,6 +84,7 @@ public final class Authentication implements Authenticator {
         this.limits = new Limits(clock::time);
         this.loginThrottle = new LoginThrottle(clock, limits.get(LimitKind.FAILED_LOGINS));
         AccountRecords.measure(limits, state);
+        this.providerUsers = new ProviderUsers(state);
         this.verifiedPasswords = new VerifiedPasswords(state);
     }
 
@@ -100,6 +110,23 @@ public final class Authentication implements Authenticator {
         hashing = newHashing;
         mode = newMode;
         keys = newKeys;
+    }
+
+    /** Also accepts the provider's tokens. Call at startup, before the ports are opened. */
+    public void trust(IdentityProvider trusted, Supplier<FeatureLevel> level) {
+        featureLevel = level;
+        provider = trusted;
+    }
+
+    @Override
+    public @Nullable IdentityProvider provider() {
+        return provider;
+    }
+
+    /** Returns whether a password is meant as a token, of this server or of the provider. */
+    public boolean isToken(String password) {
+        return password.startsWith(AccessToken.PREFIX)
+                || (provider != null && password.startsWith(JWT_PREFIX) && password.indexOf('.') > 0);
     }
 
     /**
@@ -314,6 +341,16 @@ public final class Authentication implements Authenticator {
             return Principal.ANONYMOUS;
         }
         // Not throttled: a token is too long to guess, and the expired tokens of others must not block a valid one.
+        IdentityProvider trusted = provider;
+        if (trusted != null && !token.startsWith(AccessToken.PREFIX)) {
+            try {
+                return byClaims(trusted.verify(token));
+            } catch (RejectedException rejection) {
+                throw rejection.errorCode() == ErrorCode.UNAUTHENTICATED
+                        ? failed(from, TOKEN_NAME, LoginThrottle.NO_DIGEST, rejection.detail())
+                        : rejection;
+            }
+        }
         String digest = Secrets.digest(token);
         StateKey<AccessToken> key = AccountRecords.TOKENS.key(digest);
         AccessToken found = state.get().get(key);
@@ -328,8 +365,29 @@ public final class Authentication implements Authenticator {
     }
 
     @Override
+    public Principal byClaims(IdentityProvider.Claims claims) {
+        featureLevel.get().require(Feature.PROVIDER_LOGIN, "a login through the identity provider");
+        return providerUsers.logIn(claims);
+    }
+
+    @Override
+    public long remainingMs(Principal login) {
+        return login.expiresMs() - clock.time();
+    }
+
+    /** Returns the current rights of a {@link Principal#providerIdentity}. */
+    Principal providerUser(String identity) {
+        return isRequired() ? providerUsers.find(identity) : Principal.ANONYMOUS;
+    }
+
+    @Override
     public Principal bySession(String name, String fingerprint, long expiresMs) {
-        Principal owner = name.equals(TokenView.SETUP_USER) ? Principal.SETUP_TOKEN : currentPrincipal(name);
+        Principal owner;
+        if (Principal.isProviderIdentity(name)) {
+            owner = provider == null ? Principal.UNAUTHENTICATED : providerUser(name);
+        } else {
+            owner = name.equals(TokenView.SETUP_USER) ? Principal.SETUP_TOKEN : currentPrincipal(name);
+        }
         return owner.loginName().isEmpty()
                 ? owner
                 : owner.withSession(new Principal.SessionLogin(Secrets.digest(fingerprint), expiresMs));
@@ -337,7 +395,7 @@ public final class Authentication implements Authenticator {
 
     @Override
     public boolean hasPassword(Principal user) {
-        CachedUser own = user.name().isEmpty() ? null : find(user.name());
+        CachedUser own = user.name().isEmpty() || user.isOfProvider() ? null : find(user.name());
         return own != null && own.account.passwordHash() != null;
     }
 
@@ -386,6 +444,9 @@ public final class Authentication implements Authenticator {
         if (login.name().isEmpty()) {
             return login == Principal.ANONYMOUS ? anonymous() : login;
         }
+        if (login.isOfProvider()) {
+            return currentOfProvider(login);
+        }
         CachedUser user = find(login.name());
         Principal.TokenLogin token = login.token();
         Long secret = login.secretChanges();
@@ -410,6 +471,17 @@ public final class Authentication implements Authenticator {
             return now.withSession(session);
         }
         return token == null ? now : now.with(token);
+    }
+
+    private Principal currentOfProvider(Principal login) {
+        Principal now = providerUsers.find(login.identity());
+        if (!now.isAuthenticated() || remainingMs(login) <= 0) {
+            return Principal.UNAUTHENTICATED;
+        } else if (now.hasSameVersion(login)) {
+            return login;
+        }
+        Principal.SessionLogin session = login.session();
+        return session == null ? now.withExpiry(login.expiresMs()) : now.withSession(session);
     }
 
     /** Returns the user's current secret, and the previous one during a rotation. */
@@ -513,7 +585,7 @@ public final class Authentication implements Authenticator {
             this.key = AccountRecords.USERS.key(name);
             this.stored = stored;
             this.account = stored.decode(key);
-            this.principal = new Principal(name, account.createdMs(), account.role(), account.grants(), account.acls());
+            this.principal = account.principal();
 
             this.currentSecret = listed(reader.secret(account, account.sealedSecret()), account.secretChanges());
             this.secrets = new ArrayList<>(currentSecret);

@@ -37,6 +37,9 @@ public final class Authorizer {
         if (identity.isEmpty()) {
             return authentication.anonymous();
         }
+        if (Principal.isProviderIdentity(identity)) {
+            return authentication.providerUser(identity);
+        }
         Principal user = authentication.currentPrincipal(Principal.nameOf(identity));
         return user == Principal.ANONYMOUS || user.hasIdentity(identity) ? user : Principal.UNAUTHENTICATED;
     }

@@ -38,7 +38,7 @@ public record ForwardedLogin(
                         kind(principal),
                         principal.isSetupToken() ? principal.loginName() : principal.identity(),
                         null,
-                        session == null ? 0 : session.expiresMs(),
+                        session != null ? session.expiresMs() : principal.isOfProvider() ? principal.expiresMs() : 0,
                         principal.secretChanges(),
                         session == null ? null : session.digest())
                 : new ForwardedLogin(
@@ -68,6 +68,9 @@ public record ForwardedLogin(
                 }
                 if (sessionDigest != null && !user.name().isEmpty()) {
                     yield authentication.current(inSession(user));
+                }
+                if (user.isOfProvider()) {
+                    yield authentication.current(user.withExpiry(tokenExpiresMs));
                 }
                 yield token == null || user.name().isEmpty()
                         ? user

@@ -38,11 +38,11 @@ public final class Secrets {
     }
 
     /** Returns a fast digest, sufficient for random secrets that are only compared for equality. */
-    static String digest(String secret) {
+    public static String digest(String secret) {
         return HexFormat.of().formatHex(sha256(secret));
     }
 
-    static byte[] sha256(String text) {
+    public static byte[] sha256(String text) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchAlgorithmException e) {

@@ -5,10 +5,12 @@ import io.ternmq.admin.problem.Limits;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.admin.Accounts;
 import io.ternmq.protocol.access.AccessMode;
+import io.ternmq.protocol.access.IdentityProvider;
 import io.ternmq.protocol.access.PasswordHashing;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.SecretKeys;
 import io.ternmq.protocol.access.SettingStore;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import org.agrona.concurrent.EpochClock;
 
 /** The user accounts of a database-backed message queue. They follow the same rules as a server's. Thread-safe. */
@@ -30,6 +32,11 @@ public final class DatabaseAccounts {
     /** Returns the limits on users, tokens and logins. */
     public Limits limits() {
         return authentication.limits();
+    }
+
+    /** Also accepts the provider's tokens. No feature level applies, since a database stores nothing new for that. */
+    public void trust(IdentityProvider provider) {
+        authentication.trust(provider, () -> FeatureLevel.NEWEST);
     }
 
     public AccountAdmin admin(Principal caller) {

@@ -60,17 +60,32 @@ public interface Authenticator {
     Principal byCertificate(X509Certificate certificate);
 
     /**
-     * Authenticates a client by token.
+     * Authenticates a client by a token of this server or of the {@link #provider}.
      *
-     * @throws RejectedException if the token is unknown or expired
+     * @throws RejectedException if the token is invalid or expired, or cannot be {@linkplain IdentityProvider#verify
+     *     verified} now
      */
     Principal byToken(HostAddress from, String token);
+
+    /** Returns null unless an identity provider is configured. */
+    @Nullable
+    IdentityProvider provider();
+
+    /**
+     * Authenticates a user whom the {@link #provider} has verified.
+     *
+     * @throws RejectedException if neither the user nor its groups have rights here
+     */
+    Principal byClaims(IdentityProvider.Claims claims);
+
+    /** Returns the time until a login's {@link Principal#expiresMs}, which is negative afterwards. */
+    long remainingMs(Principal login);
 
     /**
      * Returns the principal of a session whose cookie has been verified. {@link #current} ends it once the user's
      * {@link #credentialFingerprint} differs from the given one, or the session is signed out.
      *
-     * @param name a user's, or {@link io.ternmq.admin.TokenView#SETUP_USER}
+     * @param name a user's, a {@link Principal#providerIdentity}, or {@link io.ternmq.admin.TokenView#SETUP_USER}
      */
     Principal bySession(String name, String fingerprint, long expiresMs);
 

@@ -11,6 +11,7 @@ import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateId;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,6 +54,7 @@ public final class Principal {
     /** Separates the parts of an identity. This character cannot occur in a user name. */
     private static final char IDENTITY_SEPARATOR = '/';
 
+    private static final String PROVIDER_MARK = "/oidc/";
     private static final String EVERY_NAME = "*";
 
     private final String name;
@@ -60,6 +62,8 @@ public final class Principal {
     private final @Nullable TokenLogin token;
     private final @Nullable Long secretChanges;
     private final @Nullable SessionLogin session;
+    private final long expiresMs;
+    private final boolean isOfProvider;
     private final Role role;
     private final boolean mayUseAll;
     private final List<Grant> grants;
@@ -85,8 +89,15 @@ public final class Principal {
 
     /** @param acls the ACLs that some of the grants were made from */
     public Principal(String name, long createdMs, Role role, List<Grant> grants, List<Acl> acls) {
+        this(name, name.isEmpty() ? "" : name + IDENTITY_SEPARATOR + createdMs, name, role, grants, acls);
+    }
+
+    /** @param mqttUser what <code>${user}</code> stands for */
+    private Principal(String name, String identity, String mqttUser, Role role, List<Grant> grants, List<Acl> acls) {
         this.name = name;
-        this.identity = name.isEmpty() ? "" : name + IDENTITY_SEPARATOR + createdMs;
+        this.identity = identity;
+        this.isOfProvider = isProviderIdentity(identity);
+        this.expiresMs = Long.MAX_VALUE;
         this.token = null;
         this.secretChanges = null;
         this.session = null;
@@ -96,11 +107,17 @@ public final class Principal {
         this.mayUseAll = role.includes(Role.OPERATOR);
         this.grants = List.copyOf(grants);
         this.acls = List.copyOf(acls);
-        this.mqttRights = new MqttRights(name, grants);
+        this.mqttRights = new MqttRights(mqttUser, grants);
     }
 
     private Principal(
-            Principal user, @Nullable TokenLogin token, @Nullable Long secretChanges, @Nullable SessionLogin session) {
+            Principal user,
+            @Nullable TokenLogin token,
+            @Nullable Long secretChanges,
+            @Nullable SessionLogin session,
+            long expiresMs) {
+        this.expiresMs = expiresMs;
+        this.isOfProvider = user.isOfProvider;
         this.name = user.name;
         this.identity = user.identity;
         this.token = token;
@@ -117,17 +134,78 @@ public final class Principal {
 
     /** Returns a principal for the same user that is valid only as long as the given token is valid. */
     public Principal with(TokenLogin login) {
-        return new Principal(this, login, null, null);
+        return new Principal(this, login, null, null, expiresMs);
     }
 
     /** Returns a principal for the same user that is valid only as long as the secret after that many changes. */
     public Principal withSecret(long changes) {
-        return new Principal(this, null, changes, null);
+        return new Principal(this, null, changes, null, expiresMs);
     }
 
     /** Returns a principal for the same user that is valid only as long as the session. */
     public Principal withSession(SessionLogin login) {
-        return new Principal(this, null, null, login);
+        return new Principal(this, null, null, login, expiresMs);
+    }
+
+    /** Returns a principal for the same user of a provider that is valid only before the given time. */
+    public Principal withExpiry(long timeMs) {
+        return new Principal(this, null, null, session, timeMs);
+    }
+
+    /** Returns when the provider's token expires; {@link Long#MAX_VALUE} for any other login. */
+    public long expiresMs() {
+        return expiresMs;
+    }
+
+    /**
+     * Returns a user of the identity provider, who has the rights of several stored users together.
+     *
+     * @param identity from {@link #providerIdentity}
+     */
+    public static Principal ofProvider(String identity, List<Principal> sources) {
+        String name = nameOf(identity);
+        return new Principal(
+                name,
+                identity,
+                name.substring(IdentityProvider.USER_PREFIX.length())
+                        .replace("%2F", "/")
+                        .replace("%25", "%"),
+                sources.stream()
+                        .map(Principal::role)
+                        .max(Comparator.naturalOrder())
+                        .orElse(Role.APPLICATION),
+                sources.stream()
+                        .flatMap(source -> source.grants.stream())
+                        .distinct()
+                        .toList(),
+                sources.stream().flatMap(source -> source.acls.stream()).toList());
+    }
+
+    /**
+     * Returns a text such as {@code oidc:ada/oidc/shop/staff}. It holds the groups, so that any node can look up their
+     * rights without the token. A node of an older version finds no user with this identity.
+     *
+     * @param groups without slashes
+     */
+    public static String providerIdentity(String subject, List<String> groups) {
+        return IdentityProvider.USER_PREFIX
+                + subject.replace("%", "%25").replace("/", "%2F")
+                + PROVIDER_MARK
+                + String.join("/", groups);
+    }
+
+    public static boolean isProviderIdentity(String identity) {
+        return identity.startsWith(PROVIDER_MARK, identity.indexOf(IDENTITY_SEPARATOR));
+    }
+
+    /** Returns the groups in a {@link #providerIdentity}. */
+    public static List<String> groupsOf(String identity) {
+        String groups = identity.substring(identity.indexOf(IDENTITY_SEPARATOR) + PROVIDER_MARK.length());
+        return groups.isEmpty() ? List.of() : List.of(groups.split("/", -1));
+    }
+
+    public boolean isOfProvider() {
+        return isOfProvider;
     }
 
     /** Returns null unless this principal logged in with a session cookie. */
@@ -169,6 +247,9 @@ public final class Principal {
 
     /** Returns whether the stored text is this user's {@link #identity()} or plain user name. */
     public boolean hasIdentity(String stored) {
+        if (isOfProvider) { // its groups may have changed
+            return isProviderIdentity(stored) && nameOf(stored).equals(name);
+        }
         return identity.equals(stored) || name.equals(stored);
     }
 

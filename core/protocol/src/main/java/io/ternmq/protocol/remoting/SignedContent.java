@@ -13,7 +13,7 @@ public final class SignedContent {
     /** The user name, which RocketMQ calls the access key. */
     public static final String ACCESS_KEY = "AccessKey";
 
-    /** The token that accompanies temporary credentials. */
+    /** The token that accompanies temporary credentials. Without an access key, it is a bearer token. */
     public static final String SECURITY_TOKEN = "SecurityToken";
 
     /** The Base64-encoded HMAC-SHA1 signature. */

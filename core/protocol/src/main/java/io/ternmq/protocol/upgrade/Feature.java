@@ -44,6 +44,8 @@ public enum Feature {
     TIME_INDEX(FeatureLevel.V0_3),
     /** Any full segment can be freed, so the log can have gaps, and the leader decides where segments end. */
     FREED_RANGES(FeatureLevel.V0_3),
+    /** Forwarded requests and MQTT sessions can belong to a user of an identity provider. */
+    PROVIDER_LOGIN(FeatureLevel.V0_4),
     /** A checkpoint has slices for the state of idempotent producers, and every replica keeps that state compactly. */
     PRODUCER_SLICES(FeatureLevel.V0_4),
     /** A committed offset includes its leader epoch, which then needs no row of its own. */

@@ -11,6 +11,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.ternmq.Credentials;
+import io.ternmq.client.oauth.TokenRenewal;
 import io.ternmq.engine.Wakeups;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RemotingFrame;
@@ -23,7 +24,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
-import org.jspecify.annotations.Nullable;
 
 /** The state shared by all connections. Thread-safe. */
 final class ConnectionContext {
@@ -40,6 +40,7 @@ final class ConnectionContext {
     private final Transport transport;
     private final ConnectionSettings settings;
     private final Optional<ClientTls> tls;
+    private final Optional<TokenRenewal> tokens;
     private final NanoClock clock;
     private final long startNs;
     private final BackgroundResolver resolver = new BackgroundResolver(InetAddress::getAllByName);
@@ -47,10 +48,16 @@ final class ConnectionContext {
     private final Wakeups wakeups = new Wakeups();
     private final List<ConnectionListener> listeners = new CopyOnWriteArrayList<>();
 
-    ConnectionContext(Transport transport, ConnectionSettings settings, Optional<ClientTls> tls, NanoClock clock) {
+    ConnectionContext(
+            Transport transport,
+            ConnectionSettings settings,
+            Optional<ClientTls> tls,
+            Optional<TokenRenewal> tokens,
+            NanoClock clock) {
         this.transport = transport;
         this.settings = settings;
         this.tls = tls;
+        this.tokens = tokens;
         this.clock = clock;
         this.startNs = clock.nanoTime();
     }
@@ -84,10 +91,10 @@ final class ConnectionContext {
         return listeners;
     }
 
-    @Nullable
-    RequestSigner newSigner() {
-        Optional<Credentials> credentials = settings.credentials();
-        return credentials.map(RequestSigner::new).orElse(null);
+    RequestWriter newWriter() {
+        Optional<Credentials> credentials = tokens.isPresent() ? Optional.empty() : settings.credentials();
+        return new RequestWriter(
+                allocator(), credentials.map(RequestSigner::new).orElse(null), tokens.orElse(null));
     }
 
     @SuppressWarnings("deprecation") // Netty 4.1 has only this name for the option
@@ -122,6 +129,7 @@ final class ConnectionContext {
 
     void close() {
         resolver.close();
+        tokens.ifPresent(TokenRenewal::close);
     }
 
     /** Runs a task on the event loop, or runs the fallback if the loop has shut down. */

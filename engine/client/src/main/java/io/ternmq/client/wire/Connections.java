@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import io.ternmq.ClosedException;
+import io.ternmq.client.oauth.TokenRenewal;
 import io.ternmq.engine.Futures;
 import io.ternmq.engine.Wakeups;
 import io.ternmq.protocol.remoting.HostPort;
@@ -40,8 +41,9 @@ public final class Connections implements AutoCloseable {
     public Connections(ConnectionSettings settings, NanoClock clock) {
         NettyLogging.keepDebugOffUnconfiguredConsoles();
         Optional<ClientTls> tls = settings.tls().map(ClientTls::new);
+        Optional<TokenRenewal> tokens = settings.tokens().map(TokenRenewal::new);
         this.transport = Transport.open(settings.ioThreads());
-        this.context = new ConnectionContext(transport, settings, tls, clock);
+        this.context = new ConnectionContext(transport, settings, tls, tokens, clock);
     }
 
     public void listen(ConnectionListener listener) {

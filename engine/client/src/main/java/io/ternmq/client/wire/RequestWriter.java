@@ -3,8 +3,10 @@ package io.ternmq.client.wire;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import io.ternmq.client.oauth.TokenRenewal;
 import io.ternmq.protocol.remoting.HeaderFormat;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
+import io.ternmq.protocol.remoting.SignedContent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,7 @@ public final class RequestWriter {
 
     private final ByteBufAllocator allocator;
     private final @Nullable RequestSigner signer;
+    private final @Nullable TokenRenewal tokens;
     private final RemotingFrameEncoder encoder = new RemotingFrameEncoder();
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     /** The fields to sign; empty without a signer. */
@@ -53,7 +56,8 @@ public final class RequestWriter {
         void writeTo(ByteBuf out);
     }
 
-    RequestWriter(ByteBufAllocator allocator, @Nullable RequestSigner signer) {
+    RequestWriter(ByteBufAllocator allocator, @Nullable RequestSigner signer, @Nullable TokenRenewal tokens) {
+        this.tokens = tokens;
         this.allocator = allocator;
         this.signer = signer;
     }
@@ -75,6 +79,9 @@ public final class RequestWriter {
             encoder.beginRequest(format, opaque, code);
         }
         signed.clear();
+        if (tokens != null) {
+            encoder.field(SignedContent.SECURITY_TOKEN, tokens.current());
+        }
         return this;
     }
 

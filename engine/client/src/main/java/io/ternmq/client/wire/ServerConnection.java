@@ -108,7 +108,7 @@ public final class ServerConnection {
         this.context = context;
         this.address = address;
         this.loop = loop;
-        this.writer = new RequestWriter(context.allocator(), context.newSigner());
+        this.writer = context.newWriter();
         this.keepAlive = new KeepAlive(this, context.requestTimeoutMs());
     }
 

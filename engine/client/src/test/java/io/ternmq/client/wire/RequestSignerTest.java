@@ -29,7 +29,7 @@ class RequestSignerTest {
             @ForAll @AlphaChars @StringLength(min = 1, max = 20) String topic, @ForAll byte[] body)
             throws RemotingCommandException {
         RequestWriter writer = new RequestWriter(
-                UnpooledByteBufAllocator.DEFAULT, new RequestSigner(new Credentials("alice", SECRET)));
+                UnpooledByteBufAllocator.DEFAULT, new RequestSigner(new Credentials("alice", SECRET)), null);
         writer.next(1, false);
         writer.begin(310)
                 .field("b", topic)
@@ -59,7 +59,7 @@ class RequestSignerTest {
     @Test
     void aBodyThatIsWrittenInPlaceIsSignedToo() {
         RequestWriter writer = new RequestWriter(
-                UnpooledByteBufAllocator.DEFAULT, new RequestSigner(new Credentials("alice", SECRET)));
+                UnpooledByteBufAllocator.DEFAULT, new RequestSigner(new Credentials("alice", SECRET)), null);
         byte[] body = "body".getBytes(UTF_8);
         writer.next(1, false);
         writer.begin(320).field("a", 1).end(new RequestWriter.Body() {

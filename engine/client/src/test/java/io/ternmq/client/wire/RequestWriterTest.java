@@ -16,7 +16,7 @@ class RequestWriterTest {
     private static final int LARGE_BYTES = 50_000;
 
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
-    private final RequestWriter writer = new RequestWriter(allocator, null);
+    private final RequestWriter writer = new RequestWriter(allocator, null, null);
 
     @AfterEach
     void nothingLeaks() {

@@ -93,6 +93,8 @@ export default {
   'Optional. Recorded in the audit log.': '可选，会记入审计日志。',
   'User': '用户',
   'Password': '密码',
+  'Sign in with single sign-on': '使用单点登录',
+  'The identity provider rejected the sign-in.': '身份提供方拒绝了登录。',
   'Sign in with a password': '用密码登录',
   'Sign in with the server token': '用服务器令牌登录',
   'Sign in to TernMQ': '登录 TernMQ',

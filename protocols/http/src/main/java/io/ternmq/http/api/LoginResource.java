@@ -15,11 +15,13 @@ import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.protocol.access.Authenticator;
+import io.ternmq.protocol.access.IdentityProvider;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,7 +61,8 @@ public final class LoginResource {
             @Nullable Role role,
             List<Grant> grants,
             List<Capability> capabilities,
-            boolean hasPassword) {}
+            boolean hasPassword,
+            IdentityProvider.@Nullable ProviderClient provider) {}
 
     /** Login credentials: a user and password, or the server token. */
     public record LoginBody(
@@ -123,7 +126,10 @@ public final class LoginResource {
                 principal.isAuthenticated() ? principal.role() : null,
                 principal.grants().stream().map(EscapingAdmin::unescaped).toList(),
                 capabilities,
-                authentication.hasPassword(principal));
+                authentication.hasPassword(principal),
+                Optional.ofNullable(authentication.provider())
+                        .map(IdentityProvider::client)
+                        .orElse(null));
     }
 
     private void login(HttpCall call) {

@@ -46,7 +46,9 @@ public final class HttpAuthenticator {
 
     /** A typed name proves nothing, so it only follows that of the setup token. */
     private static String displayName(Principal login, String typed) {
-        return login.isSetupToken() ? (login.loginName() + " " + typed).strip() : typed;
+        return login.isSetupToken()
+                ? (login.loginName() + " " + typed).strip()
+                : login.isOfProvider() ? login.name() : typed;
     }
 
     /** Other schemes, such as Basic, are ignored, because they may be meant for a proxy in front of the server. */
@@ -58,7 +60,8 @@ public final class HttpAuthenticator {
     private Principal principalOf(SessionCookies.Session session) {
         boolean hasCredential = session.isUser() ? authentication.isRequired() : serverToken != null;
         return hasCredential
-                ? authentication.bySession(session.owner(), session.fingerprint(), session.expiresMs())
+                ? authentication.bySession(
+                        session.isUser() ? session.name() : session.owner(), session.fingerprint(), session.expiresMs())
                 : anonymous();
     }
 

@@ -3,6 +3,8 @@ package io.ternmq.http.auth;
 import io.ternmq.admin.TokenView;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.protocol.access.Authenticator;
+import io.ternmq.protocol.access.IdentityProvider;
+import io.ternmq.protocol.access.Principal;
 import io.vertx.core.http.Cookie;
 import io.vertx.core.http.CookieSameSite;
 import io.vertx.core.http.HttpServerRequest;
@@ -11,6 +13,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
@@ -43,21 +46,39 @@ public final class SessionCookies {
     private final boolean hasSharedSecret;
     private final Authenticator authentication;
 
-    /** Keeps apart the sessions that different nodes begin in the same second. */
-    private final long shorteningS;
-
     private final Duration lifetime;
+    private final Expiries ofLocalUsers;
+    private final Expiries ofProviderUsers;
 
-    private final AtomicLong lastExpiryS = new AtomicLong();
+    /** Hands out a different expiry for each session of one lifetime. */
+    private static final class Expiries {
+        private final Duration lifetime;
+
+        /** Keeps apart the sessions that different nodes begin in the same second. */
+        private final long shorteningS;
+
+        private final AtomicLong lastS = new AtomicLong();
+
+        Expiries(Duration lifetime) {
+            long spreadS = Math.min(SPREAD_S, lifetime.toSeconds() / 10);
+            this.shorteningS = ThreadLocalRandom.current().nextLong(spreadS / 10, spreadS);
+            this.lifetime = lifetime;
+        }
+
+        long nextMs(long nowMs) {
+            long latestS = (nowMs + lifetime.toMillis()) / 1_000;
+            return lastS.updateAndGet(last -> Math.min(latestS, Math.max(last + 1, latestS - shorteningS))) * 1_000;
+        }
+    }
 
     /**
      * @param isUser true for a user; false for a login with the server token or with a name only
-     * @param name the user name, or a self-declared name that may be empty
+     * @param name the user name, the identity of a provider's user, or a self-declared name that may be empty
      * @param fingerprint that of the owner's credentials
      */
     public record Session(boolean isUser, String name, String fingerprint, long expiresMs) {
         String owner() {
-            return isUser ? name : TokenView.SETUP_USER;
+            return isUser ? Principal.nameOf(name) : TokenView.SETUP_USER;
         }
 
         /** Omits the fingerprint. */
@@ -80,8 +101,10 @@ public final class SessionCookies {
             Duration lifetime,
             LongSupplier clockMs,
             Authenticator authentication) {
-        long spreadS = Math.min(SPREAD_S, lifetime.toSeconds() / 10);
-        this.shorteningS = ThreadLocalRandom.current().nextLong(spreadS / 10, spreadS);
+        IdentityProvider provider = authentication.provider();
+        this.ofLocalUsers = new Expiries(lifetime);
+        this.ofProviderUsers =
+                new Expiries(provider == null ? lifetime : Collections.min(List.of(lifetime, provider.sessionTime())));
         this.lifetime = lifetime;
         byte[] own = serverToken == null ? ServerToken.random() : serverToken.secret();
         this.userKey = new SecretKeySpec(
@@ -94,9 +117,8 @@ public final class SessionCookies {
 
     /** Call before checking the password, so that a change during the check ends the session too. */
     public Session newSession(boolean isUser, String name) {
-        long latestS = (clockMs.getAsLong() + lifetime.toMillis()) / 1_000;
-        long expiryS = lastExpiryS.updateAndGet(last -> Math.min(latestS, Math.max(last + 1, latestS - shorteningS)));
-        Session session = session(isUser, name, expiryS * 1_000);
+        Expiries expiries = isUser && Principal.isProviderIdentity(name) ? ofProviderUsers : ofLocalUsers;
+        Session session = session(isUser, name, expiries.nextMs(clockMs.getAsLong()));
         while (authentication.isSignedOut(session.owner(), session.expiresMs)) {
             session = session(isUser, name, session.expiresMs - 1_000);
         }
@@ -105,7 +127,10 @@ public final class SessionCookies {
 
     private Session session(boolean isUser, String name, long expiresMs) {
         return new Session(
-                isUser, name, authentication.credentialFingerprint(isUser ? name : TokenView.SETUP_USER), expiresMs);
+                isUser,
+                name,
+                authentication.credentialFingerprint(isUser ? Principal.nameOf(name) : TokenView.SETUP_USER),
+                expiresMs);
     }
 
     /** A session also ends if the lifetime was shortened below what it has left. The margin allows for clock skew. */

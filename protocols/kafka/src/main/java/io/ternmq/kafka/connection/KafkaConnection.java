@@ -40,6 +40,12 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private static final long SWEEP_MS = 1_000;
     private static final int CLIENT_ID_CHARS_MAX = 255;
 
+    /**
+     * How long the requests in progress stay authorized after their token has expired. The connection closes at the
+     * expiry, which makes clients reconnect, whereas an authorization error from another node would stop them.
+     */
+    private static final long EXPIRY_GRACE_MS = 30_000;
+
     private final Channel channel;
     private final ListenerContext context;
     private final CallerLoop loop;
@@ -55,6 +61,10 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private HostAddress address;
     private String clientId = "";
     private Principal login = Principal.ANONYMOUS;
+
+    /** The login with the exact expiry of a provider's token; null for any other login. */
+    private @Nullable Principal token;
+
     private Principal principal = Principal.UNAUTHENTICATED;
     private @Nullable X509Certificate certificate;
     private boolean hasRead;
@@ -110,7 +120,8 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     }
 
     public void logIn(Principal user) {
-        login = user;
+        token = user.isOfProvider() ? user : null;
+        login = user.isOfProvider() ? user.withExpiry(user.expiresMs() + EXPIRY_GRACE_MS) : user;
         boolean unused = refreshLogin();
     }
 
@@ -126,7 +137,11 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
                 loginAdvice = String.valueOf(unknown.getMessage());
             }
         }
-        return principal.isAuthenticated();
+        return principal.isAuthenticated() && !hasTokenExpired();
+    }
+
+    private boolean hasTokenExpired() {
+        return token != null && context.authenticator.remainingMs(token) <= 0;
     }
 
     /** From now on, only SASL decides who the client is. */
@@ -136,6 +151,9 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     }
 
     String loginAdvice() {
+        if (hasTokenExpired()) {
+            return "the token of user '" + login.name() + "' has expired";
+        }
         return principal == Principal.SECRET_EXPIRED
                 ? "the secret that user '" + login.name() + "' logged in with has expired"
                 : loginAdvice;
@@ -376,6 +394,8 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
             close("request incomplete after " + incompleteMs + " ms (see connection.stall-timeout)");
         } else if (idleMs >= KafkaLimits.IDLE_MS || !context.isAvailable.getAsBoolean()) {
             close();
+        } else if (hasTokenExpired()) {
+            close(); // routine for an idle client, which renews its token only when it sends a request
         } else if (login.secretChanges() != null && !pipeline.isBusy() && !refreshLogin()) {
             close(
                     principal == Principal.SECRET_EXPIRED

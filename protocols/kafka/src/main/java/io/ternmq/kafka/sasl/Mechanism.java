@@ -14,6 +14,11 @@ interface Mechanism {
      */
     Step evaluate(String token);
 
+    /** The default holds the longest user name and password. SCRAM keeps the first token until the second arrives. */
+    default int tokenBytesMax() {
+        return 2_048;
+    }
+
     /** Returns how much longer than usual to delay the response, after {@link #evaluate} has failed. */
     default long failureDelayMs() {
         return 0;

@@ -16,20 +16,18 @@ import io.ternmq.protocol.request.RejectedException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Authenticates connections. A connection gets one attempt, and is closed if that fails. Thread-safe. */
+/** Authenticates connections. A connection is closed if its login fails. It can log in again only to renew a provider's token (KIP-368). Thread-safe. */
 public final class SaslHandler {
     private static final String PLAIN = "PLAIN";
     private static final String SCRAM_256 = "SCRAM-SHA-256";
     private static final String SCRAM_512 = "SCRAM-SHA-512";
-    private static final List<String> MECHANISMS = List.of(PLAIN, SCRAM_256, SCRAM_512);
-
-    /** Holds the longest user name and password. SCRAM keeps the first token until the second arrives. */
-    private static final int TOKEN_BYTES_MAX = 2_048;
+    private static final String OAUTHBEARER = "OAUTHBEARER";
 
     /** Every failure takes at least this long, which hides whether a password hash was computed for the name. */
     private static final long FAILURE_MS = 500;
@@ -38,15 +36,23 @@ public final class SaslHandler {
 
     private final Authenticator authenticator;
     private final AdminThreads threads;
+    private final List<String> mechanisms;
 
     private SaslHandler(Authenticator authenticator, Limits limits) {
         this.threads = AdminThreads.forLogins("tern-kafka-login", limits);
         this.authenticator = authenticator;
+        this.mechanisms = authenticator.provider() == null
+                ? List.of(PLAIN, SCRAM_256, SCRAM_512)
+                : List.of(PLAIN, SCRAM_256, SCRAM_512, OAUTHBEARER);
     }
 
     /** A connection's exchange. Confined to its event loop. */
     private static final class Login {
         boolean hasStarted;
+
+        /** The provider's user who has logged in, and who alone may renew the login; otherwise null. */
+        @Nullable
+        Principal renewable;
 
         /** Null unless a token is expected. */
         @Nullable
@@ -67,24 +73,30 @@ public final class SaslHandler {
     private void handshake(SaslHandshakeApi.Request request, KafkaExchange<SaslHandshakeApi.Response> exchange) {
         KafkaConnection client = exchange.connection();
         Login login = client.attachment(Login.class, Login::new);
-        if (login.hasStarted) {
-            exchange.respond(new SaslHandshakeApi.Response(KafkaError.ILLEGAL_SASL_STATE, MECHANISMS));
-        } else if (!MECHANISMS.contains(request.mechanism())) {
-            exchange.respond(new SaslHandshakeApi.Response(KafkaError.UNSUPPORTED_SASL_MECHANISM, MECHANISMS));
+        if (login.renewable != null && request.mechanism().equals(OAUTHBEARER) && exchange.version() > 0) {
+            login.mechanism = new BearerMechanism(authenticator, client.address());
+            exchange.respond(new SaslHandshakeApi.Response(KafkaError.NONE, mechanisms));
+        } else if (login.hasStarted) {
+            exchange.respond(new SaslHandshakeApi.Response(KafkaError.ILLEGAL_SASL_STATE, mechanisms));
+        } else if (!mechanisms.contains(request.mechanism())) {
+            exchange.respond(new SaslHandshakeApi.Response(KafkaError.UNSUPPORTED_SASL_MECHANISM, mechanisms));
         } else {
             login.hasStarted = true;
             client.ignoreCertificate();
-            login.mechanism = request.mechanism().equals(PLAIN)
-                    ? new PlainMechanism(authenticator, client.address())
-                    : new ScramMechanism(
+            login.mechanism = switch (request.mechanism()) {
+                case PLAIN -> new PlainMechanism(authenticator, client.address());
+                case OAUTHBEARER -> new BearerMechanism(authenticator, client.address());
+                default ->
+                    new ScramMechanism(
                             authenticator,
                             client.address(),
                             request.mechanism().equals(SCRAM_256) ? 256 : 512,
                             Entropy.RANDOM);
+            };
             if (exchange.version() == 0) {
                 client.expectToken(this::bareToken);
             }
-            exchange.respond(new SaslHandshakeApi.Response(KafkaError.NONE, MECHANISMS));
+            exchange.respond(new SaslHandshakeApi.Response(KafkaError.NONE, mechanisms));
         }
     }
 
@@ -93,8 +105,14 @@ public final class SaslHandler {
         evaluate(
                 exchange.connection(),
                 request.authBytes(),
-                step -> exchange.respond(new SaslAuthenticateApi.Response(KafkaError.NONE, null, bytes(step), 0)),
+                step -> exchange.respond(
+                        new SaslAuthenticateApi.Response(KafkaError.NONE, null, bytes(step), lifetimeMs(step.user()))),
                 (error, reason) -> exchange.respond(new SaslAuthenticateApi.Response(error, reason, NO_TOKEN, 0)));
+    }
+
+    /** Returns at least 1 for a login that expires, because 0 means that it does not. */
+    private long lifetimeMs(@Nullable Principal user) {
+        return user != null && user.isOfProvider() ? Math.max(1, authenticator.remainingMs(user)) : 0;
     }
 
     private void bareToken(byte[] token, KafkaExchange<byte[]> exchange) {
@@ -130,13 +148,23 @@ public final class SaslHandler {
                     failed);
             return;
         }
+        Principal renewed = login.renewable;
         var delay = new CompletableFuture<Boolean>();
         client.later(FAILURE_MS, () -> delay.complete(true));
         var unused = threads.submit(() -> {
                     if (!client.isOpen()) {
                         throw new RejectedException(ErrorCode.STOPPED, "the client has disconnected");
                     }
-                    return mechanism.evaluate(text(token));
+                    Mechanism.Step step = mechanism.evaluate(text(token, mechanism.tokenBytesMax()));
+                    if (renewed != null
+                            && !renewed.hasIdentity(
+                                    Objects.requireNonNull(step.user()).identity())) {
+                        throw new RejectedException(
+                                ErrorCode.UNAUTHENTICATED,
+                                "token: of " + step.user() + " (expected: of " + renewed
+                                        + ", who has logged in on this connection)");
+                    }
+                    return step;
                 })
                 .whenComplete((step, failure) -> client.callerLoop()
                         .execute(() -> client.guard(() -> {
@@ -149,15 +177,16 @@ public final class SaslHandler {
                             if (user == null) {
                                 login.mechanism = mechanism;
                             } else {
+                                login.renewable = user.isOfProvider() ? user : null;
                                 client.logIn(user);
                             }
                             accepted.accept(step);
                         })));
     }
 
-    private static String text(byte[] token) {
-        if (token.length > TOKEN_BYTES_MAX) {
-            throw Mechanism.malformed("at most " + TOKEN_BYTES_MAX + " bytes");
+    private static String text(byte[] token, int bytesMax) {
+        if (token.length > bytesMax) {
+            throw Mechanism.malformed("at most " + bytesMax + " bytes");
         }
         return new String(token, StandardCharsets.UTF_8);
     }

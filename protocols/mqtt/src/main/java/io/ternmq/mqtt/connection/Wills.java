@@ -196,7 +196,10 @@ public final class Wills {
         }
         will.waiting.add(next);
         long nowMs = pubSub.nowMs();
-        boolean isInGrace = nowMs < will.graceEndMs && user.identity().equals(will.identity);
+        boolean isInGrace = nowMs < will.graceEndMs
+                && (user.isOfProvider()
+                        ? user.hasIdentity(will.identity)
+                        : user.identity().equals(will.identity));
         if (will.attempts == 0 && nowMs < will.dueMs && (resumesSession || isInGrace)) {
             discard(will);
         } else if (!will.isPublishing) {

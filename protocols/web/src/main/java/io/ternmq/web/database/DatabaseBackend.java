@@ -25,6 +25,7 @@ import io.ternmq.node.admin.AdminGuard;
 import io.ternmq.node.admin.AdminThreads;
 import io.ternmq.node.admin.history.History;
 import io.ternmq.protocol.access.AccessMode;
+import io.ternmq.protocol.access.IdentityProvider;
 import io.ternmq.protocol.access.PasswordHashing;
 import io.ternmq.protocol.access.SecretKeys;
 import io.ternmq.protocol.limit.MemoryAccount;
@@ -137,6 +138,11 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
         every(
                 AdminGuard.LOGIN_REPORT_MS,
                 () -> AdminGuard.failedLogins(accounts.authentication()).forEach(services.audit()::append));
+    }
+
+    /** Also accepts the provider's tokens. */
+    public void trust(IdentityProvider provider) {
+        services.accounts().trust(provider);
     }
 
     /** Returns a secret shared by all servers. The first server to ask for it generates and stores it. */

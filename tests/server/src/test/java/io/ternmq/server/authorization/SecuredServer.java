@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ternmq.Credentials;
 import io.ternmq.TernMQ;
-import io.ternmq.cli.client.CredentialsFile;
+import io.ternmq.cli.text.CredentialsFile;
 import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import java.io.IOException;

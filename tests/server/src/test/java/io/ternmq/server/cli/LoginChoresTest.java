@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.cli.client.CredentialsFile;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.text.CredentialsFile;
 import io.ternmq.server.HttpApi;
 import io.ternmq.server.ServerFixture;
 import java.io.IOException;

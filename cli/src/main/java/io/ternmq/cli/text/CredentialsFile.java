@@ -1,9 +1,6 @@
-package io.ternmq.cli.client;
+package io.ternmq.cli.text;
 
 import io.ternmq.Credentials;
-import io.ternmq.cli.text.OwnerOnlyFile;
-import io.ternmq.cli.text.PropertiesFile;
-import io.ternmq.cli.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Properties;

@@ -1,0 +1,116 @@
+package io.ternmq.broker.account;
+
+import io.ternmq.protocol.access.IdentityProvider;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.state.StateValue;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives the users of an identity provider the rights of the stored users that are named after them or their groups.
+ * Only stored users with the provider's prefixes count, so no name at the provider can match a local user. Thread-safe.
+ */
+final class ProviderUsers {
+    /** An identity must fit into a session cookie. */
+    private static final int IDENTITY_BYTES_MAX = 2_500;
+
+    private static final int CACHED_MAX = 10_000;
+    private static final int NAMED_GROUPS_MAX = 10;
+
+    private final Supplier<StateTable> state;
+    private final Map<String, Merged> cache = new ConcurrentHashMap<>();
+
+    /** The rights of an identity, and the rows that they were computed from. */
+    private record Merged(List<StateKey<Account>> keys, List<@Nullable StateValue> rows, Principal principal) {
+        boolean isCurrent(StateTable table) {
+            for (int i = 0; i < keys.size(); i++) {
+                if (!Objects.equals(rows.get(i), table.value(keys.get(i).id()))) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+
+    ProviderUsers(Supplier<StateTable> state) {
+        this.state = state;
+    }
+
+    /** @throws RejectedException if no stored user gives rights to the subject or its groups */
+    Principal logIn(IdentityProvider.Claims claims) {
+        List<String> groups = claims.groups().stream()
+                .filter(group -> !group.isEmpty() && group.indexOf('/') < 0)
+                .filter(group -> state.get().contains(AccountRecords.USERS.key(IdentityProvider.GROUP_PREFIX + group)))
+                .distinct()
+                .sorted()
+                .toList();
+        String identity = Principal.providerIdentity(claims.subject(), groups);
+        String name = Principal.nameOf(identity);
+        if (identity.getBytes(StandardCharsets.UTF_8).length > IDENTITY_BYTES_MAX) {
+            throw rejected(name + " is in " + groups.size() + " groups with rights (expected: names of at most "
+                    + IDENTITY_BYTES_MAX + " bytes together)");
+        }
+        Principal user = find(identity);
+        if (user.isAuthenticated()) {
+            return user.withExpiry(claims.expiresMs());
+        } else if (state.get().contains(AccountRecords.USERS.key(name))) {
+            throw rejected("the user " + name + " is disabled, or has credentials of its own");
+        }
+        throw rejected(name + " with the groups "
+                + claims.groups().stream().limit(NAMED_GROUPS_MAX).toList()
+                + " has no rights (expected: an enabled user without credentials named " + name + " or "
+                + IdentityProvider.GROUP_PREFIX + "GROUP)");
+    }
+
+    private static RejectedException rejected(String detail) {
+        return new RejectedException(ErrorCode.UNAUTHENTICATED, "token: " + detail);
+    }
+
+    /** Returns the identity's current rights, or {@link Principal#UNAUTHENTICATED}. Allocates only after a change. */
+    Principal find(String identity) {
+        StateTable table = state.get();
+        Merged merged = cache.get(identity);
+        if (merged == null || !merged.isCurrent(table)) {
+            merged = merge(identity, table);
+            if (cache.size() >= CACHED_MAX) {
+                cache.clear();
+            }
+            cache.put(identity, merged);
+        }
+        return merged.principal;
+    }
+
+    private static Merged merge(String identity, StateTable table) {
+        String name = Principal.nameOf(identity);
+        List<StateKey<Account>> keys = new ArrayList<>(List.of(AccountRecords.USERS.key(name)));
+        Principal.groupsOf(identity)
+                .forEach(group -> keys.add(AccountRecords.USERS.key(IdentityProvider.GROUP_PREFIX + group)));
+        List<@Nullable StateValue> rows = new ArrayList<>();
+        List<Principal> sources = new ArrayList<>();
+        boolean isLockedOut = false;
+        for (StateKey<Account> key : keys) {
+            StateValue row = table.value(key.id());
+            rows.add(row);
+            Account account = row == null ? null : row.decode(key);
+            if (account != null && account.enabled() && !account.hasCredentials()) {
+                sources.add(account.principal());
+            } else if (account != null && account.name().equals(name)) {
+                isLockedOut = true;
+            }
+        }
+        return new Merged(
+                keys,
+                rows,
+                isLockedOut || sources.isEmpty() ? Principal.UNAUTHENTICATED : Principal.ofProvider(identity, sources));
+    }
+}

@@ -1,0 +1,163 @@
+package io.ternmq.server.oidc;
+
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKMatcher;
+import com.nimbusds.jose.jwk.JWKSelector;
+import com.nimbusds.jose.jwk.JWKSet;
+import io.ternmq.cli.text.OwnerOnlyFile;
+import io.ternmq.client.oauth.OAuthClient;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.text.ParseException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The provider's signing keys. They are fetched in the background: regularly, and when a token names an unknown key.
+ * While the provider is down, the last keys stay in use. Thread-safe.
+ */
+final class ProviderKeys implements AutoCloseable {
+    /** The least time between two fetches, so that forged tokens cannot flood the provider. */
+    private static final long PAUSE_MS = 2_000;
+
+    private static final long REFRESH_MS = 300_000;
+    private static final long RETRY_MS = 10_000;
+    private static final int UNKNOWN_IDS_MAX = 100;
+    private static final Logger LOG = LoggerFactory.getLogger(ProviderKeys.class);
+
+    private final OAuthClient provider;
+    private final String issuer;
+    private final Path file;
+    private final Thread thread = new Thread(this::run, "tern-oidc-keys");
+    private final Semaphore demand = new Semaphore(0);
+
+    /** For each unknown key id, how many fetches had begun when it was first seen. */
+    private final Map<Integer, Long> unknownIds = new ConcurrentHashMap<>();
+
+    private final AtomicLong begunCount = new AtomicLong();
+    private volatile long lastSuccess;
+    private volatile JWKSet keys;
+    private volatile @Nullable String failure;
+    private volatile boolean isClosed;
+
+    ProviderKeys(OAuthClient provider, String issuer, Path file) {
+        this.provider = provider;
+        this.issuer = issuer;
+        this.file = file;
+        this.keys = load();
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Returns the same object until the keys change. */
+    JWKSet current() {
+        return keys;
+    }
+
+    /** Returns why the latest fetch failed; null if it succeeded. */
+    @Nullable
+    String failure() {
+        return failure;
+    }
+
+    /**
+     * Returns the keys that may have signed a token, at least one.
+     *
+     * @throws RejectedException that is final only if a fetch has begun and succeeded since the key was first seen
+     */
+    List<JWK> matching(JWSHeader header) {
+        long fetched = lastSuccess;
+        List<JWK> found = new JWKSelector(JWKMatcher.forJWSHeader(header)).select(keys);
+        if (!found.isEmpty()) {
+            return found;
+        }
+        if (unknownIds.size() >= UNKNOWN_IDS_MAX) {
+            unknownIds.clear();
+        }
+        long seenAt = unknownIds.computeIfAbsent(Objects.hashCode(header.getKeyID()), id -> begunCount.get());
+        if (demand.availablePermits() == 0) {
+            demand.release();
+        }
+        String key = "token: signed with the key " + TokenVerifier.quoted(header.getKeyID());
+        if (fetched > seenAt) {
+            throw new RejectedException(
+                    ErrorCode.UNAUTHENTICATED, key + " (expected: a key that " + issuer + " publishes)");
+        }
+        throw new RejectedException(
+                ErrorCode.BUSY,
+                key + ", which " + (failure == null ? "is being fetched" : "cannot be fetched now") + "; try again");
+    }
+
+    private void run() {
+        try {
+            while (!isClosed) {
+                fetch();
+                TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
+                boolean unused = demand.tryAcquire(failure == null ? REFRESH_MS : RETRY_MS, TimeUnit.MILLISECONDS);
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void fetch() {
+        long number = begunCount.incrementAndGet();
+        try {
+            JWKSet fetched = JWKSet.parse(provider.fetchKeys()).toPublicJWKSet();
+            if (!fetched.equals(keys)) {
+                keys = fetched;
+                save(fetched);
+            }
+            lastSuccess = number;
+            failure = null;
+        } catch (ParseException malformed) {
+            failure = "the keys of the identity provider " + issuer + " are malformed: " + malformed.getMessage();
+        } catch (RuntimeException unavailable) {
+            failure = String.valueOf(unavailable.getMessage());
+        }
+    }
+
+    /** The file holds the issuer in its first line, so that a server with a new issuer does not trust the old keys. */
+    private JWKSet load() {
+        try {
+            List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
+            return lines.size() == 2 && lines.get(0).equals(issuer) ? JWKSet.parse(lines.get(1)) : new JWKSet();
+        } catch (IOException | ParseException unusable) {
+            LOG.warn("Cannot read the saved keys in {}, waiting for the provider's: {}", file, unusable.toString());
+            return new JWKSet();
+        }
+    }
+
+    private void save(JWKSet fetched) {
+        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+        try {
+            boolean unused = Files.deleteIfExists(temporary);
+            OwnerOnlyFile.create(temporary, issuer + "\n" + fetched + "\n");
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException unwritable) {
+            LOG.warn(
+                    "Cannot save the provider's keys in {}, so the next start needs the provider: {}",
+                    file,
+                    unwritable.toString());
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,275 @@
+package io.ternmq.server.authorization;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.crypto.MACSigner;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.PlainJWT;
+import com.nimbusds.jwt.SignedJWT;
+import com.sun.net.httpserver.HttpServer;
+import io.ternmq.server.HttpApi;
+import io.ternmq.server.MqttPackets;
+import io.ternmq.server.ServerFixture;
+import io.ternmq.server.cli.CommandRun;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tokens that a real provider would not issue, and a clock that the test moves. {@code OpenIdConnectTest} has the rest. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ProviderTokenTest {
+    private static final long HOUR_S = 3_600;
+
+    private final AtomicLong aheadMs = new AtomicLong();
+    private final HttpClient client =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private ECKey key;
+    private HttpServer provider;
+    private String issuer;
+    private ServerFixture server;
+    private HttpApi admin;
+
+    @BeforeAll
+    void start(@TempDir Path data) throws Exception {
+        key = newKey("first");
+        provider = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        issuer = "http://127.0.0.1:" + provider.getAddress().getPort();
+        provider.createContext("/", exchange -> {
+            String body = exchange.getRequestURI().getPath().equals("/keys")
+                    ? new JWKSet(key).toString()
+                    : "{\"issuer\": \"%1$s/\", \"jwks_uri\": \"%1$s/keys\"}".formatted(issuer);
+            exchange.sendResponseHeaders(200, body.length());
+            exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+            exchange.close();
+        });
+        provider.start();
+        server = ServerFixture.start(
+                data,
+                this::nowMs,
+                "access=required",
+                "flush.mode=async",
+                "oidc.issuer=" + issuer,
+                "oidc.audience=ternmq");
+        var tern = new CommandRun();
+        assertThat(tern.run(
+                        "token",
+                        "create",
+                        "admin",
+                        "--timeout",
+                        "30",
+                        "--connect",
+                        server.address(),
+                        "--credentials",
+                        data + "/admin.credentials"))
+                .isZero();
+        admin = as(tern.out().split(" ", -1)[0]);
+        admin.text("PUT", "users/oidc-group:shop", """
+                {"grants": [{"kind": "topic", "pattern": "shop-*", "rights": ["send", "receive"]},
+                            {"kind": "mqtt", "pattern": "devices/${user}/#", "rights": ["send"]}]}""");
+        admin.text("PUT", "users/oidc-group:auditors", "{\"role\": \"reader\"}");
+        await().atMost(SecuredServer.TIMEOUT).until(() -> status(token(Map.of())) == 200);
+    }
+
+    @AfterAll
+    void stop() {
+        server.close();
+        provider.stop(0);
+    }
+
+    @Test
+    void aBadTokenIsRejectedWithTheCheckThatFailed() throws Exception {
+        var symmetric = new SignedJWT(new JWSHeader(JWSAlgorithm.HS256), claims(Map.of()));
+        symmetric.sign(new MACSigner(key.toPublicJWK().toJSONString()));
+        Map<String, String> reasons = Map.ofEntries(
+                Map.entry("opaque", "malformed"),
+                Map.entry(new PlainJWT(claims(Map.of())).serialize(), "unsigned"),
+                Map.entry(symmetric.serialize(), "algorithm 'HS256'"),
+                Map.entry(sign(newKey("first"), Map.of()), "wrong signature"),
+                Map.entry(token(Map.of("iss", issuer + "/other")), "issuer '" + issuer + "/other'"),
+                Map.entry(token(Map.of("aud", "account")), "audience mapper"),
+                Map.entry(token(Map.of("exp", nowMs() / 1_000)), "expired at"),
+                Map.entry(token(Map.of("exp", "")), "no expiry"),
+                Map.entry(token(Map.of("nbf", nowMs() / 1_000 + HOUR_S)), "not valid before"),
+                Map.entry(token(Map.of("sub", "two\nlines")), "claim sub is 'two?lines'"),
+                Map.entry(token(Map.of("groups", "", "_claim_names", Map.of("groups", "src1"))), "many groups"),
+                Map.entry(token(Map.of("sub", "admin", "groups", List.of("admin", "x/auditors"))), "has no rights"));
+        for (var bad : reasons.entrySet()) {
+            HttpResponse<String> response = as(bad.getKey()).send("GET", "topics", "");
+            assertThat(response.body()).contains(bad.getValue());
+            assertThat(response.statusCode()).isEqualTo(401);
+        }
+        String foreign = sign(newKey("foreign"), Map.of());
+        assertThat(status(foreign)).as("while the keys are fetched").isEqualTo(429);
+        await().atMost(SecuredServer.TIMEOUT).until(() -> status(foreign) == 401);
+    }
+
+    @Test
+    void aChangedTokenNeverLogsIn() throws Exception {
+        String valid = token(Map.of());
+        var random = new Random(93);
+        for (int i = 0; i < 200; i++) {
+            var changed = new StringBuilder(valid);
+            int at = random.nextInt(valid.lastIndexOf('.'));
+            changed.replace(
+                    at, at + 1, random.nextBoolean() ? "" : valid.charAt(at) + "Az.-_=".substring(random.nextInt(6)));
+            assertThat(status(changed.toString())).as(changed.toString()).isIn(401, 429);
+        }
+    }
+
+    @Test
+    void rightsAreThoseOfAllGroupsUntilThePersonIsDisabled() throws Exception {
+        HttpApi eve = as(token(Map.of("sub", "eve", "groups", List.of("/shop", "auditors", "unknown"))));
+        eve.text("POST", "topics/shop-orders/messages", "{}");
+        eve.get("alerts");
+        assertThat(eve.send("POST", "topics/payroll/messages", "{}").statusCode())
+                .isEqualTo(403);
+        assertThat(eve.send("POST", "tokens", "{\"user\": \"oidc:eve\"}").statusCode())
+                .isEqualTo(403);
+        assertThat(admin.text("GET", "audit", "")).contains("oidc:eve");
+
+        admin.text("PUT", "users/oidc-group:auditors", "{\"enabled\": false}");
+        assertThat(eve.send("GET", "alerts", "").statusCode()).isEqualTo(403);
+        admin.text("PUT", "users/oidc:eve", "{\"enabled\": false}");
+        assertThat(eve.send("GET", "topics", "").body()).contains("oidc:eve is disabled");
+    }
+
+    @Test
+    void anMqttClientIsItsSubjectUntilItsTokenExpires() throws Exception {
+        try (var device = new MqttPackets(server.server().mqttPorts().get(0), (int) SecuredServer.TIMEOUT.toMillis())) {
+            device.send(MqttPackets.packet(
+                    0x10, "MQTT", 5, 0xC2, 0, 0, 0, "device", "any", token(Map.of("sub", "sensor-1"))));
+            assertThat(device.answer().code()).isZero();
+            device.send(MqttPackets.packet(0x32, "devices/sensor-1/heat", 0, 1, 0, "21"));
+            assertThat(device.answer().code()).isLessThan(0x80);
+            device.send(MqttPackets.packet(0x32, "devices/sensor-2/heat", 0, 2, 0, "21"));
+            assertThat(device.answer().code()).isEqualTo(0x87);
+
+            aheadMs.addAndGet(HOUR_S * 1_000);
+            assertThat(device.answer().type()).as("DISCONNECT").isEqualTo(0xE0);
+        }
+    }
+
+    @Test
+    void aKafkaConnectionRenewsOnlyItsOwnLoginAndClosesAtTheExpiry() throws Exception {
+        try (Socket renewed = kafka();
+                Socket forgotten = kafka();
+                Socket swapped = kafka()) {
+            String first = token(Map.of());
+            for (Socket connection : List.of(renewed, forgotten, swapped)) {
+                assertThat(logIn(connection, first)).isBetween(1L, HOUR_S * 1_000);
+            }
+            assertThat(logIn(swapped, token(Map.of("sub", "bob")))).isNegative();
+            assertThat(logIn(renewed, token(Map.of("exp", nowMs() / 1_000 + 3 * HOUR_S))))
+                    .isGreaterThan(2 * HOUR_S * 1_000);
+
+            aheadMs.addAndGet(HOUR_S * 1_000);
+            assertThat(forgotten.getInputStream().read()).isEqualTo(-1);
+            assertThat(logIn(renewed, token(Map.of()))).isPositive();
+        }
+    }
+
+    private Socket kafka() throws IOException {
+        var socket =
+                new Socket(InetAddress.getLoopbackAddress(), server.server().kafkaPort());
+        socket.setSoTimeout((int) SecuredServer.TIMEOUT.toMillis());
+        return socket;
+    }
+
+    /** Returns the session's lifetime in milliseconds, or -1 if the login fails. */
+    private static long logIn(Socket connection, String token) throws IOException {
+        assertThat(request(connection, 17, Short.BYTES, "OAUTHBEARER").getShort())
+                .isZero();
+        ByteBuffer response = request(connection, 36, Integer.BYTES, "n,,\u0001auth=Bearer " + token + "\u0001\u0001");
+        return response.getShort() == 0 ? response.getLong(response.limit() - Long.BYTES) : -1;
+    }
+
+    /** Sends version 1 of a request whose only field is a text, and returns the response's body. */
+    private static ByteBuffer request(Socket connection, int api, int lengthBytes, String text) throws IOException {
+        ByteBuffer frame = ByteBuffer.allocate(14 + lengthBytes + text.length());
+        frame.putInt(frame.capacity() - 4)
+                .putShort((short) api)
+                .putShort((short) 1)
+                .putInt(0)
+                .putShort((short) 0);
+        frame.position(frame.position() + lengthBytes - Short.BYTES).putShort((short) text.length());
+        connection
+                .getOutputStream()
+                .write(frame.put(text.getBytes(StandardCharsets.UTF_8)).array());
+        var in = new DataInputStream(connection.getInputStream());
+        return ByteBuffer.wrap(in.readNBytes(in.readInt())).position(Integer.BYTES);
+    }
+
+    private long nowMs() {
+        return System.currentTimeMillis() + aheadMs.get();
+    }
+
+    private int status(String token) throws Exception {
+        return as(token).send("GET", "topics", "").statusCode();
+    }
+
+    private HttpApi as(String token) {
+        return new HttpApi(client, server.server().httpPorts().get(0), token);
+    }
+
+    private static ECKey newKey(String id) throws JOSEException {
+        return new ECKeyGenerator(Curve.P_256).keyID(id).generate();
+    }
+
+    private String token(Map<String, Object> changes) throws Exception {
+        return sign(key, changes);
+    }
+
+    private String sign(ECKey signer, Map<String, Object> changes) throws Exception {
+        var jwt = new SignedJWT(
+                new JWSHeader.Builder(JWSAlgorithm.ES256)
+                        .keyID(signer.getKeyID())
+                        .build(),
+                claims(changes));
+        jwt.sign(new ECDSASigner(signer));
+        return jwt.serialize();
+    }
+
+    /** @param changes an empty text removes a claim */
+    private JWTClaimsSet claims(Map<String, Object> changes) throws Exception {
+        Map<String, Object> claims = new HashMap<>(Map.of(
+                "iss",
+                issuer + "/",
+                "aud",
+                "ternmq",
+                "sub",
+                "ada",
+                "groups",
+                List.of("shop"),
+                "exp",
+                nowMs() / 1_000 + HOUR_S));
+        claims.putAll(changes);
+        claims.values().removeIf(""::equals);
+        return JWTClaimsSet.parse(claims);
+    }
+}
