@@ -11,7 +11,7 @@ enum NameConversion {
     TO_STORED,
     TO_SHOWN;
 
-    private static final Pattern LABEL = Pattern.compile("(\\w+)=\"([\\w|%-]*)\"");
+    private static final Pattern LABEL = Pattern.compile("(\\w+)=\"([\\w|% -]*)\"");
 
     String apply(Name.Of kind, String text) {
         return switch (kind) {

@@ -8,6 +8,7 @@ import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.MonitorAdmin.Attention;
 import io.ternmq.admin.MonitorAdmin.Kind;
 import io.ternmq.admin.MonitorAdmin.Severity;
+import io.ternmq.admin.NameEscaping;
 import java.time.Instant;
 import java.util.List;
 
@@ -30,7 +31,7 @@ public final class AttentionView {
         Severity severity = isBad ? Severity.BAD : Severity.WARN;
         AffectedMessages waiting = problem.waiting();
         return kind == Kind.SERVER || waiting == null
-                ? new Attention(Kind.SERVER, severity, null, null, 0, 0, problem.text(), null)
+                ? new Attention(Kind.SERVER, severity, null, null, 0, 0, NameEscaping.unescape(problem.text()), null)
                 : new Attention(
                         kind,
                         severity,

@@ -11,6 +11,7 @@ import io.ternmq.admin.common.MetricFamilies;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -26,6 +27,10 @@ public final class HealthRules {
             .thenComparing(HealthProblem::since)
             .thenComparing(HealthProblem::key);
 
+    private static final Map<String, ProblemKind> MILDER_KINDS = Map.of(
+            ProblemKind.DISK_FULL.code(), ProblemKind.DISK_LOW,
+            ProblemKind.NODE_DOWN.code(), ProblemKind.NODE_BEHIND);
+
     private HealthRules() {}
 
     /**
@@ -34,8 +39,23 @@ public final class HealthRules {
      */
     public static List<HealthProblem> merge(Collection<HealthProblem> reported) {
         Map<String, HealthProblem> byKey = new LinkedHashMap<>();
-        reported.forEach(problem -> byKey.merge(problem.key(), problem, HealthRules::mergeReports));
+        withoutSuperseded(reported).forEach(problem -> byKey.merge(problem.key(), problem, HealthRules::mergeReports));
         return byKey.values().stream().sorted(MOST_SEVERE_FIRST).toList();
+    }
+
+    /** Two sources can judge one subject differently. A full disk is then not also reported as nearly full. */
+    static List<HealthProblem> withoutSuperseded(Collection<HealthProblem> problems) {
+        Set<String> superseded = new HashSet<>();
+        for (HealthProblem problem : problems) {
+            ProblemKind milder = MILDER_KINDS.get(problem.kind());
+            if (milder != null) {
+                superseded.add(
+                        milder.at(problem.subject(), "").onNode(problem.node()).key());
+            }
+        }
+        return problems.stream()
+                .filter(each -> !superseded.contains(each.key()))
+                .toList();
     }
 
     private static HealthProblem mergeReports(HealthProblem one, HealthProblem other) {

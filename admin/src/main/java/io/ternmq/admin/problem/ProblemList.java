@@ -1,6 +1,7 @@
 package io.ternmq.admin.problem;
 
 import io.ternmq.admin.HealthProblem;
+import io.ternmq.admin.Merges;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,7 +21,7 @@ import java.util.function.Supplier;
 public final class ProblemList {
     private final LongSupplier clockMs;
     private final Listener listener;
-    private final List<Supplier<List<HealthProblem>>> sources = new CopyOnWriteArrayList<>();
+    private final List<Source> sources = new CopyOnWriteArrayList<>();
     private final Map<String, List<HealthProblem>> reported = new ConcurrentHashMap<>();
     private Map<String, HealthProblem> known = Map.of();
 
@@ -41,11 +42,11 @@ public final class ProblemList {
      * network, because the list is needed most when those hang. Of two problems with the same key, the first counts.
      */
     public void watch(Supplier<List<HealthProblem>> source) {
-        sources.add(source);
+        sources.add(new Source(source));
     }
 
     public void unwatch(Supplier<List<HealthProblem>> source) {
-        sources.remove(source);
+        sources.removeIf(each -> each.supplier.equals(source));
     }
 
     /** Replaces the problems that a source has reported, for a source that is too slow to be watched. */
@@ -65,13 +66,13 @@ public final class ProblemList {
     /** Asks all sources, and returns the current problems in no particular order. */
     public synchronized List<HealthProblem> current() {
         List<HealthProblem> found = new ArrayList<>();
-        sources.forEach(source -> found.addAll(ask(source)));
+        sources.forEach(source -> found.addAll(source.ask()));
         reported.values().forEach(found::addAll);
 
         Instant now = Instant.ofEpochMilli(clockMs.getAsLong());
         Map<String, HealthProblem> before = known;
         Map<String, HealthProblem> after = new LinkedHashMap<>();
-        for (HealthProblem problem : found) {
+        for (HealthProblem problem : HealthRules.withoutSuperseded(found)) {
             HealthProblem earlier = before.get(problem.key());
             Instant since =
                     earlier != null ? earlier.since() : problem.since().equals(Instant.EPOCH) ? now : problem.since();
@@ -83,12 +84,23 @@ public final class ProblemList {
         return List.copyOf(after.values());
     }
 
-    /** One broken source must neither hide the other problems, nor pass for healthy. */
-    private static List<HealthProblem> ask(Supplier<List<HealthProblem>> source) {
-        try {
-            return source.get();
-        } catch (RuntimeException failure) {
-            return List.of(ProblemKind.TASK_FAILED.at("health check", "a health check failed: " + failure));
+    private static final class Source {
+        private final Supplier<List<HealthProblem>> supplier;
+        private List<HealthProblem> last = List.of();
+
+        Source(Supplier<List<HealthProblem>> supplier) {
+            this.supplier = supplier;
+        }
+
+        /** A broken source must not pass for healthy, so its failure is a problem, and its earlier problems stay. */
+        List<HealthProblem> ask() {
+            try {
+                last = supplier.get();
+                return last;
+            } catch (RuntimeException failure) {
+                return Merges.concat(
+                        last, List.of(ProblemKind.TASK_FAILED.at("health check", "a health check failed: " + failure)));
+            }
         }
     }
 }

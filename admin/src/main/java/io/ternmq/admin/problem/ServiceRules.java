@@ -28,10 +28,15 @@ public final class ServiceRules {
 
     private ServiceRules() {}
 
-    /** Checks all services that the engine has. */
+    /**
+     * Checks all services that the engine has. Leaves out a failed backup, which degrades the health, and which the node
+     * therefore reports without waiting for a sample.
+     */
     public static List<HealthProblem> check(AdminAreas admin, Instant now) {
         List<Supplier<List<HealthProblem>>> checks = List.of(
-                () -> backups(admin.backups().status(), now),
+                () -> backups(admin.backups().status(), now).stream()
+                        .filter(problem -> !ProblemKind.BACKUP_FAILED.matches(problem))
+                        .toList(),
                 () -> schedules(admin.schedules().list()),
                 () -> transactions(admin.kafkaTransactions().list("", MonitorAdmin.ISSUES_MAX)),
                 () -> upgrade(admin.cluster().upgradeStatus()),

@@ -1,5 +1,6 @@
 package io.ternmq.cli.doctor;
 
+import io.ternmq.InvalidRequestException;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.Capability;
@@ -50,11 +51,19 @@ public final class Examination {
         if (tls.isPresent()) {
             return Finding.fail("certificate", tls.get().cause(), tls.get().remedy());
         }
+        if (failure instanceof InvalidRequestException) { // the server runs, and has said what it needs
+            return Finding.fail("connection", String.valueOf(failure.getMessage()), "");
+        }
         return Finding.fail(
                 "connection",
                 String.valueOf(failure.getMessage()),
                 "start the server, or name it with --connect; 'tern cluster status' works without a leader, and"
                         + " 'tern doctor --data DIR' checks a stopped server's machine");
+    }
+
+    /** Returns the problems in a health, which a server shows even to a client that may not administer it. */
+    public static List<Finding> of(MonitorAdmin.Health health) {
+        return health.problems().stream().map(Finding::of).toList();
     }
 
     /** Returns the node addresses to inspect; for a single server, one empty address. */
@@ -82,6 +91,10 @@ public final class Examination {
         }
         if (!offsets.isEmpty() && isClear("clock")) {
             findings.accept(ClockOffset.check(offsets));
+        }
+        if (problems.stream().anyMatch(ProblemKind.WRITES_STALLED::matches)) {
+            findings.accept(Finding.skip(StorageCheck.NAME, "the other checks would wait for the shard that hangs"));
+            return;
         }
         attempt(StorageCheck.NAME, this::storage);
         confirm(

@@ -1,7 +1,9 @@
 package io.ternmq.cli.operator;
 
+import io.ternmq.InvalidRequestException;
 import io.ternmq.TernMQException;
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.EscapingAdmin;
 import io.ternmq.cli.client.CliConnection;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.QueueCommand;
@@ -95,7 +97,7 @@ final class DoctorCommand extends QueueCommand {
 
     private void examine(SupportBundle bundle) {
         try {
-            if (!server.isHttp() && !server.isDatabase() && !isRouteReachable()) {
+            if (isRemoting() && !isRouteReachable()) {
                 return;
             }
             server.administer(context, false, server.timeout().plus(INSPECTION_TIME), admin -> {
@@ -107,6 +109,24 @@ final class DoctorCommand extends QueueCommand {
             });
         } catch (TernMQException | AdminException failure) {
             report(Examination.unreachable(failure));
+            if (failure instanceof InvalidRequestException && isRemoting()) {
+                reportHealth();
+            }
+        }
+    }
+
+    private boolean isRemoting() {
+        return !server.isHttp() && !server.isDatabase();
+    }
+
+    /** A server without users rejects administration from other machines, and that is when its problems matter. */
+    private void reportHealth() {
+        try (CliConnection connection = server.open(context)) {
+            Examination.of(EscapingAdmin.unescaped(
+                            connection.health(context.clock().time())))
+                    .forEach(this::report);
+        } catch (TernMQException rejectedAgain) {
+            // The login was wrong, which is reported already.
         }
     }
 

@@ -73,10 +73,12 @@ final class HealthCommand extends QueueCommand {
     private Health health() {
         try {
             if (server.isHttp()) {
-                return server.http(context).admin().monitor().health();
+                return EscapingAdmin.unescaped(
+                        server.http(context).admin().monitor().health());
             }
             if (server.isDatabase()) {
                 try (TernMQ queue = server.api(context, Map.of())) {
+                    var unused = queue.admin().problems(); // no server has sampled the groups for this process
                     return Awaiting.get(EngineMQ.engineOf(queue).health(), server.timeout());
                 }
             }

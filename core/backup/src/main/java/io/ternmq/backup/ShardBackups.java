@@ -1,9 +1,12 @@
 package io.ternmq.backup;
 
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.common.MetricFamilies;
+import io.ternmq.admin.problem.ProblemKind;
+import io.ternmq.admin.problem.ServiceRules;
 import io.ternmq.backup.legacy.BackupSummaryText;
 import io.ternmq.broker.admin.LoggedSettings;
 import io.ternmq.broker.admin.ShardAccess;
@@ -19,6 +22,7 @@ import io.ternmq.shard.BackupPositions;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.NoSuchFileException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
@@ -112,6 +116,20 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
     @Override
     public synchronized BackupStatus status() {
         requireMetadataShard();
+        return status(run == null ? null : progress);
+    }
+
+    @Override
+    public List<HealthProblem> failures() {
+        long nowMs = shard.broker().timeMs();
+        return attempts.failure("", nowMs) == null
+                ? List.of()
+                : ServiceRules.backups(status(null), Instant.ofEpochMilli(nowMs)).stream()
+                        .filter(ProblemKind.BACKUP_FAILED::matches)
+                        .toList();
+    }
+
+    private BackupStatus status(@Nullable BackupProgress running) {
         BackupAttempts.Failure failure = failure();
         String restoreId = table().get(BackupHistory.RESTORE_ID);
         return new BackupStatus(
@@ -119,7 +137,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
                 TimeUnit.MILLISECONDS.toSeconds(settings.intervalMs()),
                 settings.keep(),
                 last(),
-                run == null ? null : progress,
+                running,
                 failure == null
                         ? null
                         : failure.destination().equals(location())

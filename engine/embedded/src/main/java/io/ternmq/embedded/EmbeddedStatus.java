@@ -4,6 +4,7 @@ import io.ternmq.Lag;
 import io.ternmq.admin.MonitorAdmin.Health;
 import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.admin.problem.HealthRules;
+import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.node.admin.AdminCaller;
 import java.time.Duration;
@@ -14,9 +15,16 @@ import java.util.concurrent.CompletableFuture;
 record EmbeddedStatus(EmbeddedShardAccess access, EmbeddedNode node) {
 
     Health health() {
-        return access.isClosed()
-                ? HealthRules.unavailable("closed", access.shard().timeMs())
-                : node.admin().as(AdminCaller.OWNER).monitor().health();
+        if (access.isClosed()) {
+            return HealthRules.unavailable("closed", access.shard().timeMs());
+        }
+        Health health = node.admin().as(AdminCaller.OWNER).monitor().health();
+        if (health.problems().stream().anyMatch(ProblemKind.TASK_FAILED::matches)) {
+            // Without a console, nothing else repeats a sample that has failed.
+            var unused = node.admin()
+                    .submit(AdminCaller.OWNER, admin -> admin.monitor().problems());
+        }
+        return health;
     }
 
     /** Returns a group's lag in a topic; zero if either does not exist. */

@@ -232,6 +232,7 @@ class PoolTest {
             mq.send(message.body("delayed").delay(Duration.ofMillis(1)));
             delivered.awaitAll("plain", "delayed");
             assertThat(mq.admin().health().toString()).contains("background task failed", "driver bug");
+            assertThat(mq.admin().problems()).map(Health.Problem::kind).contains("task-failed");
         }
     }
 

@@ -10,6 +10,7 @@ import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.Limits;
+import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.alert.channel.AlertNotification;
 import io.ternmq.alert.channel.Channel;
 import io.ternmq.alert.channel.DeliveryException;
@@ -215,7 +216,11 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
      * @param isLeaderOutdated whether the leader of the named shard runs a version that cannot be sampled
      */
     public void evaluate(ServerAdmin admin, Predicate<String> isLeaderOutdated) {
-        evaluateProblems(admin.monitor().problems()); // first, because the other rules wait for failed shards
+        List<HealthProblem> problems = admin.monitor().problems();
+        evaluateProblems(problems);
+        if (problems.stream().anyMatch(ProblemKind.WRITES_STALLED::matches)) {
+            return; // the other rules would wait for that shard, and hold back the notification of it
+        }
         List<AlertRule> enabledRules = rules().stream()
                 .filter(rule -> rule.enabled() && rule.watch() != AlertMetric.HEALTH)
                 .toList();
@@ -506,12 +511,18 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
         if (keyProblem != null) {
             return new TestResult(false, keyProblem);
         }
-        Channel channel = notifier(name).channel();
+        ChannelNotifier notifier = notifier(name);
+        Channel channel = notifier.channel();
         var notification = AlertNotification.test(server);
         try {
             String problem = CompletableFuture.supplyAsync(() -> attempt(channel, notification), threads)
                     .join()
                     .problem();
+            if (problem == null) {
+                synchronized (this) {
+                    notifier.recovered();
+                }
+            }
             return new TestResult(problem == null, problem);
         } catch (RejectedExecutionException full) {
             throw RejectedException.busy();

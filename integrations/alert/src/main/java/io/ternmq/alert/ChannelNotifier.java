@@ -71,7 +71,8 @@ final class ChannelNotifier {
     @Nullable
     AlertNotification next(
             String server, List<Alert> active, Map<String, AlertRule> rules, List<AlertSilence> silences, long nowMs) {
-        if (busy || !channel.enabled() || nowMs < notBeforeMs) {
+        boolean isPaused = nowMs < notBeforeMs && notBeforeMs - nowMs <= RETRY_MS_MAX; // more if the clock was set back
+        if (busy || !channel.enabled() || isPaused) {
             return null;
         }
         Map<Alert.Key, NotifiedAlerts.Entry> remaining = notified.byKey();
@@ -112,9 +113,15 @@ final class ChannelNotifier {
     void delivered(AlertNotification notification, long nowMs) {
         notified = notified.with(notification.firing(), notification.resolved(), nowMs);
         notifiedAt = Instant.ofEpochMilli(nowMs);
-        problem = null;
-        retryMs = RETRY_MS_MIN;
         busy = false;
+        recovered();
+    }
+
+    /** Records that the channel works, so that a failed notification is retried at the next evaluation. */
+    void recovered() {
+        problem = null;
+        notBeforeMs = 0;
+        retryMs = RETRY_MS_MIN;
     }
 
     /** Records a delivery error without scheduling a retry. */

@@ -12,21 +12,64 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
 
-/** Measures the free space and the fsync latency of a data directory's disk. */
-public final class DiskProbe {
+/** Measures the free space and the fsync latency of a data directory's disk. Thread-safe. */
+final class DiskProbe {
     private static final int FSYNCS_MAX = 21;
     private static final long DURATION_NS_MAX = TimeUnit.SECONDS.toNanos(1);
     private static final int PAGE_BYTES = 4096;
 
-    private DiskProbe() {}
+    private static final long WAIT_MS_MAX = 5_000;
+
+    private final NanoClock clock;
+    private @Nullable CompletableFuture<NodeReport.Disk> running;
+
+    DiskProbe(NanoClock clock) {
+        this.clock = clock;
+    }
 
     /**
-     * Measures the disk, blocking for up to one second plus one fsync. Failures are reported in the result, not thrown.
+     * Measures the disk. Failures are reported in the result, not thrown. A disk that hangs must not take the caller's
+     * thread, which the health checks need too, so after five seconds the result has that time as its latency.
      */
-    public static NodeReport.Disk measure(Path directory, long reserveBytes, NanoClock clock) {
+    NodeReport.Disk measure(Path directory, long reserveBytes) {
+        NodeReport.Disk measured = start(directory, reserveBytes)
+                .copy()
+                .completeOnTimeout(null, WAIT_MS_MAX, TimeUnit.MILLISECONDS)
+                .join();
+        if (measured != null) {
+            return measured;
+        }
+        NodeReport.Disk disk = measureSpace(directory, type(directory), reserveBytes);
+        long micros = TimeUnit.MILLISECONDS.toMicros(WAIT_MS_MAX);
+        return new NodeReport.Disk(
+                disk.directory(),
+                disk.type(),
+                disk.freeBytes(),
+                disk.totalBytes(),
+                reserveBytes,
+                micros,
+                micros,
+                disk.problem());
+    }
+
+    /** Callers share a measurement that is running. */
+    private synchronized CompletableFuture<NodeReport.Disk> start(Path directory, long reserveBytes) {
+        if (running == null || running.isDone()) {
+            running = CompletableFuture.supplyAsync(() -> write(directory, reserveBytes), work -> {
+                var thread = new Thread(work, "tern-disk-probe");
+                thread.setDaemon(true);
+                thread.start();
+            });
+        }
+        return running;
+    }
+
+    private NodeReport.Disk write(Path directory, long reserveBytes) {
         String name = directory.toAbsolutePath().normalize().toString();
         String problem;
         try {
@@ -45,6 +88,10 @@ public final class DiskProbe {
         } catch (LogOpenException newer) {
             problem = newer.getMessage();
         } catch (IOException unusable) {
+            NodeReport.Disk space = measureSpace(directory, type(directory), reserveBytes);
+            if (space.problem() == null && space.freeBytes() < reserveBytes) {
+                return space; // the disk is only full
+            }
             problem = name + " cannot be written: " + unusable;
         }
         return new NodeReport.Disk(name, "", 0, 0, reserveBytes, 0, 0, problem);

@@ -39,7 +39,7 @@ public final class NodeInspector {
     private final Supplier<ServerConfig> current;
     private final EpochClock clock;
     private final NanoClock nanoClock;
-    private final Object probing = new Object();
+    private final DiskProbe probe;
     private volatile String fileSystem = "";
     private volatile @Nullable Findings checked;
     private volatile @Nullable Findings probed;
@@ -51,6 +51,7 @@ public final class NodeInspector {
         this.current = current;
         this.clock = clock;
         this.nanoClock = nanoClock;
+        this.probe = new DiskProbe(nanoClock);
     }
 
     /** Returns the inspector of a running server. */
@@ -66,11 +67,8 @@ public final class NodeInspector {
     public NodeReport report(boolean isServer) {
         ServerConfig config = current.get();
         Instant started = Instant.ofEpochMilli(clock.time());
-        NodeReport.Disk disk;
-        synchronized (probing) {
-            disk = DiskProbe.measure(
-                    Path.of(config.get(ServerSetting.DATA_DIR)), config.get(ServerSetting.RESERVE_SIZE), nanoClock);
-        }
+        NodeReport.Disk disk =
+                probe.measure(Path.of(config.get(ServerSetting.DATA_DIR)), config.get(ServerSetting.RESERVE_SIZE));
         NodeReport report = report(config, started, disk, isServer);
         probed = new Findings(
                 NodeRules.check(report).stream()

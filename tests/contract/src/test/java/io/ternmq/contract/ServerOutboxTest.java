@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.Health;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
 import io.ternmq.MessageSelection;
@@ -112,6 +113,7 @@ class ServerOutboxTest {
                 await().atMost(PATIENCE)
                         .untilAsserted(() -> assertThat(mq.admin().health().reasons())
                                 .anyMatch(reason -> reason.startsWith("outbox: 42 messages wait")));
+                assertThat(problems(mq)).contains("outbox-backlog");
             }
         }
 
@@ -128,6 +130,7 @@ class ServerOutboxTest {
                 await().atMost(PATIENCE).untilAsserted(() -> assertThat(effects).isEqualTo(committed));
             }
             await().until(() -> mq.admin().outboxLag().orElseThrow().messages() == 0);
+            assertThat(problems(mq)).doesNotContain("outbox-backlog");
         }
     }
 
@@ -139,7 +142,15 @@ class ServerOutboxTest {
             statement.execute("LOCK TABLE locked_part");
 
             assertThat(mq.admin().health().reasons()).contains("outbox: no response within 5 s");
+            assertThat(problems(mq)).contains("outbox-unavailable");
+
+            connection.rollback();
+            await().atMost(PATIENCE).until(() -> !problems(mq).contains("outbox-unavailable"));
         }
+    }
+
+    private static List<String> problems(TernMQ mq) {
+        return mq.admin().problems().stream().map(Health.Problem::kind).toList();
     }
 
     @Test
@@ -253,12 +264,14 @@ class ServerOutboxTest {
             await().until(() ->
                     mq.admin().messages("prices").find(sent.get(2).id()).isPresent());
             assertThat(mq.admin().health().reasons()).anyMatch(reason -> reason.startsWith("outbox: 1 rejected"));
+            assertThat(problems(mq)).contains("outbox-rejected");
 
             mq.admin().deleteTopic("prices");
             mq.admin().putTopic("prices", 1);
             assertThat(outbox.admin().deadLetters("rejections").retryAll()).isEqualTo(1);
             await().until(() ->
                     mq.admin().messages("prices").find(sent.get(1).id()).isPresent());
+            await().atMost(PATIENCE).until(() -> !problems(mq).contains("outbox-rejected"));
         }
     }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** Servers in this process over one new database. */
-final class DatabaseServers implements AutoCloseable {
+public final class DatabaseServers implements AutoCloseable {
 
     private static final AtomicInteger COUNT = new AtomicInteger();
 
@@ -18,7 +18,7 @@ final class DatabaseServers implements AutoCloseable {
     private final String url;
     private final List<StoreServer> running = new ArrayList<>();
 
-    DatabaseServers(DatabaseServer database, Path folder) {
+    public DatabaseServers(DatabaseServer database, Path folder) {
         this.folder = folder;
         this.url = database.createDatabase("served" + COUNT.incrementAndGet());
     }
@@ -29,11 +29,11 @@ final class DatabaseServers implements AutoCloseable {
                 DatabaseKind.POSTGRESQL, DatabaseKind.MYSQL.isInstalled() ? DatabaseKind.MYSQL : DatabaseKind.MARIADB);
     }
 
-    String url() {
+    public String url() {
         return url;
     }
 
-    StoreServer start(String... settings) throws IOException {
+    public StoreServer start(String... settings) throws IOException {
         String[] all = Stream.concat(
                         Stream.of(
                                 "store.url=" + url,

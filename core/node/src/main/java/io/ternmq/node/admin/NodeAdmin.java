@@ -33,7 +33,7 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
         this.history = new PerShard<>(shard -> new History(
                 shard.broker()::timeMs,
                 settings.shardDirectory().apply(shard.number()).resolve("history")));
-        this.problems = new NodeProblems(node, settings);
+        this.problems = new NodeProblems(node, settings, services);
         this.dispatcher = new AdminDispatcher(node, settings, services, history, problems);
         scheduleLoginReport();
         if (settings.recordsHistory()) {

@@ -30,13 +30,7 @@ record ApiHealth(Engine engine, @Nullable TransactionOutbox outbox) {
 
     List<Health.Problem> problems() {
         CompletableFuture<List<HealthProblem>> ofOutbox = checkOutbox();
-        List<HealthProblem> ofEngine;
-        try {
-            ofEngine = engine.serverAdmin().monitor().problems();
-        } catch (AdminException | TernMQException unavailable) {
-            ofEngine = ofEngine().problems(); // which says why, or has what an older server can report
-        }
-        return HealthRules.merge(Merges.concat(ofEngine, Awaiting.get(ofOutbox))).stream()
+        return HealthRules.merge(Merges.concat(problemsOfEngine(), Awaiting.get(ofOutbox))).stream()
                 .map(problem -> new Health.Problem(
                         problem.kind(),
                         Health.Severity.valueOf(problem.severity().name()),
@@ -47,6 +41,18 @@ record ApiHealth(Engine engine, @Nullable TransactionOutbox outbox) {
                         problem.impact(),
                         problem.remedy()))
                 .toList();
+    }
+
+    private List<HealthProblem> problemsOfEngine() {
+        try {
+            return Merges.concat(
+                    engine.serverAdmin().monitor().problems(),
+                    ofEngine().problems().stream()
+                            .filter(ProblemKind.BROKER_UNREACHABLE::matches) // which only the client can see
+                            .toList());
+        } catch (AdminException | TernMQException unavailable) {
+            return ofEngine().problems(); // which says why, or has what an older server can report
+        }
     }
 
     private MonitorAdmin.Health ofEngine() {

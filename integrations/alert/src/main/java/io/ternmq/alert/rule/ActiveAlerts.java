@@ -63,13 +63,16 @@ public final class ActiveAlerts {
                 states.put(key, state);
             }
             state.seenMs = nowMs;
-            state.alert = new Alert(rule.name(), violation.subject(), state.alert.since(), violation.text());
+            // After the clock was set back, a pending alert must not wait until it has caught up.
+            boolean isInFuture = !state.active && state.alert.since().toEpochMilli() > nowMs;
+            Instant began = isInFuture ? Instant.ofEpochMilli(nowMs) : state.alert.since();
+            state.alert = new Alert(rule.name(), violation.subject(), began, violation.text());
             state.active |= nowMs - state.alert.since().toEpochMilli() >= rule.forMs();
         }
         states.entrySet()
                 .removeIf(entry -> entry.getKey().rule().equals(rule.name())
                         && !found.contains(entry.getKey().subject())
-                        && (!entry.getValue().active || nowMs - entry.getValue().seenMs >= CLEAR_MS));
+                        && (!entry.getValue().active || Math.abs(nowMs - entry.getValue().seenMs) >= CLEAR_MS));
     }
 
     public void retainRules(Set<String> rules) {

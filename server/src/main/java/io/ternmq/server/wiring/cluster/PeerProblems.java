@@ -151,7 +151,16 @@ public final class PeerProblems implements OtherNodes {
     }
 
     /** @param report null if the node's version has no list of problems */
-    private record Response(NodeFacts facts, @Nullable ProblemReport report) {}
+    private record Response(NodeFacts facts, @Nullable ProblemReport report) {
+        Response withoutSamples() {
+            return report == null
+                    ? this
+                    : new Response(
+                            facts,
+                            new ProblemReport(
+                                    report.version(), report.zone(), report.timeMs(), report.conditions(), List.of()));
+        }
+    }
 
     private final class Peer {
         private final NodeAddress address;
@@ -217,9 +226,13 @@ public final class PeerProblems implements OtherNodes {
             return isFailing ? lastFailureMs - failingSinceMs : 0;
         }
 
-        /** One lost response does not end the node's problems. */
+        /**
+         * One lost response does not end the node's conditions. Its samples are left out at once, because its shards get
+         * new leaders, to whose counts they would be added.
+         */
         synchronized Stream<Response> recentResponse() {
-            return Stream.ofNullable(nowMs() - respondedMs <= FAILURE_GAP_MS_MAX ? response : null);
+            return Stream.ofNullable(nowMs() - respondedMs <= FAILURE_GAP_MS_MAX ? response : null)
+                    .map(recent -> isFailing ? recent.withoutSamples() : recent);
         }
     }
 }

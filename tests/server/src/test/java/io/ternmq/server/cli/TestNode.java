@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /** A running {@code tern server} command. */
-interface TestNode {
+public interface TestNode {
     Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** Fails when the node ends before it is ready. */
@@ -101,7 +101,7 @@ interface TestNode {
             this(java(), arguments, output);
         }
 
-        Forked(List<String> program, List<String> arguments, Path output) throws IOException {
+        public Forked(List<String> program, List<String> arguments, Path output) throws IOException {
             List<String> command = new ArrayList<>(program);
             command.add("server");
             command.addAll(arguments);
@@ -112,7 +112,7 @@ interface TestNode {
                     .start();
         }
 
-        String output() throws IOException {
+        public String output() throws IOException {
             return Files.readString(output);
         }
 

@@ -27,6 +27,8 @@ import java.util.Map;
 record BrokerSeries(Broker broker) {
     private static final String REST = QueueSeries.REST;
 
+    private static final String WRITABLE = "ternmq_writable";
+    private static final String WRITABLE_HELP = "1 while messages can be written";
     private static final long[] NONE = {0, 0};
 
     /** Younger transactions get no series, because some producers use a new id for each. */
@@ -60,6 +62,13 @@ record BrokerSeries(Broker broker) {
         topicSizes(metrics, adminService.topics().queueBytes(topic -> true));
         replicas(metrics, broker.replicas());
         followerReads(metrics, broker.followerReads().servedCounts());
+        return metrics.list();
+    }
+
+    /** Returns what is known of a shard whose thread does not respond. */
+    static List<MetricsSnapshot.Family> ofUnwritable() {
+        MetricFamilies metrics = new MetricFamilies();
+        metrics.gauge(WRITABLE, WRITABLE_HELP).value(0);
         return metrics.list();
     }
 
@@ -290,7 +299,7 @@ record BrokerSeries(Broker broker) {
                 .value(stats.waitingConsumers());
         metrics.gauge("ternmq_waiting_commands", "Commands queued for the shard")
                 .value(stats.mailboxCount());
-        metrics.gauge("ternmq_writable", "1 while messages can be written")
+        metrics.gauge(WRITABLE, WRITABLE_HELP)
                 .value(stats.stoppedReason() == null && broker.readOnlyReason() == null && !space.isFull() ? 1 : 0);
         metrics.gauge("ternmq_disk_reserved_bytes", "Free disk space below which sends are rejected")
                 .value(space.reservedBytes());

@@ -1,5 +1,6 @@
 package io.ternmq.node.admin.local;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.Merges;
 import io.ternmq.admin.MetricsSnapshot;
@@ -38,7 +39,7 @@ public final class NodeProblems {
     private volatile List<HealthProblem> lastConditions = List.of();
     private volatile OtherNodes others = OtherNodes.NONE;
 
-    public NodeProblems(Node node, AdminSettings settings) {
+    public NodeProblems(Node node, AdminSettings settings, AdminServices services) {
         this.node = node;
         this.settings = settings;
         this.ofLedShards = new ProblemList(node.clock()::time, new ProblemLog());
@@ -49,13 +50,14 @@ public final class NodeProblems {
         ofLedShards.watch(
                 () -> ledShards().flatMap(shard -> stall(shard).stream()).toList());
         ofLedShards.watch(this::openAccess);
+        ofLedShards.watch(() -> failedBackups(services));
         node.problems().watch(this::leaderlessShards);
         node.problems()
                 .watch(() -> ledShards()
                         .flatMap(shard -> new ShardConditions(shard, settings).ofDisk().stream())
                         .toList());
         node.problems().watch(this::missingKey);
-        node.problems().watch(() -> LimitRules.check(limits()));
+        node.problems().watch(this::strainedLimits);
     }
 
     /** Call once, while a cluster node starts. */
@@ -131,6 +133,14 @@ public final class NodeProblems {
         return LimitRules.metrics(limits());
     }
 
+    private List<HealthProblem> strainedLimits() {
+        try {
+            return LimitRules.check(limits());
+        } catch (RejectedException starting) { // a cluster node cannot count its users before it has opened its log
+            return List.of();
+        }
+    }
+
     private List<Limits> limits() {
         return Stream.concat(
                         Stream.of(node.memory().limits(), node.authentication().limits()),
@@ -151,6 +161,17 @@ public final class NodeProblems {
                         (isOnlyShard ? "" : shard.brokerName() + ": ")
                                 + "no leader: this node is starting, is cut off, or the cluster has no quorum"))
                 .toList();
+    }
+
+    private List<HealthProblem> failedBackups(AdminServices services) {
+        LocalShard metadata = node.router().metadata().local();
+        try {
+            return metadata == null
+                    ? List.of()
+                    : services.backups().apply(metadata).failures();
+        } catch (RejectedException | AdminException absent) { // the shard has a new leader, or the engine no backups
+            return List.of();
+        }
     }
 
     /** Only the metadata shard's leader is sure to know whether there are users. */

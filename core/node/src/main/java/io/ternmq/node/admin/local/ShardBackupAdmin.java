@@ -1,6 +1,7 @@
 package io.ternmq.node.admin.local;
 
 import io.ternmq.admin.BackupAdmin;
+import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.MetricsSnapshot;
 import java.util.List;
 
@@ -8,4 +9,7 @@ import java.util.List;
 public interface ShardBackupAdmin extends BackupAdmin {
     /** Returns the metrics; none before the first backup or attempt. */
     List<MetricsSnapshot.Family> metrics();
+
+    /** Returns the problem of a failed backup, if there is one. Does not block. Call it on the metadata shard. */
+    List<HealthProblem> failures();
 }

@@ -22,7 +22,8 @@ record ShardConditions(LocalShard shard, AdminSettings settings) {
         Broker broker = shard.broker();
         ShardStats stats = broker.stats();
         if (stats.stoppedReason() != null) {
-            return List.of(problem(ProblemKind.SHARD_STOPPED, "stopped: " + stats.stoppedReason()));
+            return List.of(
+                    problem(ProblemKind.SHARD_STOPPED, stats.stoppedReason().replaceFirst("^shard: ", "")));
         }
         List<HealthProblem> problems = new ArrayList<>();
         String readOnly = broker.readOnlyReason();
@@ -32,7 +33,9 @@ record ShardConditions(LocalShard shard, AdminSettings settings) {
         if (stats.corruptionCount() > 0) {
             problems.add(problem(
                     ProblemKind.CORRUPTION,
-                    "corruption: " + stats.corruptionCount() + " ranges of the log are unreadable"));
+                    "corruption: " + stats.corruptionCount()
+                            + (stats.corruptionCount() == 1 ? " range of the log is" : " ranges of the log are")
+                            + " unreadable"));
         }
         return problems;
     }

@@ -28,10 +28,16 @@ import io.ternmq.shard.ShardStats;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 
 /** The health, statistics and metrics of one shard. Admin threads only. */
 final class ShardMonitor implements MonitorAdmin {
+    private static final long STALL_CHECK_MS = 1_000;
+
     private final LocalShard shard;
     private final AdminService service;
     private final AdminSettings settings;
@@ -75,8 +81,7 @@ final class ShardMonitor implements MonitorAdmin {
             return sample.current(); // a new sample would wait for the shard, and hold back the news of the stall
         }
         try {
-            sample.report(
-                    "sample", shard.adminExecutor().callAs(Principal.OWNER, owner -> sample(admin.withService(owner))));
+            sampleUnlessStalled().ifPresent(found -> sample.report("sample", found));
             sample.clear(ProblemKind.TASK_FAILED, shard.identity().brokerName());
         } catch (RejectedException | AdminException failure) {
             if (shard.broker().stats().stoppedReason() == null) { // a stopped shard is a problem of its own
@@ -86,6 +91,29 @@ final class ShardMonitor implements MonitorAdmin {
             }
         }
         return sample.current();
+    }
+
+    /** Gives up once the shard turns out to hang, which the caller must then learn without further delay. */
+    private Optional<List<HealthProblem>> sampleUnlessStalled() {
+        CompletableFuture<Optional<List<HealthProblem>>> sampling = CompletableFuture.supplyAsync(
+                () -> Optional.of(
+                        shard.adminExecutor().callAs(Principal.OWNER, owner -> sample(admin.withService(owner)))),
+                work -> {
+                    var thread = new Thread(work, "tern-problem-sample");
+                    thread.setDaemon(true);
+                    thread.start();
+                });
+        try {
+            Optional<List<HealthProblem>> found;
+            do {
+                found = sampling.copy()
+                        .completeOnTimeout(Optional.empty(), STALL_CHECK_MS, TimeUnit.MILLISECONDS)
+                        .join();
+            } while (found.isEmpty() && admin.problems().stall(shard).isEmpty());
+            return found;
+        } catch (CompletionException failed) {
+            throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
+        }
     }
 
     private List<HealthProblem> sample(LocalAdmin owner) {
@@ -137,9 +165,22 @@ final class ShardMonitor implements MonitorAdmin {
                 shard.identity().brokerName(),
                 admin.process(),
                 Merges.concat(
-                        new BrokerSeries(shard.broker()).read(service.forMonitoring()),
+                        brokerMetrics(),
                         Merges.concat(services.backups().apply(shard).metrics(), mqttMetrics())),
                 Merges.concat(settings.processMetrics().get(), admin.problems().limitMetrics())));
+    }
+
+    /**
+     * Most series need the shard's thread. If it hangs or has stopped, the response must still arrive, because it
+     * carries the problems. One stopped shard among several is left out instead, which {@code ternmq_shard_up} shows.
+     */
+    private List<MetricsSnapshot.Family> brokerMetrics() {
+        AdminService monitoring = service.forMonitoring();
+        boolean isOnlyShardStopped =
+                shard.node().router().count() == 1 && shard.broker().stats().stoppedReason() != null;
+        return isOnlyShardStopped || admin.problems().stall(shard).isPresent()
+                ? BrokerSeries.ofUnwritable()
+                : new BrokerSeries(shard.broker()).read(monitoring);
     }
 
     private List<MetricsSnapshot.Family> mqttMetrics() {
