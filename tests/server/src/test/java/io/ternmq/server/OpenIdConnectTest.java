@@ -124,7 +124,9 @@ class OpenIdConnectTest {
                 .toList()
                 .forEach(CompletableFuture::join);
         patiently().untilAsserted(() -> assertThat(asAdmin("user list")).contains("admin"));
-        patiently().untilAsserted(() -> assertThat(asAdmin("health")).contains("cannot use the identity provider"));
+        patiently()
+                .untilAsserted(() -> assertThat(asAdmin("health --json"))
+                        .contains("provider-unreachable", "cannot use the identity provider"));
         for (String team : List.of("shop", "payroll")) {
             assertThat(asAdmin("user create oidc-group:" + team))
                     .contains("is created")
