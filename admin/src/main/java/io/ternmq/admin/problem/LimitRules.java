@@ -33,7 +33,9 @@ public final class LimitRules {
         if (state.recentHits() == 0 && !isNear) {
             return Optional.empty();
         }
-        String detail = kind.description() + (fullest == null ? "" : ", " + describe(kind, fullest));
+        // If the use has dropped since the last hit, the place that is fullest now may not be the one that was hit.
+        boolean hasDropped = fullest != null && !isNear && !fullest.place().isEmpty();
+        String detail = kind.description() + (fullest == null || hasDropped ? "" : ", " + describe(kind, fullest));
         String times = state.recentHits() == 1 ? "once" : state.recentHits() + " times";
         HealthProblem problem = state.recentHits() == 0
                 ? kind.effect().whenNear().at(kind.code(), "limit nearly reached: " + detail)

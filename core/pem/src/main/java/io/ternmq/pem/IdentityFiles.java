@@ -23,9 +23,13 @@ import java.util.stream.Stream;
  *
  * @param passwords a file with one password on each line; all are tried on an encrypted key
  * @param usages what peers must accept the certificate for
+ * @param hosts the names and addresses by which clients are known to reach this server; may be empty
  */
-public record IdentityFiles(Path certificates, Path key, Optional<Path> passwords, Set<Usage> usages)
+public record IdentityFiles(Path certificates, Path key, Optional<Path> passwords, Set<Usage> usages, Set<String> hosts)
         implements Reloading.Source<PemIdentity> {
+    public IdentityFiles(Path certificates, Path key, Optional<Path> passwords, Set<Usage> usages) {
+        this(certificates, key, passwords, usages, Set.of());
+    }
 
     @Override
     public List<Path> files() {
@@ -141,6 +145,12 @@ public record IdentityFiles(Path certificates, Path key, Optional<Path> password
         if (needed.isPresent() && renewed.path().size() == 1) {
             throw new GeneralSecurityException(certificates + " lacks the intermediate certificate "
                     + needed.get().getSubjectX500Principal().getName() + " (expected: the full chain, as before)");
+        }
+        List<String> served = HostNames.covered(current.chain().get(0), hosts);
+        if (!served.isEmpty()
+                && HostNames.covered(renewed.chain().get(0), hosts).isEmpty()) {
+            throw new GeneralSecurityException(certificates + " is for another host (expected: one of " + served
+                    + ", as before; to change the server's name, restart it)");
         }
     }
 

@@ -24,10 +24,13 @@ public final class ReloadingIdentity {
     private ServerIdentity identity;
     private long checkedMs;
 
-    /** @throws IllegalArgumentException naming the files, if they are unreadable or do not match */
-    public ReloadingIdentity(TlsFiles files) {
+    /**
+     * @param hosts by which clients reach the server. A renewal must not drop all of them.
+     * @throws IllegalArgumentException naming the files, if they are unreadable or do not match
+     */
+    public ReloadingIdentity(TlsFiles files, Set<String> hosts) {
         try {
-            own = new Reloading<>(files.identity(Set.of(Usage.SERVER)), TlsFiles.RENEWALS);
+            own = new Reloading<>(files.identity(Set.of(Usage.SERVER), hosts), TlsFiles.RENEWALS);
             Optional<AuthorityFile> file = files.authorities(Set.of(Usage.CLIENT));
             authorities =
                     file.isEmpty() ? Optional.empty() : Optional.of(new Reloading<>(file.get(), TlsFiles.RENEWALS));

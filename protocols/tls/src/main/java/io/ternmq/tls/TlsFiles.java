@@ -27,7 +27,11 @@ public record TlsFiles(Path certificates, Path key, Optional<Path> clientAuthori
     }
 
     IdentityFiles identity(Set<Usage> usages) {
-        return new IdentityFiles(certificates, key, passwords, usages);
+        return identity(usages, Set.of());
+    }
+
+    IdentityFiles identity(Set<Usage> usages, Set<String> hosts) {
+        return new IdentityFiles(certificates, key, passwords, usages, hosts);
     }
 
     Optional<AuthorityFile> authorities(Set<Usage> usages) {

@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -156,6 +157,28 @@ class OpenSslFilesTest {
         assertThat(handshake(identity, "1_3")).contains("subject=CN=new");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "DNS:mq.shop.test, DNS:www.other.test, true",
+        "DNS:*.shop.test, DNS:*.test, true",
+        "DNS:mq.shop.test, DNS:*.SHOP.test, false",
+        "DNS:mq.shop.test, IP:127.0.0.1, false",
+        "DNS:www.other.test, DNS:mq.shop.test, false"
+    })
+    void aRenewalMustKeepOneOfTheServersNames(String before, String after, boolean isRejected) throws Exception {
+        shell(WORKING + "extension='subjectAltName=" + before + "' chain key");
+        ReloadingIdentity identity = load();
+
+        shell("name=new; extension='subjectAltName=" + after + "' chain key");
+
+        assertThat(identity.status()
+                        .rejectedRenewal()
+                        .filter(cause -> cause.contains("is for another host"))
+                        .isPresent())
+                .isEqualTo(isRejected);
+        assertThat(handshake(identity, "1_3")).contains(isRejected ? "subject=CN=mq" : "subject=CN=new");
+    }
+
     @Test
     void aServerStartsWithACertificateThatCannotBeServedAndReportsIt() throws Exception {
         shell("generate rsa -pkeyopt rsa_keygen_bits:512");
@@ -177,11 +200,13 @@ class OpenSslFilesTest {
     }
 
     private static ReloadingIdentity load() {
-        return new ReloadingIdentity(new TlsFiles(
-                folder.resolve("pem"),
-                folder.resolve("key"),
-                Optional.empty(),
-                Optional.of(folder.resolve("passwords"))));
+        return new ReloadingIdentity(
+                new TlsFiles(
+                        folder.resolve("pem"),
+                        folder.resolve("key"),
+                        Optional.empty(),
+                        Optional.of(folder.resolve("passwords"))),
+                Set.of("mq.shop.test", "127.0.0.1"));
     }
 
     /** Returns the output of OpenSSL's client, which trusts only the root. */

@@ -7,6 +7,7 @@ import java.security.GeneralSecurityException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A certificate that vouches for itself, and its key, as files.
@@ -38,7 +39,8 @@ public record PemFiles(Path certificate, Path key) {
     /** @return a server that shows them */
     public ServerTls tls(boolean isRequired) {
         return new ServerTls(
-                Optional.of(new ReloadingIdentity(new TlsFiles(certificate, key, Optional.empty()))), isRequired);
+                Optional.of(new ReloadingIdentity(new TlsFiles(certificate, key, Optional.empty()), Set.of())),
+                isRequired);
     }
 
     private static Path write(Path file, String kind, byte[] content) throws IOException {

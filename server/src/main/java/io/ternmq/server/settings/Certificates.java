@@ -1,12 +1,16 @@
 package io.ternmq.server.settings;
 
+import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.tls.CertificateTls;
 import io.ternmq.tls.ReloadingIdentity;
 import io.ternmq.tls.TlsFiles;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The certificates that a server has loaded. All its shards and listeners share them, so that a shard that starts
@@ -27,7 +31,17 @@ public final class Certificates {
         return config.certificates()
                 .forClients
                 .computeIfAbsent(
-                        files(config, certificate, key, ServerSetting.TLS_CLIENT_AUTHORITIES), ReloadingIdentity::new);
+                        files(config, certificate, key, ServerSetting.TLS_CLIENT_AUTHORITIES),
+                        files -> new ReloadingIdentity(files, hosts(config)));
+    }
+
+    private static Set<String> hosts(ServerConfig config) {
+        Stream<String> external = Stream.of(ServerSetting.EXTERNAL_ADDRESS, ServerSetting.EXTERNAL_KAFKA_ADDRESS)
+                .flatMap(setting -> HostPort.parse(config.get(setting)).stream())
+                .map(HostPort::host);
+        Stream<String> own = Stream.of(ServerSetting.HOST, ServerSetting.ADVERTISE, ServerSetting.HTTP_HOST_NAMES)
+                .flatMap(setting -> Stream.of(config.get(setting).split(",", -1)));
+        return Stream.concat(own, external).filter(host -> !host.isEmpty()).collect(Collectors.toSet());
     }
 
     /** @throws IllegalArgumentException if the files have never been usable */

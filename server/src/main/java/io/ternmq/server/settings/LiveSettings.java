@@ -1,7 +1,9 @@
 package io.ternmq.server.settings;
 
+import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.SettingAdmin;
 import io.ternmq.admin.SettingAdmin.SettingView;
+import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.protocol.request.RejectedException;
@@ -39,6 +41,7 @@ public final class LiveSettings {
     private boolean isLoaded;
     private volatile ServerConfig current;
     private volatile LiveLimits limits;
+    private volatile List<HealthProblem> doubts;
 
     /** @param hasLog false for a queue in a database, which stores no settings */
     public LiveSettings(ServerConfig configured, boolean hasLog) {
@@ -49,6 +52,7 @@ public final class LiveSettings {
         if (configured.isSet(ServerSetting.LOGGING_LEVEL)) {
             LogLevel.apply(configured);
         }
+        this.doubts = doubts(configured);
         configured.warnings().forEach(LOG::warn);
     }
 
@@ -58,6 +62,24 @@ public final class LiveSettings {
 
     public ServerConfig current() {
         return current;
+    }
+
+    /** Returns a problem for each setting whose value probably lacks a unit. */
+    public List<HealthProblem> problems() {
+        return doubts;
+    }
+
+    public boolean isRetentionDoubtful() {
+        List<HealthProblem> all = doubts;
+        return !all.isEmpty()
+                && all.stream().anyMatch(doubt -> doubt.subject().equals(ServerSetting.RETENTION_TIME.key()));
+    }
+
+    private static List<HealthProblem> doubts(ServerConfig config) {
+        return ServerSetting.all().stream()
+                .flatMap(setting -> config.warning(setting).stream()
+                        .map(warning -> ProblemKind.SETTING_DOUBTFUL.at(setting.key(), warning)))
+                .toList();
     }
 
     public LiveLimits limits() {
@@ -149,6 +171,7 @@ public final class LiveSettings {
                 LOG.warn("Ignoring a stored setting: {}", ofAnotherVersion.getMessage());
             }
         }
+        doubts = doubts(after); // before the shards learn of a doubtful retention time
         current = after;
         isLoaded = isNowLoaded;
         limits = LiveLimits.of(after, isNowLoaded);

@@ -85,9 +85,13 @@ public final class ServerConfig {
 
     /** Returns a warning if a setting's value is valid, but probably not what its author meant. */
     Optional<String> warning(Setting<?> setting) {
-        return isSet(setting)
-                ? setting.type().warning(setting.key(), rawValue(setting).text(), setting.defaultText())
-                : Optional.empty();
+        if (!isSet(setting)) {
+            return Optional.empty();
+        }
+        String pause = setting.equals(ServerSetting.RETENTION_TIME) ? ". Retention waits an hour for a correction" : "";
+        return setting.type()
+                .warning(setting.key(), rawValue(setting).text(), setting.defaultText())
+                .map(warning -> warning + pause);
     }
 
     /** Returns the {@linkplain #warning warnings} of all settings. */

@@ -71,10 +71,11 @@ public final class ShardServer implements AutoCloseable {
             // The holds apply even if this shard or node does not serve MQTT, because the stored sessions remain.
             long expiryMs = plan.mqttSessionExpiryMsMax();
             var holds = new MetadataHolds(runtime.node().router().metadata(), settings, expiryMs);
-            shard.setHolds(
+            shard.setHolds(new DoubtfulRetention(
+                    settings,
                     cluster.first() == null
                             ? MetadataHolds.ofMetadataShard(shard.catalog(), cluster.knowsAllShards(), expiryMs)
-                            : holds);
+                            : holds));
             shard.start();
             Broker broker = runtime.newBroker(shard, replies);
             closers.push(broker::close);

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
@@ -429,8 +430,18 @@ public final class AccountRecords {
     }
 
     static void measure(Limits limits, Supplier<StateTable> state) {
-        limits.get(LimitKind.USERS).measure(() -> new Limit.Use(state.get().count(USERS), LimitKind.USERS.max()));
-        limits.get(LimitKind.TOKENS).measure(() -> new Limit.Use(tokenCount(state.get()), LimitKind.TOKENS.max()));
+        measure(limits, LimitKind.USERS, () -> state.get().count(USERS));
+        measure(limits, LimitKind.TOKENS, () -> tokenCount(state.get()));
+    }
+
+    private static void measure(Limits limits, LimitKind kind, LongSupplier count) {
+        limits.get(kind).measure(() -> {
+            try {
+                return new Limit.Use(count.getAsLong(), kind.max());
+            } catch (RejectedException starting) { // a cluster node has no users until it has opened its replica
+                return new Limit.Use(0, kind.max());
+            }
+        });
     }
 
     private static long tokenCount(StateTable table) {

@@ -92,7 +92,8 @@ public final class WireErrors {
         if (certificate.isPresent()) {
             why = ": " + certificate.get();
         } else if (cause instanceof SSLException) {
-            hint = " (does the server speak TLS there, and does this client trust its certificate?)";
+            hint = " (does the server speak TLS there, and does this client trust its certificate?"
+                    + " A port that has reached connection.count-max closes new connections too; see the health over HTTP)";
         } else if (!(cause instanceof UnknownHostException)) {
             hint = " (is a server running there?)";
         }

@@ -73,7 +73,8 @@ class SettingsDocTest {
         - Numbers are whole. A duration without a unit is in milliseconds, except in
           [options of commands](command-line.md#values). Topic attributes need a unit.
         - A setting is always shown with its unit. If a number without one is implausibly small, such as a retention time of
-          `3600`, then `tern settings`, `--check`, the console and the log warn of it. The value still applies.
+          `3600`, then `tern settings`, `--check`, the console and the log warn of it. The value still applies, but such
+          a retention time [deletes nothing for an hour](problems.md#setting-doubtful).
         - The case of letters does not matter, in `TRUE` and `Async` neither. **The exception is `6M`.** Where it could mean
           six months, as in a retention time, it is rejected: write `6m` or `6mo`. Elsewhere it means minutes.
         - Topic attributes and live settings are stored in units up to days, so `6mo` is shown as `180d`.
