@@ -180,6 +180,7 @@ public final class TernMQBuilder {
                 ofQueue.put(name, value);
             }
         });
+        ofOutbox.put("address", address.toString());
         EngineProvider database = provider(Address.parse("jdbc:"));
         TernMQ queue = provider(address).open(address, options(ofQueue));
         try {

@@ -34,7 +34,7 @@ public interface EngineProvider {
      *
      * @param queue just opened, and not used yet
      * @param database where the outbox is stored
-     * @param settings the outbox's settings, by name
+     * @param settings the outbox's settings, by name; {@code address} is that of {@code queue}
      * @return the instance to use and to close in place of {@code queue}
      */
     default TernMQ withOutbox(TernMQ queue, Object database, Map<String, String> settings) {

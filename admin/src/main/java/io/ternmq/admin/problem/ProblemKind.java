@@ -286,6 +286,7 @@ public enum ProblemKind {
             "check that the server is up, and that the application can log in"),
     OUTBOX_UNAVAILABLE(
             Weight.DEGRADING, "health", "sends in a transaction fail, and committed messages are not relayed", ""),
+    OUTBOX_STRANDED(Weight.WARNING, "health", "committed messages do not reach their server", ""),
     OUTBOX_REJECTED(
             Weight.DEGRADING,
             "health",

@@ -385,6 +385,11 @@ final class ServerEngine implements Engine {
     }
 
     @Override
+    public CompletableFuture<String> destination() {
+        return admin.destination();
+    }
+
+    @Override
     public void close() {
         registration.close();
         replies.close();

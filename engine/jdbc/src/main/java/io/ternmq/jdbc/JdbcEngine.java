@@ -31,6 +31,7 @@ import io.ternmq.jdbc.consume.DetachedLeases;
 import io.ternmq.jdbc.consume.JdbcConsumers;
 import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.message.RowOrigin;
+import io.ternmq.jdbc.outbox.OutboxParts;
 import io.ternmq.jdbc.read.LogPoller;
 import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.retention.TopicExpiry;
@@ -38,8 +39,8 @@ import io.ternmq.jdbc.schedule.DatabaseSchedules;
 import io.ternmq.jdbc.send.Appender;
 import io.ternmq.jdbc.send.DeduplicatedSends;
 import io.ternmq.jdbc.send.DelayedMessages;
+import io.ternmq.jdbc.send.DueMover;
 import io.ternmq.jdbc.send.JdbcRecallHandle;
-import io.ternmq.jdbc.send.OutboxRelay;
 import io.ternmq.jdbc.send.PreparedMessages;
 import io.ternmq.jdbc.send.SentRows;
 import io.ternmq.jdbc.send.WaitingMessages;
@@ -124,6 +125,7 @@ public final class JdbcEngine implements Engine {
     private final DatabaseHealth health;
     private final JdbcRetention jdbcRetention;
     private final AdminParts adminParts;
+    private final OutboxParts outboxParts;
     private @Nullable ServerAdmin serverAdmin;
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -165,12 +167,18 @@ public final class JdbcEngine implements Engine {
         Dialect qualified = dialect.qualifiedBy(database.schema().name());
         this.transactions = new TransactionBinding(new DatabaseIdentity(reading, dialect, database.url()));
         WaitingMessages waiting = new WaitingMessages(appending, qualified);
-        OutboxRelay relay = new OutboxRelay(
-                appending, dialect, databaseClock, tail::wake, this::schedule, nanoTime, settings.poll());
+        DueMover mover = new DueMover(
+                appending,
+                dialect,
+                databaseClock,
+                tail::wake,
+                settings.moves() ? this::schedule : (delay, poll) -> () -> {},
+                nanoTime,
+                settings.poll());
         DeduplicatedSends deduplicated =
                 new DeduplicatedSends(appending, recalling, qualified, topics, waiting, tail::wake);
-        this.prepared = new PreparedMessages(waiting, relay, databaseClock, dialect, topics, deduplicated);
-        this.sends = new JdbcSends(topics, appender, waiting, deduplicated, relay, transactions, databaseClock, clock);
+        this.prepared = new PreparedMessages(waiting, mover, databaseClock, dialect, topics, deduplicated);
+        this.sends = new JdbcSends(topics, appender, waiting, deduplicated, mover, transactions, databaseClock, clock);
         this.offsetReads = new OffsetReads(!settings.deletes(), reading, log, tail, topics, this::schedule);
         this.requests = new JdbcRequestReply(topics, reading, log, tail, appender, this::schedule, process.hashCode());
         this.consumers = new JdbcConsumers(
@@ -205,9 +213,9 @@ public final class JdbcEngine implements Engine {
         DelayedMessages delayed = new DelayedMessages(administering, dialect);
         this.recalls = new JdbcRecalls(recalling, qualified, delayed, log, topics, this::schedule);
         this.schedules = new DatabaseSchedules(
-                checkpointing, dialect, state, topics, relay, databaseClock, settings.heartbeat());
+                checkpointing, dialect, state, topics, mover, databaseClock, settings.heartbeat());
         every(settings.heartbeat(), schedules::poll);
-        relay.expect();
+        mover.expect();
         this.adminParts = new AdminParts(
                 this,
                 administering,
@@ -218,12 +226,13 @@ public final class JdbcEngine implements Engine {
                 appender,
                 waiting,
                 prepared,
-                relay,
+                mover,
                 delayed,
                 schedules.service(),
                 new TopicExpiry(dialect, settings.retention(), nanoTime),
                 health::check,
                 problems);
+        this.outboxParts = new OutboxParts(appending, reading, dialect, topics, consumers, state, failures, nanoTime);
         this.jdbcRetention =
                 new JdbcRetention(dialect, process, settings.retention(), settings.truncates(dialect), nanoTime);
         if (settings.deletes()) {
@@ -263,6 +272,10 @@ public final class JdbcEngine implements Engine {
                     retention.run();
                     background.disconnect();
                 }));
+    }
+
+    OutboxParts outboxParts() {
+        return outboxParts;
     }
 
     DatabaseSchedules schedules() {

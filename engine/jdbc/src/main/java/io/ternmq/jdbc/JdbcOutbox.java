@@ -1,7 +1,6 @@
 package io.ternmq.jdbc;
 
 import io.ternmq.Admin;
-import io.ternmq.Filter;
 import io.ternmq.Lag;
 import io.ternmq.Partition;
 import io.ternmq.Producer;
@@ -14,12 +13,15 @@ import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.admin.problem.ProblemList;
-import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.engine.TransactionOutbox;
+import io.ternmq.jdbc.outbox.OutboxEnvelopes;
+import io.ternmq.jdbc.outbox.OutboxRelay;
+import io.ternmq.jdbc.outbox.OutboxSettings;
+import io.ternmq.jdbc.outbox.OutboxStore;
+import io.ternmq.jdbc.send.JdbcRecallHandle;
 import io.ternmq.jdbc.sql.SentId;
-import io.ternmq.protocol.limit.ProblemLog;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.spi.OpenOptions;
@@ -32,15 +34,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An outbox in a database queue of its own. A send joins the transaction as an {@linkplain OutboxEnvelopes envelope} in one
- * topic, which an ordered group of the same name relays. Delayed messages wait here, so that a recall can join too.
+ * An outbox in the tables of a database queue. A send joins the transaction as an {@linkplain OutboxEnvelopes envelope},
+ * which the {@link OutboxRelay} forwards. Delayed messages wait here, so that a recall can join too.
  */
 final class JdbcOutbox implements TransactionOutbox {
 
     private static final String HANDLE_PREFIX = "outbox ";
-    private static final int CONCURRENCY = 6;
-    private static final int BATCH_SIZE = GroupMember.RECEIVE_MAX;
-    private static final Duration LEASE = Duration.ofSeconds(20);
 
     /** An older backlog is a problem even if this process sees no failure. */
     private static final Duration BACKLOG_AGE_MAX = Duration.ofMinutes(1);
@@ -49,26 +48,29 @@ final class JdbcOutbox implements TransactionOutbox {
     private final TernMQ database;
     private final String name;
     private final long onceWindowMs;
-    private final OutboxForwarder forwarder;
+    private final OutboxStore store;
+    private final OutboxRelay relay;
     private final ProblemList problems;
 
     /** Starts to relay. Closing the outbox closes the engine. */
-    JdbcOutbox(JdbcEngine engine, String name, JdbcSettings settings, Producer target) {
+    JdbcOutbox(JdbcEngine engine, OutboxSettings own, JdbcSettings settings, TernMQ target, String user) {
         this.engine = engine;
         this.database = EngineMQ.of(engine, OpenOptions.NONE);
-        this.name = name;
+        this.name = own.name();
         this.onceWindowMs = settings.retention().toMillis();
-        this.problems = new ProblemList(engine.clock()::millis, new ProblemLog());
-        this.forwarder = new OutboxForwarder(target);
-        keep(name, settings.partitions(), "consumed");
-        keep(database.admin().deadLetterTopic(name), 1, "forever");
-        database.consumer(name)
-                .onBatch(name, Filter.all(), BATCH_SIZE, forwarder)
-                .ordered()
-                .concurrency(CONCURRENCY)
-                .invisible(LEASE)
-                .retry(OutboxForwarder.RETRY)
-                .start();
+        this.problems = engine.problems();
+        this.store = new OutboxStore(
+                engine.outboxParts(), own, user, topic -> database.admin().lag(topic, topic));
+        keep(store.topic(), settings.partitions(), "consumed");
+        keep(database.admin().deadLetterTopic(store.topic()), 1, "forever");
+        Awaiting.get(engine.outboxParts().topics().getOrCreateGroup(NameEscaping.escapeGroup(store.topic())));
+        this.relay = new OutboxRelay(
+                store,
+                target,
+                () -> Awaiting.get(EngineMQ.engineOf(target).destination()),
+                settings.poll(),
+                settings.heartbeat());
+        relay.start();
     }
 
     private void keep(String topic, int partitions, String retention) {
@@ -82,7 +84,8 @@ final class JdbcOutbox implements TransactionOutbox {
 
     @Override
     public SendReceipt send(OutgoingMessage message, Object resource) {
-        SendReceipt stored = database.joining(resource).send(OutboxEnvelopes.wrap(name, message));
+        SendReceipt stored = database.joining(resource).send(OutboxEnvelopes.wrap(store.topic(), message));
+        relay.expect();
         return new SendReceipt(
                 message.id(),
                 new Partition(message.message().topic(), "", -1),
@@ -92,7 +95,8 @@ final class JdbcOutbox implements TransactionOutbox {
 
     @Override
     public Optional<String> recallHandle(String id, Instant deliverAt) {
-        return engine.recallHandle(NameEscaping.escape(name), id, deliverAt).map(handle -> HANDLE_PREFIX + handle);
+        return engine.recallHandle(NameEscaping.escape(store.topic()), id, deliverAt)
+                .map(handle -> HANDLE_PREFIX + handle);
     }
 
     @Override
@@ -104,9 +108,13 @@ final class JdbcOutbox implements TransactionOutbox {
     public RecallResult recall(String topic, String handle, @Nullable Object resource) {
         Producer producer = resource == null ? database : database.joining(resource);
         if (hasIssued(handle)) {
-            return producer.recall(name, handle.substring(HANDLE_PREFIX.length()));
+            String text = handle.substring(HANDLE_PREFIX.length());
+            JdbcRecallHandle parsed = JdbcRecallHandle.parse(text);
+            RecallResult result = producer.recall(store.topicOf(parsed), text);
+            return result == RecallResult.UNKNOWN && store.wasTaken(parsed) ? RecallResult.DELIVERED : result;
         }
-        producer.send(OutboxEnvelopes.wrapRecall(name, topic, handle));
+        producer.send(OutboxEnvelopes.wrapRecall(store.topic(), topic, handle));
+        relay.expect();
         return RecallResult.UNKNOWN;
     }
 
@@ -123,29 +131,33 @@ final class JdbcOutbox implements TransactionOutbox {
 
     @Override
     public Lag lag() {
-        return database.admin().lag(name, name);
+        return store.lag(store.relayable());
     }
 
     @Override
     public List<HealthProblem> problems() {
         List<HealthProblem> found = new ArrayList<>();
         try {
-            Lag lag = lag();
-            Optional<String> outage = forwarder.outage();
-            if (lag.messages() > 0 && (outage.isPresent() || lag.age().compareTo(BACKLOG_AGE_MAX) > 0)) {
+            List<String> topics = store.relayable();
+            Lag lag = store.lag(topics);
+            Optional<String> obstacle = relay.obstacle();
+            if (lag.messages() > 0 && (obstacle.isPresent() || lag.age().compareTo(BACKLOG_AGE_MAX) > 0)) {
                 found.add(ProblemKind.OUTBOX_BACKLOG.at(
                         name,
                         "outbox: " + lag.messages() + " messages wait, the oldest for "
                                 + lag.age().toSeconds() + " s"
-                                + outage.map(cause -> ": " + cause).orElse("")));
+                                + obstacle.map(cause -> ": " + cause).orElse("")));
             }
-            long rejected = database.admin().deadLetters(name).unresolved();
-            if (rejected > 0) {
-                found.add(ProblemKind.OUTBOX_REJECTED.at(
-                        name,
-                        "outbox: " + rejected + " rejected messages are dead letters of the group '" + name
-                                + "' in its database"));
+            for (String group : topics) {
+                long rejected = database.admin().deadLetters(group).unresolved();
+                if (rejected > 0) {
+                    found.add(ProblemKind.OUTBOX_REJECTED.at(
+                            group,
+                            "outbox: " + rejected + " rejected messages are dead letters of the group '" + group
+                                    + "' in its database"));
+                }
             }
+            found.addAll(store.stranded(BACKLOG_AGE_MAX));
         } catch (TernMQException e) {
             found.add(ProblemKind.OUTBOX_UNAVAILABLE.at(name, "outbox: " + e.getMessage()));
         }
@@ -155,6 +167,8 @@ final class JdbcOutbox implements TransactionOutbox {
 
     @Override
     public void close() {
-        database.close();
+        try (database) {
+            relay.close();
+        }
     }
 }

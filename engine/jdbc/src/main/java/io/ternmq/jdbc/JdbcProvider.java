@@ -1,6 +1,7 @@
 package io.ternmq.jdbc;
 
 import io.ternmq.TernMQ;
+import io.ternmq.jdbc.outbox.OutboxSettings;
 import io.ternmq.jdbc.sql.SqlFailures;
 import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.runtime.EngineMQ;
@@ -12,7 +13,6 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -46,8 +46,8 @@ public final class JdbcProvider implements EngineProvider {
         }
         Map<String, String> all = new HashMap<>(Map.of("prefix", "tern_outbox_", "poll", "50ms"));
         all.putAll(settings);
-        String name = Objects.requireNonNullElse(all.remove("name"), "outbox");
-        JdbcSettings parsed = JdbcSettings.of(all);
+        OutboxSettings own = OutboxSettings.takeFrom(all);
+        JdbcSettings parsed = JdbcSettings.of(all).withoutMoving();
         var options = new OpenOptions(
                 "",
                 Optional.empty(),
@@ -60,7 +60,7 @@ public final class JdbcProvider implements EngineProvider {
                 database instanceof String ? Optional.empty() : Optional.of(database));
         JdbcEngine engine = engine(Address.parse(database instanceof String url ? url : SCHEME + ':'), options, parsed);
         try {
-            return EngineMQ.withOutbox(queue, target -> new JdbcOutbox(engine, name, parsed, target));
+            return EngineMQ.withOutbox(queue, (target, user) -> new JdbcOutbox(engine, own, parsed, target, user));
         } catch (RuntimeException e) {
             engine.close();
             throw e;

@@ -139,7 +139,7 @@ record JdbcRecalls(
     }
 
     private Row probe(Connection connection, JdbcRecallHandle handle) throws SQLException {
-        String select = "SELECT seq FROM tern_waiting WHERE seq = ? FOR UPDATE NOWAIT";
+        String select = "SELECT seq FROM tern_waiting WHERE seq = ? AND half IS NULL FOR UPDATE NOWAIT";
         try {
             return dialect.number(connection, select, handle.seq()).isPresent() ? Row.PRESENT : Row.ABSENT;
         } catch (SQLException e) {

@@ -8,8 +8,8 @@ import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.send.Appender;
 import io.ternmq.jdbc.send.DeduplicatedSends;
+import io.ternmq.jdbc.send.DueMover;
 import io.ternmq.jdbc.send.JdbcRecallHandle;
-import io.ternmq.jdbc.send.OutboxRelay;
 import io.ternmq.jdbc.send.RouteMark;
 import io.ternmq.jdbc.send.WaitingMessages;
 import io.ternmq.jdbc.sql.DatabaseClock;
@@ -41,7 +41,7 @@ record JdbcSends(
         Appender appender,
         WaitingMessages waiting,
         DeduplicatedSends deduplicated,
-        OutboxRelay relay,
+        DueMover mover,
         TransactionBinding transactions,
         DatabaseClock databaseClock,
         InstantSource clock) {
@@ -72,7 +72,7 @@ record JdbcSends(
             long dueMs = dueMs(message.message(), delayMs);
             return sendLater(topic, part, message.id(), row, dueMs, route(selected, message))
                     .thenApply(receipt -> {
-                        relay.expect(dueMs);
+                        mover.expect(dueMs);
                         return receipt;
                     });
         }
@@ -219,7 +219,7 @@ record JdbcSends(
                 throw SqlFailures.of("sending within a transaction", e);
             }
         });
-        relay.expect();
+        mover.expect();
         return receipt;
     }
 

@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
  * @param poll {@code poll}: the maximum interval between polls for new messages, such as {@code 200ms}
  * @param heartbeat {@code beat}: the heartbeat interval, 1 s to 5 s
  * @param deletes whether this process takes part in retention; false only for tools
+ * @param moves whether this process moves due messages to the log; false only for an outbox, which relays them instead
  */
 record JdbcSettings(
         String prefix,
@@ -32,7 +33,8 @@ record JdbcSettings(
         Optional<Boolean> truncate,
         Duration poll,
         Duration heartbeat,
-        boolean deletes) {
+        boolean deletes,
+        boolean moves) {
 
     private static final Set<String> NAMES = new TreeSet<>(
             Set.of("prefix", "schema", "partitions", "retention.time", "retention.method", "poll", "beat"));
@@ -56,6 +58,7 @@ record JdbcSettings(
                                 .equals("truncate")),
                 time(settings, "poll", "200ms", Duration.ofMillis(5), Duration.ofMinutes(1)),
                 time(settings, "beat", "5s", Duration.ofSeconds(1), Duration.ofSeconds(5)),
+                true,
                 true);
     }
 
@@ -64,7 +67,12 @@ record JdbcSettings(
      * time.
      */
     JdbcSettings withoutRetention() {
-        return new JdbcSettings(prefix, createsSchema, partitions, retention, truncate, poll, heartbeat, false);
+        return new JdbcSettings(prefix, createsSchema, partitions, retention, truncate, poll, heartbeat, false, moves);
+    }
+
+    JdbcSettings withoutMoving() {
+        return new JdbcSettings(
+                prefix, createsSchema, partitions, retention, truncate, poll, heartbeat, deletes, false);
     }
 
     /**

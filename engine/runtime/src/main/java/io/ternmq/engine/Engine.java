@@ -262,6 +262,15 @@ public interface Engine extends AutoCloseable {
     /** Returns the status and the list of problems. A failed future means that the instance is down. */
     CompletableFuture<Health> health();
 
+    /**
+     * Checks the login, and returns a text that is the same for every address of this cluster and every secret of this
+     * user, and differs for all others. It is empty if the server cannot tell. The future fails with an
+     * {@link io.ternmq.InvalidRequestException} if the login is rejected.
+     */
+    default CompletableFuture<String> destination() {
+        return CompletableFuture.completedFuture("");
+    }
+
     /** Returns the admin operations that use RocketMQ's requests; empty unless the engine is a network client. */
     default Optional<ProtocolAdmin> protocolAdmin() {
         return Optional.empty();

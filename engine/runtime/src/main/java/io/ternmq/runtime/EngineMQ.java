@@ -2,6 +2,7 @@ package io.ternmq.runtime;
 
 import io.ternmq.Admin;
 import io.ternmq.ConsumerBuilder;
+import io.ternmq.Credentials;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
 import io.ternmq.Producer;
@@ -44,7 +45,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,11 +91,13 @@ public final class EngineMQ implements TernMQ {
     /**
      * Returns the replacement of an instance that is not used yet.
      *
-     * @param outbox gets a view of the instance without interceptors, to relay to. It must not close that view
+     * @param outbox gets a view of the instance without interceptors, to relay to. It must not close that view. It
+     *     also gets the name in the instance's credentials, which is empty without any
      */
-    public static TernMQ withOutbox(TernMQ queue, Function<TernMQ, TransactionOutbox> outbox) {
+    public static TernMQ withOutbox(TernMQ queue, BiFunction<TernMQ, String, TransactionOutbox> outbox) {
         EngineMQ opened = unwrap(queue);
-        return new EngineMQ(opened.stored, opened.options, outbox.apply(of(opened.stored, OpenOptions.NONE)));
+        String user = opened.options.credentials().map(Credentials::accessKey).orElse("");
+        return new EngineMQ(opened.stored, opened.options, outbox.apply(of(opened.stored, OpenOptions.NONE), user));
     }
 
     /**

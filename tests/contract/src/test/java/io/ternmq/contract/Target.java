@@ -131,7 +131,8 @@ final class Target implements AutoCloseable {
             case OUTBOX ->
                 server.get()
                         .outbox(url)
-                        .set("outbox.prefix", "model_outbox_")
+                        // Runs that shared the tables would relay for each other, and so share their crashes.
+                        .set("outbox.prefix", name + "_")
                         .set("outbox.name", "outbox" + name)
                         .set("outbox.beat", "2s");
             case POSTGRESQL, MARIADB -> TernMQ.at(url).set("prefix", "model_").set("beat", "2s");

@@ -289,6 +289,10 @@ public final class RemotingAdmin implements ProtocolAdmin {
         return health.check(nowMs);
     }
 
+    public CompletableFuture<String> destination() {
+        return new DestinationLookup(brokers, connections, timeoutMs).find();
+    }
+
     @Override
     public ScheduleAdmin schedules() {
         return new RemoteSchedules(brokers, connections, timeoutMs);

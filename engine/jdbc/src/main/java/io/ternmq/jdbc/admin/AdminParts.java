@@ -7,7 +7,7 @@ import io.ternmq.jdbc.consume.JdbcConsumers;
 import io.ternmq.jdbc.retention.TopicExpiry;
 import io.ternmq.jdbc.send.Appender;
 import io.ternmq.jdbc.send.DelayedMessages;
-import io.ternmq.jdbc.send.OutboxRelay;
+import io.ternmq.jdbc.send.DueMover;
 import io.ternmq.jdbc.send.PreparedMessages;
 import io.ternmq.jdbc.send.WaitingMessages;
 import io.ternmq.jdbc.sql.DatabaseClock;
@@ -34,7 +34,7 @@ public record AdminParts(
         Appender appender,
         WaitingMessages waiting,
         PreparedMessages prepared,
-        OutboxRelay relay,
+        DueMover mover,
         DelayedMessages delayed,
         ScheduleService schedules,
         TopicExpiry expiry,

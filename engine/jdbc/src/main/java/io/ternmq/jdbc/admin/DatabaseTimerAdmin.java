@@ -94,7 +94,7 @@ final class DatabaseTimerAdmin implements TimerAdmin {
         if (!context.await(context.parts().delayed().move(pending.seq(), pending.idColumn(), pending.dueMs(), dueMs))) {
             throw unknown(handle);
         }
-        context.parts().relay().expect(dueMs);
+        context.parts().mover().expect(dueMs);
     }
 
     private Waiting find(String text) {

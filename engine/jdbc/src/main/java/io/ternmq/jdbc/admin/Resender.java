@@ -129,7 +129,7 @@ final class Resender {
                 return sends;
             });
         });
-        context.parts().relay().expect();
+        context.parts().mover().expect();
         return isSent;
     }
 

@@ -156,6 +156,19 @@ public final class JdbcConsumers implements AutoCloseable {
         return set(group, offsets, false);
     }
 
+    /** Sets a group's offset within the connection's transaction. For a group without members. */
+    public void commit(Connection connection, int group, int part, long offset) throws SQLException {
+        claims.set(connection, group, part, offset);
+    }
+
+    /** Stores a dead letter of a message that no member has received. */
+    public CompletableFuture<Void> deadLetter(MessageRow row, JdbcPartition part, String group, String reason) {
+        return jdbcTopics
+                .getOrCreateGroup(group)
+                .thenCompose(found -> failed.deadLetter(row.message(part, 1, found.id()), found, reason))
+                .thenAccept(copy -> {});
+    }
+
     /** Completes once the progress of this process's consumers is stored. */
     public CompletableFuture<Boolean> checkpoint() {
         return assignor.checkpointAll();

@@ -7,7 +7,7 @@ import io.ternmq.TernMQException;
 import io.ternmq.UnsupportedException;
 import io.ternmq.admin.AdminException;
 import io.ternmq.jdbc.message.MessageRows;
-import io.ternmq.jdbc.send.OutboxRelay;
+import io.ternmq.jdbc.send.DueMover;
 import io.ternmq.jdbc.send.RouteMark;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Dialect;
@@ -62,7 +62,7 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
     private final EntryRows rows;
     private final SharedState state;
     private final JdbcTopics topics;
-    private final OutboxRelay relay;
+    private final DueMover mover;
     private final Duration leaseTime;
     private final ScheduleService service;
     private final QueueSelector selector = QueueSelectors.byKeyOrInTurn();
@@ -84,7 +84,7 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
             Dialect dialect,
             SharedState state,
             JdbcTopics topics,
-            OutboxRelay relay,
+            DueMover mover,
             DatabaseClock clock,
             Duration pollInterval) {
         this.session = session;
@@ -92,7 +92,7 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
         this.rows = new EntryRows(dialect);
         this.state = state;
         this.topics = topics;
-        this.relay = relay;
+        this.mover = mover;
         this.leaseTime = pollInterval.multipliedBy(LEASE_POLLS);
         this.service = new ScheduleService(this, clock::nowMs, null, session.limits());
     }
@@ -230,7 +230,7 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
         Entry entry = entry(name, after);
         long expected = knownVersion(name);
         boolean isStored = write(entry, connection -> rows.putAndSend(connection, SPACE, entry, expected, sent));
-        relay.expect();
+        mover.expect();
         return isStored;
     }
 

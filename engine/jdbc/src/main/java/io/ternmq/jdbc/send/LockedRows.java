@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides when the outbox relay may skip locked rows. Older TernMQ releases briefly lock rows even when they do not
- * hold the relay lock, and skipping such a row would reorder messages. A row is therefore skipped only if it stays
+ * Decides when {@link DueMover} may skip locked rows. Older TernMQ releases briefly lock rows even when they do not
+ * hold the mover's lock, and skipping such a row would reorder messages. A row is therefore skipped only if it stays
  * locked for a while. Not thread-safe.
  */
 final class LockedRows {

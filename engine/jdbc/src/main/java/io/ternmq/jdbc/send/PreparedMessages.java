@@ -48,7 +48,7 @@ public final class PreparedMessages {
     public static final long NEVER_MS = 253_402_300_799_999L;
 
     private final WaitingMessages waiting;
-    private final OutboxRelay relay;
+    private final DueMover mover;
     private final DatabaseClock clock;
     private final Dialect dialect;
     private final JdbcTopics topics;
@@ -56,13 +56,13 @@ public final class PreparedMessages {
 
     public PreparedMessages(
             WaitingMessages waiting,
-            OutboxRelay relay,
+            DueMover mover,
             DatabaseClock clock,
             Dialect dialect,
             JdbcTopics topics,
             DeduplicatedSends deduplicated) {
         this.waiting = waiting;
-        this.relay = relay;
+        this.mover = mover;
         this.clock = clock;
         this.dialect = dialect;
         this.topics = topics;
@@ -113,7 +113,7 @@ public final class PreparedMessages {
                         ? deduplicated.commit(topic.get(), partition, seq, idColumn, route)
                         : waiting.commit(seq, idColumn, route))
                 .thenApply(done -> {
-                    relay.expect();
+                    mover.expect();
                     return done;
                 });
     }

@@ -43,7 +43,7 @@ record WaitingRoutes(Dialect dialect) {
     }
 
     /**
-     * Copies and deletes, because a relay of an earlier version may have read a row's partition already, and would lose
+     * Copies and deletes, because a mover of an earlier version may have read a row's partition already, and would lose
      * an updated row. Copies the rows behind a misrouted one too, so that those with the same due time keep their order.
      */
     private Set<Long> replaceRows(Connection connection, int topic, long fromMs, long toMs) throws SQLException {

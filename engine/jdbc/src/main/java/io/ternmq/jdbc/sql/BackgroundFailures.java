@@ -36,7 +36,7 @@ public final class BackgroundFailures {
         }
     }
 
-    void record(Throwable failure) {
+    public void record(Throwable failure) {
         String thread = Thread.currentThread().getName();
         LOG.error("A task of thread {} failed", thread, failure);
         latest = new Failure("background task failed: " + failure + " on thread " + thread, nanoTime.getAsLong());

@@ -98,13 +98,14 @@ public interface Dialect extends Statements {
      * @param table its name with the default prefix
      * @param key the columns of its primary key, all integers
      * @param condition selects the rows; as for {@link #sql}
+     * @return the number of deleted rows
      * @throws SQLException if it fails; some rows may already be deleted
      */
-    default void deleteUnlocked(Connection connection, String table, List<String> key, String condition)
+    default int deleteUnlocked(Connection connection, String table, List<String> key, String condition)
             throws SQLException {
         String columns = String.join(", ", key);
         try (Statement statement = connection.createStatement()) {
-            statement.executeUpdate(sql("DELETE FROM " + table + " WHERE (" + columns + ") IN (SELECT " + columns
+            return statement.executeUpdate(sql("DELETE FROM " + table + " WHERE (" + columns + ") IN (SELECT " + columns
                     + " FROM " + table + " WHERE " + condition + " FOR UPDATE SKIP LOCKED)"));
         }
     }

@@ -144,15 +144,15 @@ public abstract sealed class MySqlDialect implements Dialect permits MySqlProced
     }
 
     @Override
-    public void deleteUnlocked(Connection connection, String table, List<String> key, String condition)
+    public int deleteUnlocked(Connection connection, String table, List<String> key, String condition)
             throws SQLException {
-        MySqlKeyedDelete.run(connection, routing, sql(table), key, sql(condition));
+        return MySqlKeyedDelete.run(connection, routing, sql(table), key, sql(condition));
     }
 
     @Override
     public Optional<Set<Long>> movable(Connection connection, List<DueMessage> messages) throws SQLException {
         String seqs = messages.stream().map(each -> Long.toString(each.seq())).collect(Collectors.joining(", "));
-        // The tern_chore row is the outbox relay's lock. It comes first in the join, so if it cannot be locked, the
+        // The tern_chore row is the mover's lock. It comes first in the join, so if it cannot be locked, the
         // query returns nothing and locks no message row.
         String select = "SELECT w.seq FROM tern_chore c LEFT JOIN tern_waiting w FORCE INDEX (PRIMARY) ON w.seq IN ("
                 + seqs + ") AND w.half IS NULL AND w.due <= $now + " + CLOCK_SLACK_MS

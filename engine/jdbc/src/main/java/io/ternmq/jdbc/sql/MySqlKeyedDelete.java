@@ -19,20 +19,21 @@ final class MySqlKeyedDelete {
 
     private MySqlKeyedDelete() {}
 
-    static void run(Connection connection, ReadRouting routing, String table, List<String> key, String condition)
+    static int run(Connection connection, ReadRouting routing, String table, List<String> key, String condition)
             throws SQLException {
         String columns = String.join(", ", key);
         String after = "";
+        int deleted = 0;
         try (Statement statement = connection.createStatement()) {
             while (true) {
                 String select = "SELECT " + columns + " FROM " + table + " WHERE (" + condition + ")" + after
                         + " ORDER BY " + columns + " LIMIT " + PAGE_ROWS + " FOR UPDATE SKIP LOCKED";
                 List<long[]> page = routing.onPrimary(connection, open -> keys(statement, select, key.size()));
                 if (!page.isEmpty()) {
-                    statement.executeUpdate(delete(table, key, page));
+                    deleted += statement.executeUpdate(delete(table, key, page));
                 }
                 if (page.size() < PAGE_ROWS) {
-                    return;
+                    return deleted;
                 }
                 after = " AND " + greater(key, page.get(PAGE_ROWS - 1), 0);
             }

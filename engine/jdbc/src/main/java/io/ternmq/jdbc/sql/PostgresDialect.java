@@ -136,7 +136,7 @@ public final class PostgresDialect implements Dialect {
 
     @Override
     public int move(Connection connection, long log, List<DueMessage> messages) throws SQLException {
-        // Message rows are locked only after the outbox relay's lock in tern_chore is held. So SKIP LOCKED skips only
+        // Message rows are locked only after the mover's lock in tern_chore is held. So SKIP LOCKED skips only
         // rows that a transaction is cancelling.
         List<Object> arguments = new ArrayList<>();
         String number = logIfSizesHold(connection, log, messages, DueMessage::part, DueMessage::size, arguments);

@@ -87,8 +87,7 @@ final class LeaseProcessor {
             if (first.isOverdue()) {
                 overdueCount.decrementAndGet();
             }
-            List<List<HeldMessage>> runs = topic.mixesKeys() ? KeyRuns.split(messages) : List.of(messages);
-            handlerInvoker.withFailureMdc(() -> runs.forEach(run -> settleAfter(failure, run)));
+            handlerInvoker.withFailureMdc(() -> settleAfter(failure, messages));
             if (failure instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
             }

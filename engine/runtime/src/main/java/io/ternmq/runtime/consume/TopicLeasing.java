@@ -362,7 +362,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
      */
     private List<List<HeldMessage>> pieces(List<HeldMessage> messages) {
         if (plan.ordered()) {
-            return mayMixKeys(messages) ? List.of(messages) : runs(messages);
+            return runs(messages);
         }
         int countMax = topic.countMax();
         int pieceCount = (messages.size() + countMax - 1) / countMax;
@@ -383,12 +383,6 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
 
     private List<List<HeldMessage>> runs(List<HeldMessage> messages) {
         return member.ordersByKey() ? KeyRuns.split(messages) : List.of(messages);
-    }
-
-    /** A handler names its failures by id, so messages of different keys must not share one. */
-    private boolean mayMixKeys(List<HeldMessage> messages) {
-        return topic.mixesKeys()
-                && messages.stream().map(each -> each.message().id()).distinct().count() == messages.size();
     }
 
     private void backOff(Throwable failure) {

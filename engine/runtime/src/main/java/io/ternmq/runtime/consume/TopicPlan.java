@@ -2,7 +2,6 @@ package io.ternmq.runtime.consume;
 
 import io.ternmq.BatchHandler;
 import io.ternmq.Filter;
-import io.ternmq.engine.MultiKeyHandler;
 
 /**
  * The subscription to one topic.
@@ -13,8 +12,4 @@ record TopicPlan(String topic, Filter filter, int countMax, BatchHandler handler
 
     /** The maximum batch size for a handler. */
     static final int COUNT_MAX = 1_000;
-
-    boolean mixesKeys() {
-        return handler instanceof MultiKeyHandler;
-    }
 }

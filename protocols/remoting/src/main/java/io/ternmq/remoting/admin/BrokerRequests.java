@@ -9,6 +9,8 @@ import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.context.RemotingContext;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Handles broker-level requests: statistics, configuration, key-value settings and write permission. */
 public final class BrokerRequests {
@@ -24,11 +26,19 @@ public final class BrokerRequests {
     }
 
     public void runtimeStats(Exchange exchange, RemotingFrame request) {
+        Map<String, String> identity = ShardDiagnostics.identity(
+                exchange.shard(), exchange.connection().principal());
         if (exchange.connection().principal().mayRead()) {
-            admin.queryDiagnostics(exchange, shard -> JsonObjectBody.of("table", shard.runtimeStats(startedMs)));
+            admin.queryDiagnostics(exchange, shard -> table(shard.runtimeStats(startedMs), identity));
         } else {
-            exchange.succeed(JsonObjectBody.of("table", ShardDiagnostics.status(exchange.shard())));
+            exchange.succeed(table(ShardDiagnostics.status(exchange.shard()), identity));
         }
+    }
+
+    private static JsonObjectBody table(Map<String, String> statistics, Map<String, String> identity) {
+        Map<String, String> table = new TreeMap<>(statistics);
+        table.putAll(identity);
+        return JsonObjectBody.of("table", table);
     }
 
     public void settings(Exchange exchange, RemotingFrame request) {

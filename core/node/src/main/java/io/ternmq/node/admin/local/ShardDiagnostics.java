@@ -10,6 +10,7 @@ import io.ternmq.broker.traffic.Meter;
 import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.broker.traffic.Traffic.Direction;
 import io.ternmq.node.LocalShard;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.shard.catalog.Topic;
 import java.util.Collection;
@@ -102,6 +103,16 @@ public final class ShardDiagnostics {
     /** Returns the runtime statistics that say whether the broker works. Needs no role; callable from any thread. */
     public static Map<String, String> status(LocalShard shard) {
         return BrokerRuntimeStats.status(shard.broker());
+    }
+
+    /**
+     * Returns what tells an outbox whether two addresses and logins are the same destination. Only the first shard has the
+     * cluster's id. Needs no role; callable from any thread.
+     */
+    public static Map<String, String> identity(LocalShard shard, Principal client) {
+        return shard.number() == 0
+                ? Map.of("clusterId", Long.toHexString(shard.broker().shard().logId()), "user", client.name())
+                : Map.of();
     }
 
     /** Returns the broker's runtime statistics under RocketMQ's names. */

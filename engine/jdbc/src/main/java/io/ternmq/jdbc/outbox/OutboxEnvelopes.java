@@ -1,14 +1,14 @@
-package io.ternmq.jdbc;
+package io.ternmq.jdbc.outbox;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
-import io.ternmq.ReceivedMessage;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.engine.BinaryProperties;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.message.PropertiesJson;
 import io.ternmq.protocol.message.ReservedProperties;
 import io.ternmq.protocol.naming.Names;
@@ -18,10 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The messages of a {@link JdbcOutbox}. An envelope has the id, body and delay of its message. The other fields are in one
+ * The messages of an outbox. An envelope has the id, body and delay of its message. The other fields are in one
  * property, so that the database queue does not act on them. Its ordering key is the target topic and the routing key.
  */
-final class OutboxEnvelopes {
+public final class OutboxEnvelopes {
 
     private static final String TOPIC = "outbox.topic";
     private static final String FIELDS = "outbox.fields";
@@ -30,7 +30,7 @@ final class OutboxEnvelopes {
     private OutboxEnvelopes() {}
 
     /** @throws InvalidRequestException if no server would accept the topic's name or a property */
-    static Message wrap(String outbox, OutgoingMessage outgoing) {
+    public static Message wrap(String outbox, OutgoingMessage outgoing) {
         Message message = outgoing.message();
         Map<String, String> fields = new LinkedHashMap<>();
         OutgoingProperties.forEachProperty(message, fields::put);
@@ -45,7 +45,7 @@ final class OutboxEnvelopes {
     }
 
     /** Returns the envelope that cancels a delayed message which waits in the target. */
-    static Message wrapRecall(String outbox, String topic, String handle) {
+    public static Message wrapRecall(String outbox, String topic, String handle) {
         return to(outbox, topic, handle).property(RECALL, handle);
     }
 
@@ -59,22 +59,29 @@ final class OutboxEnvelopes {
         return Message.to(outbox).orderingGroup(stored + ':' + key.hashCode()).property(TOPIC, topic);
     }
 
-    static String topic(ReceivedMessage envelope) {
-        return envelope.property(TOPIC)
+    /** Empty for a message that something other than an outbox has sent to the outbox's topic. */
+    static Optional<String> topic(MessageRow envelope) {
+        return Optional.ofNullable(envelope.all().get(TOPIC));
+    }
+
+    /** Returns the text that only the stored properties of envelopes for this topic contain. */
+    static String topicField(String topic) {
+        String object = PropertiesJson.write(Map.of(TOPIC, topic));
+        return object.substring(1, object.length() - 1);
+    }
+
+    static Optional<String> recallHandle(MessageRow envelope) {
+        return Optional.ofNullable(envelope.all().get(RECALL));
+    }
+
+    static Message unwrap(MessageRow envelope) {
+        String topic = topic(envelope)
                 .orElseThrow(() -> new InvalidRequestException(TOPIC + ": none (expected: a message of an outbox)"));
-    }
-
-    static Optional<String> recallHandle(ReceivedMessage envelope) {
-        return envelope.property(RECALL);
-    }
-
-    static Message unwrap(ReceivedMessage envelope) {
-        Map<String, String> fields =
-                PropertiesJson.read(envelope.property(FIELDS).orElse("{}"));
+        Map<String, String> fields = PropertiesJson.read(envelope.all().getOrDefault(FIELDS, "{}"));
         var headers = StoredMessage.SenderHeaders.of(fields);
         Map<String, String> ofUser = new LinkedHashMap<>(fields);
         ofUser.keySet().removeIf(ReservedProperties::contains);
-        Message message = Message.to(topic(envelope))
+        Message message = Message.to(topic)
                 .id(envelope.id())
                 .body(envelope.body())
                 .priority(headers.priority())

@@ -30,9 +30,9 @@ import org.slf4j.LoggerFactory;
  * polls sooner after its own sends. Only one process moves messages at a time, which preserves their order. Public
  * methods are thread-safe; the rest runs on the session thread.
  */
-public final class OutboxRelay {
+public final class DueMover {
 
-    private static final Logger LOG = LoggerFactory.getLogger(OutboxRelay.class);
+    private static final Logger LOG = LoggerFactory.getLogger(DueMover.class);
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(5);
     private static final Duration FAILURE_PAUSE = Duration.ofSeconds(1);
@@ -46,7 +46,7 @@ public final class OutboxRelay {
      * How far a probe looks back, measured from the due time of the message that was moved last.
      *
      * <p>A row whose transaction commits late can have any earlier due time, so messages are moved only after a scan
-     * from the very beginning. That scan is slow while an old snapshot keeps the deleted rows. An idle relay therefore
+     * from the very beginning. That scan is slow while an old snapshot keeps the deleted rows. An idle mover therefore
      * only probes for recent rows, and scans at an interval proportional to how long the last scan took.
      */
     private static final long LOOKBACK_MS = 1_000;
@@ -77,14 +77,14 @@ public final class OutboxRelay {
     private boolean isSubmitted;
     private boolean isFailing;
 
-    /** Whether a poll will begin soon. Senders then skip the lock, for which the relay would have to queue behind them. */
+    /** Whether a poll will begin soon. Senders then skip the lock, for which the mover would have to queue behind them. */
     private volatile boolean isExpected;
 
     /**
      * @param onStored called when messages have been moved to the log
      * @param pauseMax the maximum poll interval
      */
-    public OutboxRelay(
+    public DueMover(
             Session session,
             Dialect dialect,
             DatabaseClock clock,

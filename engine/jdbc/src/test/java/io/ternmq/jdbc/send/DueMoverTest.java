@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-class OutboxRelayTest {
+class DueMoverTest {
     private static final Duration POLL = Duration.ofMillis(200);
 
     private final Dialect dialect = new PostgresDialect("relay_", 3);
@@ -36,7 +36,7 @@ class OutboxRelayTest {
             dialect,
             () -> 0);
 
-    private final OutboxRelay relay = new OutboxRelay(
+    private final DueMover mover = new DueMover(
             session,
             dialect,
             new DatabaseClock(() -> 0, 0),
@@ -51,7 +51,7 @@ class OutboxRelayTest {
     /** No pass is scheduled while one runs, as before the start. */
     @Test
     void aMessageWithALongDelayDoesNotPostponeTheNextPass() {
-        relay.expect(Duration.ofHours(1).toMillis());
+        mover.expect(Duration.ofHours(1).toMillis());
 
         assertThat(scheduled).containsExactly(POLL);
     }
@@ -61,8 +61,8 @@ class OutboxRelayTest {
     @Test
     void aPassAfterABurstDoesNotScanItsDeadRows() throws SQLException {
         DatabaseServer server = DatabaseServer.shared(DatabaseKind.POSTGRESQL);
-        server.execute("CREATE DATABASE relay"); // another test's snapshot would keep the rows visible
-        String url = server.url().replaceFirst("/\\w+\\?", "/relay?");
+        server.execute("CREATE DATABASE mover"); // another test's snapshot would keep the rows visible
+        String url = server.url().replaceFirst("/\\w+\\?", "/mover?");
         try (TernMQ mq = TernMQ.at(url).set("prefix", "relay_").open()) {
             mq.admin().putTopic("orders", 1);
         }
@@ -100,7 +100,7 @@ class OutboxRelayTest {
         insert(connection, 1);
         connection.setAutoCommit(false);
         long before = dialect.number(connection, blocks).orElseThrow();
-        relay.move(connection);
+        mover.move(connection);
         long after = dialect.number(connection, blocks).orElseThrow();
         connection.setAutoCommit(true);
         return after - before;

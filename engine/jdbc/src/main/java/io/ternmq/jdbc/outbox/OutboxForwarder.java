@@ -1,0 +1,144 @@
+package io.ternmq.jdbc.outbox;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.Message;
+import io.ternmq.Producer;
+import io.ternmq.UnsupportedException;
+import io.ternmq.engine.Futures;
+import io.ternmq.jdbc.outbox.OutboxRows.Row;
+import io.ternmq.runtime.message.Awaiting;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Sends one page to the target. The ordering keys are sent concurrently, and so share requests. A key's messages go as
+ * one list, and after a failure that is not a rejection, none of its later ones is sent. For one thread.
+ */
+final class OutboxForwarder {
+
+    /** A message that the target will never take. */
+    record Rejection(Row row, String reason) {}
+
+    final List<Row> sent = new ArrayList<>();
+    final List<Rejection> rejected = new ArrayList<>();
+
+    /** Why a topic's remaining messages were not sent. */
+    final Map<String, String> failedTopics = new HashMap<>();
+
+    private final Function<String, Producer> producers;
+    private final Runnable loginCheck;
+    private boolean isLoginChecked;
+
+    /**
+     * @param producers by topic
+     * @param loginCheck throws if the target rejects this instance, which says nothing about its messages
+     */
+    OutboxForwarder(Function<String, Producer> producers, Runnable loginCheck) {
+        this.producers = producers;
+        this.loginCheck = loginCheck;
+    }
+
+    void forward(List<Row> page) {
+        Map<String, List<Row>> byKey = new LinkedHashMap<>();
+        for (Row each : page) {
+            byKey.computeIfAbsent(each.message().orderingGroup(), key -> new ArrayList<>())
+                    .add(each);
+        }
+        List<List<Row>> runs = List.copyOf(byKey.values());
+        List<CompletableFuture<Boolean>> sends =
+                runs.stream().map(this::sendTogether).toList();
+        for (int i = 0; i < runs.size(); i++) {
+            List<Row> run = runs.get(i);
+            try {
+                finish(run, sends.get(i));
+            } catch (RuntimeException e) {
+                failedTopics.putIfAbsent(topic(run), String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    private static String topic(List<Row> run) {
+        return OutboxEnvelopes.topic(run.get(0).message()).orElse("");
+    }
+
+    /**
+     * Waits for the send of one key's messages. A rejected list is halved, until the rejected messages are found. So each
+     * of them is sent twice, and a rejection because of an outdated route does not count.
+     */
+    private void finish(List<Row> run, CompletableFuture<Boolean> send) {
+        if (isSent(send)) {
+            sent.addAll(run);
+            return;
+        }
+        if (failedTopics.containsKey(topic(run))) {
+            return; // one by one, the sends to a topic that fails would each wait for their timeout
+        }
+        if (!isLoginChecked) {
+            loginCheck.run();
+            isLoginChecked = true;
+        }
+        for (int next = 0, size = run.size() / 2; next < run.size(); ) {
+            List<Row> part = run.subList(next, Math.min(run.size(), next + size));
+            if (size <= 1) {
+                sendAlone(run.get(next++));
+            } else if (isSent(sendTogether(part))) {
+                sent.addAll(part);
+                next += size;
+            } else {
+                size /= 2;
+            }
+        }
+    }
+
+    private static boolean isSent(CompletableFuture<Boolean> send) {
+        try {
+            return Awaiting.get(send);
+        } catch (InvalidRequestException | UnsupportedException | IllegalArgumentException rejection) {
+            return false;
+        }
+    }
+
+    /** Completes with false, with nothing sent, if the messages cannot form one list. */
+    private CompletableFuture<Boolean> sendTogether(List<Row> run) {
+        if (run.stream()
+                .anyMatch(each -> OutboxEnvelopes.recallHandle(each.message()).isPresent())) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return Futures.of(() -> {
+            Producer target = producers.apply(topic(run));
+            List<Message> messages = run.stream()
+                    .map(each -> OutboxEnvelopes.unwrap(each.message()))
+                    .toList();
+            if (messages.size() == 1) {
+                return target.sendAsync(messages.get(0)).thenApply(receipt -> true);
+            }
+            boolean hashesCollide =
+                    messages.stream().map(Message::routingKey).distinct().count() > 1;
+            return hashesCollide
+                    ? CompletableFuture.completedFuture(false)
+                    : target.sendAsync(messages).thenApply(receipts -> true);
+        });
+    }
+
+    private void sendAlone(Row row) {
+        String topic = topic(List.of(row));
+        Producer target = producers.apply(topic);
+        try {
+            Optional<String> handle = OutboxEnvelopes.recallHandle(row.message());
+            if (handle.isPresent()) {
+                target.recall(topic, handle.get());
+            } else {
+                target.send(OutboxEnvelopes.unwrap(row.message()));
+            }
+            sent.add(row);
+        } catch (InvalidRequestException | UnsupportedException | IllegalArgumentException rejection) {
+            rejected.add(new Rejection(row, rejection.toString()));
+        }
+    }
+}

@@ -1,0 +1,252 @@
+package io.ternmq.jdbc.outbox;
+
+import io.ternmq.Lag;
+import io.ternmq.admin.NameEscaping;
+import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.NewMessage;
+import io.ternmq.jdbc.sql.SqlTransaction;
+import io.ternmq.jdbc.topic.JdbcPartition;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An outbox's rows in {@code tern_waiting}. They have the form that release 0.3 reads and writes. A row is deleted once
+ * the target has its message. There is no cursor, so a row that commits late is simply read later. Immutable; runs on
+ * the thread that holds the connection.
+ */
+record OutboxRows(Dialect dialect) {
+
+    /**
+     * The value of {@code half} in a row that only the relay may touch: a delayed message that can no longer be
+     * cancelled, or one that has come back {@linkplain OutboxLog from the log}.
+     */
+    static final String TAKEN = "outbox relay";
+
+    /** The due time of a row from the log, which precedes all others. */
+    static final long FIRST_DUE_MS = 1;
+
+    static final int PAGE_ROWS_MAX = 1_000;
+
+    /** A page has at most this size, or one message. */
+    private static final long PAGE_BYTES_MAX = 4 << 20;
+
+    private static final long INLINE_BYTES_MAX = PAGE_BYTES_MAX / PAGE_ROWS_MAX;
+    private static final String SIZE = "octet_length(body) + octet_length(props)";
+    private static final String IS_OF_OUTBOX = "(half IS NULL OR half = '" + TAKEN + "')";
+
+    /** The pseudo group id under which {@code tern_once} records the delayed messages that were taken. */
+    private static final int TAKEN_GROUP = -3;
+
+    /** The tolerated drift of the estimated database time, from reserving a recall handle until sending the message. */
+    private static final long CLOCK_DRIFT_MS = 5_000;
+
+    /** @param isCancellable whether it is a delayed message that is not taken yet */
+    record Row(long seq, int part, long dueMs, boolean isTaken, boolean isCancellable, MessageRow message) {}
+
+    /** @param isCut whether further rows were found, but did not fit */
+    record Page(List<Row> rows, boolean isCut) {}
+
+    /** A row whose content is null if it is large. */
+    private record Found(
+            long seq,
+            int part,
+            long dueMs,
+            boolean isTaken,
+            int asked,
+            long bytes,
+            @Nullable MessageRow message) {
+        static Found read(ResultSet row) throws SQLException {
+            return new Found(
+                    row.getLong(3),
+                    row.getInt(1),
+                    row.getLong(2),
+                    row.getString(8) != null,
+                    row.getInt(9),
+                    row.getLong(10),
+                    row.getLong(10) > INLINE_BYTES_MAX ? null : MessageRow.readWaiting(row));
+        }
+    }
+
+    List<JdbcPartition> partitions(Connection connection, Collection<String> topics) throws SQLException {
+        if (topics.isEmpty()) {
+            return List.of();
+        }
+        String select = "SELECT " + JdbcPartition.COLUMNS + " FROM tern_topic t JOIN tern_part p ON p.topic = t.id"
+                + " WHERE t.name IN (" + String.join(", ", Collections.nCopies(topics.size(), "?")) + ")";
+        return dialect.query(
+                connection,
+                select,
+                JdbcPartition::read,
+                topics.stream().map(NameEscaping::escape).toArray());
+    }
+
+    /**
+     * Reads the oldest due rows.
+     *
+     * @param parts at least one
+     * @param skipped the target's topics whose messages stay
+     */
+    Page page(Connection connection, List<JdbcPartition> parts, Collection<String> skipped, int rowsMax)
+            throws SQLException {
+        String ifSmall = "CASE WHEN " + SIZE + " <= " + INLINE_BYTES_MAX + " THEN ";
+        String select =
+                "SELECT part, due, seq, id, sent_at, " + ifSmall + "props END, " + ifSmall + "body END, half, asked, "
+                        + SIZE + dueRows(parts, skipped, "(SELECT $now)") + " ORDER BY due, seq LIMIT " + rowsMax;
+        List<Found> found = dialect.queryByIndex(connection, select, Found::read, topicFields(skipped));
+        int count = 0;
+        for (long bytes = 0; count < found.size(); count++) {
+            bytes += found.get(count).bytes();
+            if (bytes > PAGE_BYTES_MAX && count > 0) {
+                break;
+            }
+        }
+        return new Page(withContent(connection, found.subList(0, count)), count < found.size());
+    }
+
+    /** Omits a large row that has gone meanwhile, because it was cancelled or moved to the log. */
+    private List<Row> withContent(Connection connection, List<Found> found) throws SQLException {
+        List<Long> large = found.stream()
+                .filter(each -> each.message() == null)
+                .map(Found::seq)
+                .toList();
+        Map<Long, MessageRow> contents = large.isEmpty()
+                ? Map.of()
+                : dialect.map(
+                        connection,
+                        "SELECT part, due, seq, id, sent_at, props, body FROM tern_waiting WHERE " + seqIn(large),
+                        row -> Map.entry(row.getLong(3), MessageRow.readWaiting(row)));
+        List<Row> rows = new ArrayList<>(found.size());
+        for (Found each : found) {
+            MessageRow message = each.message() != null ? each.message() : contents.get(each.seq());
+            if (message != null) {
+                // Only a joined send without a delay has a negative RouteMark.
+                boolean isCancellable = !each.isTaken() && each.asked() >= 0;
+                rows.add(new Row(each.seq(), each.part(), each.dueMs(), each.isTaken(), isCancellable, message));
+            }
+        }
+        return rows;
+    }
+
+    private String dueRows(List<JdbcPartition> parts, Collection<String> skipped, String untilMs) {
+        return " FROM tern_waiting" + (dialect.isMySql() ? " FORCE INDEX (tern_waiting_due)" : "") + " WHERE due <= "
+                + untilMs + " AND part IN (" + ids(parts) + ") AND " + IS_OF_OUTBOX
+                + " AND POSITION(? IN props) = 0".repeat(skipped.size());
+    }
+
+    private static Object[] topicFields(Collection<String> topics) {
+        return topics.stream().map(OutboxEnvelopes::topicField).toArray();
+    }
+
+    static String ids(List<JdbcPartition> parts) {
+        return parts.stream().map(part -> Integer.toString(part.id())).collect(Collectors.joining(", "));
+    }
+
+    private static String seqIn(Collection<Long> seqs) {
+        return seqs.stream().map(String::valueOf).collect(Collectors.joining(", ", "seq IN (", ")"));
+    }
+
+    /** Returns whether a row remains that was due at a time. */
+    boolean hasDue(Connection connection, List<JdbcPartition> parts, Collection<String> skipped, long timeMs)
+            throws SQLException {
+        String select = "SELECT 1" + dueRows(parts, skipped, Long.toString(timeMs)) + " LIMIT 1";
+        return !parts.isEmpty()
+                && dialect.number(connection, select, topicFields(skipped)).isPresent();
+    }
+
+    Lag lag(Connection connection, List<JdbcPartition> parts) throws SQLException {
+        if (parts.isEmpty()) {
+            return Lag.NONE;
+        }
+        String select = "SELECT count(*), $now - min(CASE WHEN due = " + FIRST_DUE_MS + " THEN sent_at ELSE due END)"
+                + dueRows(parts, List.of(), "(SELECT $now)");
+        return dialect.query(
+                        connection,
+                        select,
+                        row -> new Lag(row.getLong(1), Duration.ofMillis(Math.max(0, row.getLong(2)))))
+                .get(0);
+    }
+
+    /**
+     * Ends the time in which the page's delayed messages can be cancelled. Returns the page without those that are being
+     * cancelled, or have been.
+     */
+    List<Row> take(Connection connection, List<Row> page) throws SQLException {
+        Map<Long, Row> delayed =
+                page.stream().filter(Row::isCancellable).collect(Collectors.toMap(Row::seq, row -> row));
+        if (delayed.isEmpty()) {
+            return page;
+        }
+        Set<Long> taken = SqlTransaction.run(connection, open -> {
+            String select = "SELECT seq FROM tern_waiting" + (dialect.isMySql() ? " FORCE INDEX (PRIMARY)" : "")
+                    + " WHERE " + seqIn(delayed.keySet()) + " AND due <= $now FOR UPDATE SKIP LOCKED";
+            Set<Long> locked = new HashSet<>(dialect.query(open, select, row -> row.getLong(1)));
+            if (!locked.isEmpty()) {
+                dialect.update(open, "UPDATE tern_waiting SET half = '" + TAKEN + "' WHERE " + seqIn(locked));
+                String marks = delayed.values().stream()
+                        .filter(row -> locked.contains(row.seq()))
+                        .map(row -> "(" + TAKEN_GROUP + ", "
+                                + idHash(NewMessage.idColumn(row.message().id())) + ", " + row.dueMs() + ", $now)")
+                        .collect(Collectors.joining(", "));
+                dialect.insertIfAbsent(open, "INSERT INTO tern_once (grp, part, pos, since) VALUES " + marks);
+            }
+            return locked;
+        });
+        return page.stream()
+                .filter(row -> !row.isCancellable() || taken.contains(row.seq()))
+                .toList();
+    }
+
+    boolean wasTaken(Connection connection, String idColumn, long dueMs) throws SQLException {
+        String select = "SELECT 1 FROM tern_once WHERE grp = ? AND part = ? AND pos BETWEEN ? AND ?";
+        return dialect.number(
+                        connection,
+                        select,
+                        TAKEN_GROUP,
+                        idHash(idColumn),
+                        dueMs - CLOCK_DRIFT_MS,
+                        dueMs + CLOCK_DRIFT_MS)
+                .isPresent();
+    }
+
+    /** Negative, so that it is no partition's id. */
+    private static int idHash(String idColumn) {
+        return idColumn.hashCode() | Integer.MIN_VALUE;
+    }
+
+    /** Returns which of the topics has a delayed message with this id and about this due time. */
+    Optional<String> topicOfDelayed(Connection connection, List<String> topics, String idColumn, long dueMs)
+            throws SQLException {
+        String select = "SELECT t.name FROM tern_waiting w JOIN tern_part p ON p.id = w.part JOIN tern_topic t"
+                + " ON t.id = p.topic WHERE w.due BETWEEN ? AND ? AND w.id = ?";
+        return dialect
+                .query(
+                        connection,
+                        select,
+                        row -> NameEscaping.unescape(row.getString(1)),
+                        dueMs - CLOCK_DRIFT_MS,
+                        dueMs + CLOCK_DRIFT_MS,
+                        idColumn)
+                .stream()
+                .filter(topics::contains)
+                .findFirst();
+    }
+
+    /** Returns false if a row is locked, or has gone to the log. */
+    boolean delete(Connection connection, List<Row> rows) throws SQLException {
+        String condition = seqIn(rows.stream().map(Row::seq).toList());
+        return dialect.deleteUnlocked(connection, "tern_waiting", List.of("seq"), condition) == rows.size();
+    }
+}
