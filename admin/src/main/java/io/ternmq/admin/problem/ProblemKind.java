@@ -117,7 +117,7 @@ public enum ProblemKind {
             "connections that verify the certificate fail",
             "replace the file; the server reloads it"),
     CERTIFICATE_REJECTED(
-            Weight.DEGRADING,
+            Weight.CRITICAL,
             "certificate",
             "the previous certificate stays in use until it expires, or the server restarts",
             "correct the files; the server reloads them"),

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,6 +67,26 @@ class SharedSubscriptionTest {
             assertThat(server.rows("shared/")).isEmpty();
             server.<GroupConfig>commit(outcome -> StateCommands.putGroup(GroupConfig.of(GROUP), outcome));
             assertThat(firstAfterJoining(server)).isEqualTo("jobs/1=after");
+        }
+    }
+
+    @Test
+    void noMemberHoldsMoreOfABurstThanItsReceiveMaximum(@TempDir Path folder) throws Exception {
+        MqttConnectionOptions oneByOne = TestClient.options(0);
+        oneByOne.setReceiveMaximum(1);
+        try (var server = new MqttFixture(folder);
+                var busy = TestClient.connect(server.uri(), "busy", oneByOne);
+                var idle = TestClient.connect(server.uri(), "idle")) {
+            busy.client.setManualAcks(true);
+            busy.client.subscribe(FILTER, 1);
+            for (int i = 0; i < 20; i++) {
+                idle.publish("jobs/" + i, "x", 1);
+            }
+            assertThat(busy.awaitReceived(1)).hasSize(1);
+
+            idle.client.subscribe(FILTER, 1);
+
+            assertThat(idle.awaitReceived(19)).hasSize(19).doesNotContainAnyElementsOf(busy.received);
         }
     }
 

@@ -488,6 +488,25 @@ final class MqttConnection implements SessionConnection {
         }
     }
 
+    /** Call while memory is tight. A client that has stopped reading then gets no QoS 0 messages until it reads. */
+    void dropIfStopped(long nowMs) {
+        if (session != null && nowMs - Math.max(unreadSinceMs, progressMs) >= DeliveryMemory.STOPPED_MS_MIN) {
+            long bytesBefore = session.deliveryBytes();
+            session.dropUntilRead();
+            reportShed(session, bytesBefore);
+        }
+    }
+
+    private void reportShed(MqttSession shed, long bytesBefore) {
+        if (shed.deliveryBytes() < bytesBefore) {
+            hit(LimitKind.MQTT_SLOW_SUBSCRIBER);
+            connections.warn(
+                    "shed",
+                    "Dropped QoS 0 messages for the slow MQTT client '" + id + "'",
+                    "memory.budget-size is used up");
+        }
+    }
+
     private void timedOut(String setting, String problem, long timeoutMs) {
         connections.warn(
                 setting, "Closed " + describe(), problem + " after " + timeoutMs + " ms (see " + setting + ")");
@@ -508,13 +527,7 @@ final class MqttConnection implements SessionConnection {
         }
         long bytesBefore = session.deliveryBytes();
         boolean isBehind = session.shed(beforeMs) || unreadSinceMs < beforeMs || writer.isWritingSince(beforeMs);
-        if (session.deliveryBytes() < bytesBefore) {
-            hit(LimitKind.MQTT_SLOW_SUBSCRIBER);
-            connections.warn(
-                    "shed",
-                    "Dropped QoS 0 messages for the slow MQTT client '" + id + "'",
-                    "memory.budget-size is used up");
-        }
+        reportShed(session, bytesBefore);
         return isBehind && unreadBytes + session.deliveryBytes() > shareBytes;
     }
 

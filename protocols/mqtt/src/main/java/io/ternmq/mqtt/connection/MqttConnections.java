@@ -245,8 +245,13 @@ public final class MqttConnections {
     private void sweepAll() {
         sweeps++;
         boolean renewsMembership = sweeps % SWEEPS_PER_MEMBERSHIP_RENEWAL == 0;
+        // All stopped clients are relieved at once. Otherwise the rest would fill the memory again in the next moment.
+        boolean isTight = sessions.memory().isTight();
         for (MqttConnection connection : List.copyOf(open)) {
             connection.sweep(renewsMembership, requestsWait);
+            if (isTight) {
+                connection.dropIfStopped(pubSub.nowMs());
+            }
         }
         requestsWait = false;
         sessions.sweep();

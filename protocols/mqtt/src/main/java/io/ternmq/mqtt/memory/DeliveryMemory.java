@@ -14,6 +14,9 @@ public final class DeliveryMemory {
     /** How long a subscriber may lag while memory is tight, in milliseconds. */
     public static final long LAG_MS_MAX = 5_000;
 
+    /** Routing waits for a subscriber that reads, but not for one that has read nothing for this many milliseconds. */
+    public static final long STOPPED_MS_MIN = 1_000;
+
     /** How often paused work checks whether memory is still tight, in milliseconds. */
     public static final long RETRY_MS = 20;
 

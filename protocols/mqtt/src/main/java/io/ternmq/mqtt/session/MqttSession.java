@@ -213,8 +213,8 @@ public final class MqttSession {
     void joinShared(Subscriber subscriber) {
         leaveShared(subscriber.options().filter());
         if (subscriber.isShared() && outbox != null) {
-            SharedSubscriptionMember member =
-                    new SharedSubscriptionMember(context, this, outbox.peer(), subscriber.options());
+            SharedSubscriptionMember member = new SharedSubscriptionMember(
+                    context, this, outbox.peer(), subscriber.options(), outbox.inFlightMax());
             sharedMembers = sharedMembers.isEmpty() ? new HashMap<>() : sharedMembers;
             sharedMembers.put(subscriber.options().filter(), member);
             member.begin();
@@ -326,6 +326,13 @@ public final class MqttSession {
      */
     public boolean shed(long beforeMs) {
         return outbox != null && outbox.shed(beforeMs);
+    }
+
+    /** Drops the QoS 0 messages of a client that has stopped reading, until it reads again. */
+    public void dropUntilRead() {
+        if (outbox != null) {
+            outbox.dropUntilRead();
+        }
     }
 
     /** Handles a PUBACK, or a PUBREC with an error code. */

@@ -50,6 +50,9 @@ final class Outbox implements ApplicationMessageCache.Loader {
     /** The clock time, cached for the current {@link #pump} call; 0 until first needed. */
     private long pumpMs;
 
+    /** Set by {@link #dropUntilRead}. */
+    private boolean isDropping;
+
     private boolean isLoading;
     private int searchedSlices;
     private boolean isSearchPaused;
@@ -100,6 +103,10 @@ final class Outbox implements ApplicationMessageCache.Loader {
         }
     }
 
+    int inFlightMax() {
+        return inFlightMax;
+    }
+
     SessionConnection peer() {
         return connection;
     }
@@ -116,8 +123,14 @@ final class Outbox implements ApplicationMessageCache.Loader {
         unfinished.forEach(delivery -> delivery.settle(false));
     }
 
-    /** Queues an in-memory message. Returns false if the queue is full. */
+    /** Queues an in-memory message. Returns false if it is not queued. */
     boolean add(MqttDelivery delivery, long nowMs) {
+        isDropping = isDropping && !connection.isReady();
+        if (isDropping && isDroppable(delivery) && delivery.matches() == null) {
+            countDropped(1);
+            context.dropped().add(1);
+            return false;
+        }
         long countMax = Math.max(WAITING_MAX, context.limits().messagesMax());
         if (waiting.size() >= countMax) {
             countDropped(1);
@@ -436,10 +449,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
      */
     boolean shed(long beforeMs) {
         List<MqttDelivery> dropped = new ArrayList<>();
-        waiting.removeIf(delivery -> delivery.qos() == 0
-                && delivery.sinceMs() < beforeMs
-                && delivery.group() == null
-                && dropped.add(delivery));
+        waiting.removeIf(delivery -> isDroppable(delivery) && delivery.sinceMs() < beforeMs && dropped.add(delivery));
         dropped.forEach(delivery -> deliveryBytes -= delivery.heapBytes());
         countDropped(dropped.size());
         context.dropped().add(dropped.size());
@@ -448,6 +458,16 @@ final class Outbox implements ApplicationMessageCache.Loader {
         MqttDelivery queued = waiting.peek();
         return (queued != null && queued.sinceMs() < beforeMs)
                 || (!sent.isEmpty() && sent.values().iterator().next().delivery.sinceMs() < beforeMs);
+    }
+
+    /** Drops the queued QoS 0 messages, and new ones until the client reads again, so that they take no memory. */
+    void dropUntilRead() {
+        isDropping = true;
+        boolean unused = shed(Long.MAX_VALUE);
+    }
+
+    private static boolean isDroppable(MqttDelivery delivery) {
+        return delivery.qos() == 0 && delivery.group() == null;
     }
 
     /** Java's collections never shrink, so an empty one is dropped. */

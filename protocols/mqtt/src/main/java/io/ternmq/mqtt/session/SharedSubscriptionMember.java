@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Messages that are unacknowledged when it disconnects go to other members. Event loop only.
  */
 final class SharedSubscriptionMember implements Callback<Received> {
-    /** Maximum leased messages per member. */
+    /** Maximum leased messages per member, unless its Receive Maximum is lower. */
     private static final int HELD_MAX = 32;
 
     private static final long WAIT_MS = TimeUnit.MINUTES.toMillis(1);
@@ -47,6 +47,7 @@ final class SharedSubscriptionMember implements Callback<Received> {
     private final SharedFilter shared;
     private final String topic;
     private final ReceivingCaller caller;
+    private final int heldMax;
 
     /** The shards in which the group's start offsets have not been stored yet. */
     private BitSet pending = new BitSet();
@@ -56,11 +57,25 @@ final class SharedSubscriptionMember implements Callback<Received> {
 
     private long receiveCount;
     private int heldCount;
+
+    /**
+     * How many messages the next receive asks for. It doubles while there is a backlog, and otherwise returns to 1, so
+     * that the first member to wake up does not take a whole burst.
+     */
+    private int batchSize = 1;
+
+    private int requestedCount;
     private boolean isReceiving;
     private boolean isEnded;
 
+    /** @param inFlightMax the client's Receive Maximum, which does not apply to QoS 0 */
     SharedSubscriptionMember(
-            SessionContext context, MqttSession session, SessionConnection connection, SubscriptionOptions options) {
+            SessionContext context,
+            MqttSession session,
+            SessionConnection connection,
+            SubscriptionOptions options,
+            int inFlightMax) {
+        this.heldMax = options.qos() == 0 ? HELD_MAX : Math.min(HELD_MAX, inFlightMax);
         this.context = context;
         this.pubSub = context.pubSub();
         this.session = session;
@@ -136,7 +151,7 @@ final class SharedSubscriptionMember implements Callback<Received> {
     }
 
     private void receive() {
-        if (isEnded || isReceiving || heldCount > HELD_MAX / 2) {
+        if (isEnded || isReceiving || heldCount > heldMax / 2) {
             return;
         }
         isReceiving = true;
@@ -144,11 +159,12 @@ final class SharedSubscriptionMember implements Callback<Received> {
             receiveLater();
             return;
         }
+        requestedCount = Math.min(batchSize, heldMax - heldCount);
         Receive request = Receive.of(
                         Profile.MQTT,
                         shared.group(),
                         MqttRecords.subscription(topic, shared.filter().toString()))
-                .count(HELD_MAX - heldCount)
+                .count(requestedCount)
                 .waitMs(WAIT_MS)
                 .shards(shard -> !pending.get(shard))
                 .renewWhileOpen();
@@ -177,6 +193,7 @@ final class SharedSubscriptionMember implements Callback<Received> {
         onReceiveEnded();
         isReceiving = false;
         heldCount += received.deliveries().size();
+        batchSize = received.deliveries().size() < requestedCount ? 1 : Math.min(HELD_MAX, 2 * batchSize);
         long nowMs = pubSub.nowMs();
         for (Delivery leased : received.deliveries()) {
             MessageRecord record = leased.view();
