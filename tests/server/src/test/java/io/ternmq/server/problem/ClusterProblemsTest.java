@@ -222,6 +222,7 @@ class ClusterProblemsTest {
                 ports.stream().map(each -> "127.0.0.1:" + each).collect(Collectors.joining(","))));
         Stream<String> common = Stream.of(
                 "http.port=" + (port + HTTP_PORT_ABOVE),
+                "access.key-file=" + folder.resolve("access.key"),
                 "grpc.enabled=false",
                 "mqtt.enabled=false",
                 "kafka.enabled=false",
