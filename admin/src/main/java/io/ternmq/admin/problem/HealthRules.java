@@ -122,7 +122,7 @@ public final class HealthRules {
                         problem.since(),
                         problem.kind().replace('-', ' ') + ": " + problem.impact(),
                         problem.impact(),
-                        "an operator sees the details with 'tern health'",
+                        "an operator finds the details in the server's log",
                         null))
                 .toList());
     }

@@ -68,7 +68,7 @@ public enum ProblemKind {
             Weight.DEGRADING,
             "clock",
             "delays last longer until the clock has caught up",
-            "synchronize the system clock by NTP"),
+            "synchronize every node by NTP; if the log's time is the wrong one, see docs/reference/problems.md"),
 
     // Cluster
     NO_LEADER(
@@ -79,13 +79,18 @@ public enum ProblemKind {
     NODE_DOWN(
             Weight.CRITICAL,
             "node",
-            "the cluster tolerates one failure less, and stops once it loses its quorum",
+            "its replicas no longer count towards the quorum, without which a shard stops",
             "restart or replace it; if it runs, check its log and inter-node port, and that all nodes have the same cluster.secret-file or cluster.tls-* settings"),
     NODE_BEHIND(
             Weight.DEGRADING,
             "node",
             "the node cannot take over at once",
             "if the lag does not shrink, its disk or network is too slow"),
+    PROXY_FAILING(
+            Weight.CRITICAL,
+            "address",
+            "clients of that port cannot use this node",
+            "open the leader's client ports to the other nodes, and enable the same protocols on every node"),
     CLOCK_SKEW(
             Weight.CRITICAL,
             "clock",

@@ -119,7 +119,7 @@ public final class ClusterControl implements AutoCloseable {
                 problems.add("");
             } catch (IOException e) {
                 responses.add(null);
-                problems.add(PeerFailures.describeIfTls(e).orElse(String.valueOf(e.getMessage())));
+                problems.add(PeerFailures.describeIfTls(e).orElseGet(() -> rootMessage(e)));
             }
         }
         long newest = responses.stream()
@@ -147,6 +147,12 @@ public final class ClusterControl implements AutoCloseable {
                         NodeStatus.Machine.UNKNOWN,
                         0)));
         return nodes;
+    }
+
+    /** Ratis and gRPC wrap the cause, such as a refused connection, in exceptions that say nothing to an operator. */
+    private static String rootMessage(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return cause == null || cause.getMessage() == null ? String.valueOf(failure.getMessage()) : rootMessage(cause);
     }
 
     private static NodeView view(NodeAddress nodeAddress, @Nullable NodeStatus status, long newest, String problem) {

@@ -55,6 +55,7 @@ public final class LeaderProxy implements AutoCloseable {
     private final EventLoops loops;
     private final OutboundMemory memory;
     private final Admission admission;
+    private final ConnectListener listener;
     private final List<Socket> reserved = new ArrayList<>();
     private final List<Channel> listening = new ArrayList<>();
     private boolean isListening;
@@ -79,6 +80,13 @@ public final class LeaderProxy implements AutoCloseable {
         boolean admit(Channel client, int portIndex);
     }
 
+    /** Learns the outcome of each attempt to connect to the leader. Called on the event loops. */
+    public interface ConnectListener {
+        default void onConnected(int portIndex) {}
+
+        default void onFailed(ServingNode leader, int portIndex, String cause) {}
+    }
+
     /** Where client connections are sent. */
     public enum Mode {
         PROXY,
@@ -100,6 +108,7 @@ public final class LeaderProxy implements AutoCloseable {
             EventLoops loops,
             OutboundMemory memory,
             Admission admission,
+            ConnectListener listener,
             String host,
             List<Integer> ports,
             Supplier<@Nullable ServingNode> leader,
@@ -107,6 +116,7 @@ public final class LeaderProxy implements AutoCloseable {
         this.loops = loops;
         this.memory = memory;
         this.admission = admission;
+        this.listener = listener;
         this.host = host;
         this.ports = ports;
         this.leader = leader;
@@ -272,6 +282,9 @@ public final class LeaderProxy implements AutoCloseable {
             return;
         }
         if (node == null || port == 0) {
+            if (node != null) {
+                listener.onFailed(node, portIndex, "it does not serve this protocol");
+            }
             retry(client, portIndex, waitedMs);
             return;
         }
@@ -286,8 +299,13 @@ public final class LeaderProxy implements AutoCloseable {
                 .connect(node.host(), port)
                 .addListener((ChannelFutureListener) connected -> {
                     if (connected.isSuccess()) {
+                        listener.onConnected(portIndex);
                         proxy(client, connected.channel(), node, portIndex, waitedMs);
                     } else {
+                        listener.onFailed(
+                                node,
+                                portIndex,
+                                String.valueOf(connected.cause().getMessage()));
                         retry(client, portIndex, waitedMs);
                     }
                 });

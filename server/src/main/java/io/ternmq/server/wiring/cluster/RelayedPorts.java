@@ -2,6 +2,7 @@ package io.ternmq.server.wiring.cluster;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.ternmq.admin.HealthProblem;
 import io.ternmq.cluster.proxy.LeaderProxy;
 import io.ternmq.cluster.proxy.LeaderProxy.ServingNode;
 import io.ternmq.protocol.net.EventLoops;
@@ -17,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,6 +60,7 @@ final class RelayedPorts implements AutoCloseable {
     private final NodeRuntime runtime;
     private final NanoClock nanoClock;
     private final LeaderProxy leaderProxy;
+    private final Supplier<List<HealthProblem>> problems;
 
     private volatile State state = State.STARTING;
     /** Released once a leader is known; reset when this node steps down. */
@@ -92,6 +95,8 @@ final class RelayedPorts implements AutoCloseable {
         this.announcementEndNs = leaderLostNs;
         List<Integer> ports = new ArrayList<>(config.cluster().ports());
         Collections.fill(ports.subList(HTTP_PORT_INDEX, HTTP_PORT_INDEX + config.httpPortCount()), 0);
+        var failures = new ProxyFailures(config.cluster().ports(), nanoClock);
+        this.problems = () -> failures.problems(target());
         this.leaderProxy = new LeaderProxy(
                 runtime.loops(),
                 runtime.node().memory().budget().outbound(),
@@ -99,6 +104,7 @@ final class RelayedPorts implements AutoCloseable {
                         config.cluster().shard().number(),
                         runtime.node().memory(),
                         () -> runtime.services().settings().limits().connectionsMax()),
+                failures,
                 config.listenHost(),
                 ports,
                 this::target,
@@ -130,6 +136,7 @@ final class RelayedPorts implements AutoCloseable {
         if (state == State.STARTING) {
             state = State.RELAYED;
         }
+        runtime.node().problems().watch(problems);
         updatePeriodically();
     }
 
@@ -285,6 +292,7 @@ final class RelayedPorts implements AutoCloseable {
         synchronized (this) {
             closed = true; // a late leader change must not bind the ports again
         }
+        runtime.node().problems().unwatch(problems);
         leaderProxy.close();
     }
 }

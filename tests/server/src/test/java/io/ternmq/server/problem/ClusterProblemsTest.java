@@ -8,6 +8,7 @@ import static io.ternmq.admin.problem.ProblemKind.NODE_DOWN;
 import static io.ternmq.admin.problem.ProblemKind.NO_LEADER;
 import static io.ternmq.admin.problem.ProblemKind.OLDER_NODE;
 import static io.ternmq.admin.problem.ProblemKind.OPEN_NODE_PORT;
+import static io.ternmq.admin.problem.ProblemKind.PROXY_FAILING;
 import static io.ternmq.admin.problem.ProblemKind.ZONE_RISK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -15,6 +16,7 @@ import static org.awaitility.Awaitility.await;
 import io.ternmq.Health;
 import io.ternmq.Message;
 import io.ternmq.TernMQ;
+import io.ternmq.fixtures.FreePorts;
 import io.ternmq.server.ChildJvm;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.PatientClient;
@@ -23,6 +25,8 @@ import io.ternmq.server.cli.Main;
 import io.ternmq.server.cli.TestNode;
 import io.ternmq.server.problem.ProblemViews.Entry;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -105,6 +109,29 @@ class ClusterProblemsTest {
         for (ProblemViews views : List.of(views(1), ofLeader)) {
             views.awaitEnd(DISK_FULL, CLOCK_SKEW, ZONE_RISK, OPEN_NODE_PORT);
         }
+    }
+
+    @Test
+    void aFollowerCannotPassItsClientsOnToTheLeader() throws Exception {
+        int mqttPort = FreePorts.take();
+        start(0, tern());
+        start(1, tern(), "mqtt.enabled=true", "mqtt.port=" + mqttPort);
+        start(2, tern());
+        awaitLeader(0);
+        ProblemViews views = views(0);
+
+        patiently().until(() -> {
+            try (var device = new Socket(InetAddress.getLoopbackAddress(), mqttPort)) {
+                return device.getInputStream().read() < 0
+                        && views.http().text("GET", "health", "").contains(PROXY_FAILING.code());
+            }
+        });
+        assertThat(views.awaitBegin(PROXY_FAILING))
+                .map(problem -> Entry.of(problem).node())
+                .containsExactly(address(1));
+
+        awaitLeader(1);
+        views.awaitEnd(PROXY_FAILING);
     }
 
     @Test

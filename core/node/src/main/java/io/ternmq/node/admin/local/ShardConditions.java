@@ -46,9 +46,11 @@ record ShardConditions(LocalShard shard, AdminSettings settings) {
         List<HealthProblem> problems = new ArrayList<>(ofLog());
         long aheadMs = broker.timeAheadMs();
         if (aheadMs > ClusterRules.SKEW_MS_MAX) {
-            problems.add(problem(
-                    ProblemKind.CLOCK_BEHIND,
-                    "clock: it is " + aheadMs + " ms behind the log's time, because the system clock was set back"));
+            problems.add(
+                    problem(
+                            ProblemKind.CLOCK_BEHIND,
+                            "clock: it is " + aheadMs
+                                    + " ms behind the log's time, because this clock was set back, or a leader's clock was ahead"));
         }
         for (Follower node : broker.followers()) {
             ClusterRules.follower(
