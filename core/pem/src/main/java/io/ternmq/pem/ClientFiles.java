@@ -22,9 +22,10 @@ public final class ClientFiles<C> {
     }
 
     private final @Nullable Reloading<List<X509Certificate>> authorities;
-    private final @Nullable Reloading<PemIdentity> identity;
+    private final @Nullable IdentityFiles identityFiles;
     private final ContextFactory<C> factory;
     private final Reloading.Log log;
+    private @Nullable Reloading<PemIdentity> identity;
     private TlsCredentials credentials;
     private C context;
 
@@ -43,11 +44,14 @@ public final class ClientFiles<C> {
         this.log = log;
         authorities =
                 trusted.isEmpty() ? null : new Reloading<>(new AuthorityFile(trusted.get(), Set.of(Usage.SERVER)), log);
-        identity = certificate.isEmpty()
-                ? null
-                : new Reloading<>(
-                        new IdentityFiles(certificate.get(), key.orElseThrow(), Optional.empty(), Set.of(Usage.CLIENT)),
-                        log);
+        identityFiles = certificate
+                .map(file -> new IdentityFiles(file, key.orElseThrow(), Optional.empty(), Set.of(Usage.CLIENT)))
+                .orElse(null);
+        try {
+            identity = identityFiles == null ? null : new Reloading<>(identityFiles, log);
+        } catch (KeyMismatchException e) { // such a client works with servers that ask for no certificate
+            log.warning().accept("Presenting no certificate until the files are corrected: " + e.getMessage());
+        }
         if (identity != null) {
             identity.fault()
                     .ifPresent(fault ->
@@ -59,6 +63,7 @@ public final class ClientFiles<C> {
 
     /** Reads the files, and returns the context for a new connection: the same as before, unless they have changed. */
     public synchronized C context() {
+        retryIdentity();
         TlsCredentials latest = reload();
         if (!latest.equals(credentials)) {
             credentials = latest;
@@ -69,6 +74,16 @@ public final class ClientFiles<C> {
             }
         }
         return context;
+    }
+
+    private void retryIdentity() {
+        if (identity == null && identityFiles != null) {
+            try {
+                identity = new Reloading<>(identityFiles, log);
+            } catch (IOException | GeneralSecurityException stillUnusable) {
+                // The constructor has logged the warning.
+            }
+        }
     }
 
     private TlsCredentials reload() {

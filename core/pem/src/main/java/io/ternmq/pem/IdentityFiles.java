@@ -60,7 +60,7 @@ public record IdentityFiles(Path certificates, Path key, Optional<Path> password
                 }
             }
         }
-        throw new GeneralSecurityException(
+        throw new KeyMismatchException(
                 hasSameType
                         ? "the key in " + key + " does not match any certificate in " + certificates
                         : key + " has no private key of the certificate's type, "

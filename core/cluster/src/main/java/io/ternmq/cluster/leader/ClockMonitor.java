@@ -1,5 +1,8 @@
 package io.ternmq.cluster.leader;
 
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutionException;
 import io.ternmq.cluster.config.NodeIdentity;
 import io.ternmq.cluster.peer.PeerPoller;
 import io.ternmq.cluster.peer.Peers;
@@ -28,6 +31,11 @@ public final class ClockMonitor implements AutoCloseable {
     /** The number of clocks needed to detect skew. With only two, the wrong one cannot be identified. */
     private static final int CLOCKS_MIN = 3;
 
+    /** A new leader whose clock is further ahead of the log's time would move that time noticeably, and for good. */
+    private static final long LOG_TIME_JUMP_MS = 60_000;
+    /** How long a new leader waits for the other nodes' clocks. */
+    private static final long ELECTION_WAIT_MS = 2_000;
+
     /** The Raft group and the local node's id. */
     public record Nodes(RaftGroup group, RaftPeerId own) {}
 
@@ -35,6 +43,7 @@ public final class ClockMonitor implements AutoCloseable {
     private final EpochClock clock;
     private final PeerPoller rounds;
     private volatile boolean isSkewed;
+    private volatile boolean hasCompared;
 
     /**
      * @param nodes supplies null while this node belongs to no cluster
@@ -53,6 +62,30 @@ public final class ClockMonitor implements AutoCloseable {
     /** Returns whether this node's clock is skewed against the majority. Thread-safe. */
     public boolean isSkewed() {
         return isSkewed;
+    }
+
+    /**
+     * Like {@link #isSkewed()}, for a node that has just won an election. If it started before its peers, it has not
+     * seen their clocks yet, so it asks them now. Blocks for up to {@value #ELECTION_WAIT_MS} ms.
+     *
+     * @param logTimeMs the newest timestamp in the log; 0 or less if the log is empty
+     */
+    public boolean isSkewedAsLeader(long logTimeMs) {
+        if (!hasCompared && logTimeMs > 0 && clock.time() - logTimeMs > LOG_TIME_JUMP_MS) {
+            try {
+                rounds.once(this::reconnectAndCheck).get(ELECTION_WAIT_MS, TimeUnit.MILLISECONDS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } catch (ExecutionException | TimeoutException e) {
+                LOG.debug("The other nodes' clocks are unknown", e);
+            }
+        }
+        return isSkewed;
+    }
+
+    private void reconnectAndCheck() {
+        rounds.disconnect(); // a connection that was refused waits before it tries again
+        check();
     }
 
     private void check() {
@@ -76,6 +109,9 @@ public final class ClockMonitor implements AutoCloseable {
             }
         }
         update(skewMs(Arrays.copyOf(aheadMs, count)));
+        if (count >= CLOCKS_MIN) {
+            hasCompared = true;
+        }
     }
 
     /**

@@ -33,6 +33,17 @@ public final class PeerPoller implements AutoCloseable {
         rounds.execute(() -> run(round, later));
     }
 
+    /** Runs a task once, after any round that is running. */
+    public CompletableFuture<Void> once(Runnable round) {
+        return CompletableFuture.runAsync(
+                () -> {
+                    if (!isClosed) {
+                        round.run();
+                    }
+                },
+                rounds);
+    }
+
     private void run(Runnable round, Executor later) {
         if (isClosed) {
             return;

@@ -27,6 +27,10 @@ public interface Consensus {
     /** Leaves the Raft group permanently, because this replica can no longer apply entries. Does not block. */
     void leave();
 
-    /** Returns whether this newly elected node must not serve, because another node should be the leader. */
-    boolean declinesLeadership();
+    /**
+     * Returns whether this newly elected node must not serve, because another node should be the leader.
+     *
+     * @param logTimeMs the newest timestamp in the log
+     */
+    boolean declinesLeadership(long logTimeMs);
 }

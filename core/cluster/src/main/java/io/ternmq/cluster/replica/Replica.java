@@ -465,10 +465,10 @@ public final class Replica implements EntryCommitter {
         if (isHosted) {
             resign();
         }
-        if (requiredConsensus().declinesLeadership()) {
+        ShardLog log = requiredLog();
+        if (requiredConsensus().declinesLeadership(log.log().lastTimeMs())) {
             return;
         }
-        ShardLog log = requiredLog();
         leadingTerm = term;
         unpaddedSinceMs = NEVER;
         log.commitBy(this);

@@ -257,6 +257,13 @@ public final class NodeStartup implements AutoCloseable {
         } else {
             ratis.close();
             requireNoOtherMessages(running, clusterBootstrap);
+            if (settings.shard().number() == 0 && Peers.find(running, settings.own()) != null) {
+                LOG.warn(
+                        "The cluster has a node at {}, but {} has none of its state. Copying the log from the other"
+                                + " nodes. If the disk was not replaced, stop this node and mount its volume",
+                        settings.own(),
+                        settings.shardDirectory());
+            }
             beginJoin(running, layout, false);
         }
         return true;

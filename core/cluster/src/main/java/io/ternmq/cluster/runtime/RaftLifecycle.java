@@ -1,5 +1,6 @@
 package io.ternmq.cluster.runtime;
 
+import java.util.function.LongPredicate;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeMembership;
@@ -43,7 +44,7 @@ public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
     private final LocalReplica local;
     private final LeaderLog leaderLog;
     private final LeadershipTransfer transfer;
-    private final BooleanSupplier isClockSkewed;
+    private final LongPredicate isClockSkewed;
     private final ClusterSettings settings;
     private final NodeState state;
     private final LocalMembership membership;
@@ -56,7 +57,7 @@ public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
             LocalReplica local,
             LeaderLog leaderLog,
             LeadershipTransfer transfer,
-            BooleanSupplier isClockSkewed,
+            LongPredicate isClockSkewed,
             LogFetcher logFetcher,
             EpochClock clock,
             NanoClock nanoClock) {
@@ -128,8 +129,8 @@ public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
     }
 
     @Override
-    public boolean declinesLeadership() {
-        boolean isSkewed = isClockSkewed.getAsBoolean();
+    public boolean declinesLeadership(long logTimeMs) {
+        boolean isSkewed = isClockSkewed.test(logTimeMs);
         if (isSkewed) {
             transfer.beforeServing();
         }

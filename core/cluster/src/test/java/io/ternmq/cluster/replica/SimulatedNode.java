@@ -100,7 +100,7 @@ final class SimulatedNode implements ShardHost {
                         }
 
                         @Override
-                        public boolean declinesLeadership() {
+                        public boolean declinesLeadership(long logTimeMs) {
                             return false;
                         }
                     },

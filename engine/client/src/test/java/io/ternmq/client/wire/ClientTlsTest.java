@@ -4,6 +4,7 @@ import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.ternmq.Tls;
@@ -88,6 +89,20 @@ class ClientTlsTest {
                 .field("v", "x")
                 .expect(connections.to(asked.address()), frame -> frame.getRequired("v"))
                 .join();
+    }
+
+    @Test
+    void aClientWithTheWrongKeyWorksWithoutACertificateUntilTheKeyIsCorrected() throws IOException {
+        Path key = Files.copy(ofOther.key(), folder.resolve("wrong.key"));
+        var tls =
+                new Tls(Optional.of(ofHost.certificate()), Optional.of(ofClient.certificate()), Optional.of(key), true);
+        try (Connections connections = new TurnedConnections().open(1, 1 << 20, Optional.of(tls))) {
+            assertThat(ask(connections, server)).isEqualTo("x");
+
+            Files.write(key, Files.readAllBytes(ofClient.key()));
+
+            assertThat(ask(connections, strict)).isEqualTo("x");
+        }
     }
 
     @Test

@@ -63,6 +63,27 @@ class ClusterLeadershipTest {
     }
 
     @Test
+    void aNodeThatStartedWithAWrongClockBeforeItsPeersDeclinesLeadership() throws Exception {
+        nodes = ServerProcess.startCluster(NODES, SETTINGS);
+        var clients = new ClusterClients(nodes, GrpcClients.REQUEST_TIMEOUT);
+        int leader = clients.awaitLeader();
+        ServerProcess wrong = nodes.get((leader + 1) % NODES);
+        ServerProcess late = nodes.get((leader + 2) % NODES);
+        wrong.stop();
+        late.stop();
+        wrong.startAgain(Duration.ofDays(4));
+        late.startAgain(Duration.ZERO);
+
+        try {
+            String unused = wrong.cluster("transfer", wrong.address());
+        } catch (IOException rejected) {
+            // The node may also accept the leadership, and pass it on before it serves clients.
+        }
+
+        assertThat(nodes.get(clients.awaitLeader())).isNotSameAs(wrong);
+    }
+
+    @Test
     void aNodeWithAWrongClockDeclinesLeadership() throws Exception {
         nodes = ServerProcess.startCluster(NODES, SETTINGS);
         var clients = new ClusterClients(nodes, GrpcClients.REQUEST_TIMEOUT);
