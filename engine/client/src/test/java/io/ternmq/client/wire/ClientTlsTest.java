@@ -96,12 +96,13 @@ class ClientTlsTest {
         Path key = Files.copy(ofOther.key(), folder.resolve("wrong.key"));
         var tls =
                 new Tls(Optional.of(ofHost.certificate()), Optional.of(ofClient.certificate()), Optional.of(key), true);
-        try (Connections connections = new TurnedConnections().open(1, 1 << 20, Optional.of(tls))) {
+        try (LocalServer requiring = serve(requiringClient());
+                Connections connections = new TurnedConnections().open(1, 1 << 20, Optional.of(tls))) {
             assertThat(ask(connections, server)).isEqualTo("x");
 
             Files.write(key, Files.readAllBytes(ofClient.key()));
 
-            assertThat(ask(connections, strict)).isEqualTo("x");
+            assertThat(ask(connections, requiring)).isEqualTo("x");
         }
     }
 
