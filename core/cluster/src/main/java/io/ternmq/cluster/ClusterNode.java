@@ -120,7 +120,8 @@ public final class ClusterNode implements AutoCloseable {
                 membership::skipTo,
                 isStopped);
         this.transfer = new LeadershipTransfer(ratis, replica, host, membership, leaderLog, settings.identity());
-        var raft = new RaftLifecycle(local, leaderLog, transfer, clockMonitor::isSkewedAsLeader, logFetcher, clock, nanoClock);
+        var raft = new RaftLifecycle(
+                local, leaderLog, transfer, clockMonitor::isSkewedAsLeader, logFetcher, clock, nanoClock);
         this.leaderTracker = new LeaderTracker(local, raft, clock);
         this.loop = new ReplicaLoop(local, raft, transfer, clockMonitor::isSkewed, corruptRanges, clock);
         this.startup =

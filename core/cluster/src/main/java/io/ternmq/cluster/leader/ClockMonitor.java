@@ -1,13 +1,13 @@
 package io.ternmq.cluster.leader;
 
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ExecutionException;
 import io.ternmq.cluster.config.NodeIdentity;
 import io.ternmq.cluster.peer.PeerPoller;
 import io.ternmq.cluster.peer.Peers;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 import org.apache.ratis.protocol.RaftGroup;
