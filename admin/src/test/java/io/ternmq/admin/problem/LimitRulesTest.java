@@ -89,15 +89,24 @@ class LimitRulesTest {
     }
 
     @Test
+    void aPlaceWithRoomIsNotBlamedForAnEarlierHit() {
+        connections.measure("Kafka", () -> new Use(1, 4));
+        connections.measure("MQTT", () -> new Use(0, 4));
+        connections.hit("a");
+
+        assertThat(detail()).isEqualTo("limit reached once by a: connections of one protocol");
+    }
+
+    @Test
     void hitsOfShardsAddUpAndTheFullestPlaceIsNamed() {
         connections.measure("Kafka", () -> new Use(5, 10));
-        connections.measure("MQTT", () -> new Use(7, 10));
+        connections.measure("MQTT", () -> new Use(9, 10));
         shard.get(LimitKind.CONNECTIONS).measure("port 1", () -> new Use(60, 100));
         List.of("a", "b", "b").forEach(connections::hit);
         List.of("a", "a", "").forEach(shard.get(LimitKind.CONNECTIONS)::hit);
 
         assertThat(detail())
-                .isEqualTo("limit reached 6 times by a, b: connections of one protocol, 7 of 10 in use (MQTT)");
+                .isEqualTo("limit reached 6 times by a, b: connections of one protocol, 9 of 10 in use (MQTT)");
         assertThat(LimitRules.check(List.of(node, shard, node)))
                 .as("a standalone node shares its shard's limits")
                 .isEqualTo(problems());

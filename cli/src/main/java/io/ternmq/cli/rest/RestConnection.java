@@ -1,5 +1,6 @@
 package io.ternmq.cli.rest;
 
+import io.ternmq.pem.ClientFiles.OnMismatch;
 import io.ternmq.BusyException;
 import io.ternmq.Credentials;
 import io.ternmq.InvalidRequestException;
@@ -110,7 +111,7 @@ public final class RestConnection {
     private static ClientFiles<SSLContext> tlsFiles(Tls tls) {
         try {
             var quiet = new Reloading.Log(line -> {}, line -> {}); // the handshake reports an unusable certificate
-            return new ClientFiles<>(tls.trusted(), tls.certificate(), tls.key(), TlsCredentials::newContext, quiet);
+            return new ClientFiles<>(tls.trusted(), tls.certificate(), tls.key(), OnMismatch.REJECT, TlsCredentials::newContext, quiet);
         } catch (IOException | GeneralSecurityException invalid) {
             throw new UsageException(
                     (tls.certificate().isEmpty() ? "--trust: " : "--trust, --client-cert, --client-key: ")

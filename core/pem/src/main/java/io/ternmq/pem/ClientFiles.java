@@ -21,6 +21,13 @@ public final class ClientFiles<C> {
         C create(TlsCredentials credentials) throws IOException, GeneralSecurityException;
     }
 
+    /** What happens if the key does not match the certificate at the start. */
+    public enum OnMismatch {
+        REJECT,
+        /** Presents no certificate until the files are corrected, which suffices for a server that asks for none. */
+        WARN
+    }
+
     private final @Nullable Reloading<List<X509Certificate>> authorities;
     private final @Nullable IdentityFiles identityFiles;
     private final ContextFactory<C> factory;
@@ -37,6 +44,7 @@ public final class ClientFiles<C> {
             Optional<Path> trusted,
             Optional<Path> certificate,
             Optional<Path> key,
+            OnMismatch onMismatch,
             ContextFactory<C> factory,
             Reloading.Log log)
             throws IOException, GeneralSecurityException {
@@ -49,7 +57,10 @@ public final class ClientFiles<C> {
                 .orElse(null);
         try {
             identity = identityFiles == null ? null : new Reloading<>(identityFiles, log);
-        } catch (KeyMismatchException e) { // such a client works with servers that ask for no certificate
+        } catch (KeyMismatchException e) {
+            if (onMismatch == OnMismatch.REJECT) {
+                throw e;
+            }
             log.warning().accept("Presenting no certificate until the files are corrected: " + e.getMessage());
         }
         if (identity != null) {

@@ -1,5 +1,6 @@
 package io.ternmq.registry;
 
+import io.ternmq.pem.ClientFiles.OnMismatch;
 import io.ternmq.pem.ClientFiles;
 import io.ternmq.pem.Pem;
 import io.ternmq.pem.PemIdentity;
@@ -64,6 +65,7 @@ record RegistryTls(
                     path(authorities.equals(JAVA) ? "" : authorities),
                     path(certificate),
                     path(key),
+                    OnMismatch.REJECT,
                     RegistryTls::of,
                     new Reloading.Log(LOG::info, LOG::warn));
         } catch (GeneralSecurityException | IOException e) {

@@ -1,5 +1,6 @@
 package io.ternmq.client.wire;
 
+import io.ternmq.pem.ClientFiles.OnMismatch;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.SslContext;
@@ -35,6 +36,7 @@ final class ClientTls {
                     tls.trusted(),
                     tls.certificate(),
                     tls.key(),
+                    OnMismatch.WARN, // an application that started with release 0.3 must still start
                     credentials -> newContext(credentials, tls.verifiesHost()),
                     new Reloading.Log(LOG::info, LOG::warn));
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {

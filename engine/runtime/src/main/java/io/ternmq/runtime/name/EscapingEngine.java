@@ -416,6 +416,11 @@ public final class EscapingEngine implements Engine {
     }
 
     @Override
+    public CompletableFuture<String> destination() {
+        return engine.destination();
+    }
+
+    @Override
     public Optional<ProtocolAdmin> protocolAdmin() {
         return engine.protocolAdmin().map(EscapingProtocolAdmin::new);
     }
