@@ -21,7 +21,7 @@ public record HealthProblem(
         String kind,
         Level severity,
         boolean degrades,
-        @Name String subject,
+        @Name(Name.Of.ANY) String subject,
         String node,
         Instant since,
         @Name String detail,
@@ -32,8 +32,8 @@ public record HealthProblem(
     private static final int TEXT_LENGTH_MAX = 1_000;
 
     public HealthProblem {
-        subject = oneLine(subject);
-        detail = oneLine(detail);
+        subject = oneLine(subject, NameEscaping.STORED_CHARS_MAX); // rights are checked against the whole name
+        detail = oneLine(detail, TEXT_LENGTH_MAX);
     }
 
     /** The severity of a problem, most severe first. */
@@ -86,8 +86,8 @@ public record HealthProblem(
         return (node.isEmpty() ? "" : node + ": ") + detail + (remedy.isEmpty() ? "" : "; " + remedy);
     }
 
-    private static String oneLine(String text) {
-        String cut = text.length() > TEXT_LENGTH_MAX ? text.substring(0, TEXT_LENGTH_MAX) + "…" : text;
+    private static String oneLine(String text, int lengthMax) {
+        String cut = text.length() > lengthMax ? text.substring(0, lengthMax) + "…" : text;
         return cut.chars().anyMatch(Character::isISOControl) ? cut.replaceAll("\\p{Cc}", " ") : cut;
     }
 }

@@ -20,6 +20,8 @@ public @interface Name {
         /** A topic's name, or a message that contains names. */
         TOPIC,
         GROUP,
+        /** The name of a topic, of a group, or of something else. */
+        ANY,
         /** The labels of a metric, in Prometheus' notation. */
         LABELS
     }

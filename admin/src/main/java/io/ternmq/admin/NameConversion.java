@@ -17,14 +17,17 @@ enum NameConversion {
         return switch (kind) {
             case TOPIC -> this == TO_STORED ? NameEscaping.escape(text) : NameEscaping.unescape(text);
             case GROUP -> this == TO_STORED ? NameEscaping.escapeGroup(text) : NameEscaping.unescapeGroup(text);
+            case ANY -> this == TO_STORED ? NameEscaping.escape(text) : NameEscaping.unescapeAny(text);
             case LABELS -> text.indexOf('%') < 0 ? text : LABEL.matcher(text).replaceAll(this::label);
         };
     }
 
     private String label(MatchResult label) {
-        String value = apply(label.group(1).endsWith("group") ? Name.Of.GROUP : Name.Of.TOPIC, label.group(2));
+        String name = label.group(1);
+        Name.Of kind = name.endsWith("group") ? Name.Of.GROUP : name.equals("subject") ? Name.Of.ANY : Name.Of.TOPIC;
+        String value = apply(kind, label.group(2));
         return Matcher.quoteReplacement(
-                label.group(1) + "=\"" + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"');
+                name + "=\"" + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"');
     }
 
     /** Converts a grant's pattern. A star within a name stays escaped, because it would become a wildcard. */

@@ -281,7 +281,6 @@ class ArchitectureTest {
                     "log",
                     "protocol");
 
-    /** What elects leaders and orders batches can be replaced. */
     /** A codec knows the class that it translates. Whatever stores that class chooses the codec. */
     @ArchTest
     static void noClassAndItsLegacyCodeUseEachOther(JavaClasses classes) {

@@ -1,5 +1,6 @@
 package io.ternmq.admin.problem;
 
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AlertMetric;
@@ -162,7 +163,8 @@ public final class GroupRules {
     }
 
     public static HealthProblem problem(ProblemKind kind, AffectedMessages waiting) {
-        String group = Objects.requireNonNullElse(waiting.group(), "");
+        String stored = Objects.requireNonNullElse(waiting.group(), "");
+        String group = NameEscaping.unescapeGroup(stored); // a text is later unescaped only by the rules for topics
         String lag = group + " lags by " + count(waiting, "message") + ", the oldest of them in " + waiting.topic()
                 + " for " + waiting.seconds() + " s";
         String detail = switch (kind) {
@@ -176,7 +178,7 @@ public final class GroupRules {
             case UNDECIDED_TRANSACTIONS -> "several checks have left " + count(waiting, "transaction") + " pending";
             default -> lag;
         };
-        return kind.at(group, detail, waiting);
+        return kind.at(stored, detail, waiting);
     }
 
     private static String count(AffectedMessages waiting, String noun) {

@@ -544,28 +544,25 @@ public enum LimitKind {
     /** Who shares a limit, and what happens when it is reached. */
     public enum Effect {
         /** All clients share the limit, so any of them may be rejected until an operator acts. */
-        SHARED(ProblemKind.LIMIT_NEAR, ProblemKind.LIMIT_REACHED),
+        SHARED,
         /** All clients share a queue of work, which drains by itself. A healthy server at full load can fill it. */
-        OVERLOAD(ProblemKind.OVERLOADED, ProblemKind.OVERLOADED),
+        OVERLOAD,
         /** Only the client, group or session that exceeds the limit has requests rejected or messages dropped. */
-        REJECTS_CLIENT(ProblemKind.CLIENT_LIMITED, ProblemKind.CLIENT_LIMITED),
+        REJECTS_CLIENT,
         /** Each client has its own limit, and waits when it reaches it. This is ordinary flow control. */
-        PAUSES_CLIENT(ProblemKind.CLIENT_PAUSED, ProblemKind.CLIENT_PAUSED);
-
-        private final ProblemKind whenNear;
-        private final ProblemKind whenReached;
-
-        Effect(ProblemKind whenNear, ProblemKind whenReached) {
-            this.whenNear = whenNear;
-            this.whenReached = whenReached;
-        }
+        PAUSES_CLIENT;
 
         ProblemKind whenNear() {
-            return whenNear;
+            return this == SHARED ? ProblemKind.LIMIT_NEAR : whenReached();
         }
 
         public ProblemKind whenReached() {
-            return whenReached;
+            return switch (this) {
+                case SHARED -> ProblemKind.LIMIT_REACHED;
+                case OVERLOAD -> ProblemKind.OVERLOADED;
+                case REJECTS_CLIENT -> ProblemKind.CLIENT_LIMITED;
+                case PAUSES_CLIENT -> ProblemKind.CLIENT_PAUSED;
+            };
         }
     }
 

@@ -525,7 +525,6 @@ public final class CommitLog implements AutoCloseable {
         return entries.appendControl(kind, src, index, length);
     }
 
-    /** Must be called before any part of the record is written. */
     /**
      * A large message may have been accepted with a higher limit than this node has now. Its retries and moves must still
      * be written. A producer's new message does not get here, because its size is checked before it is submitted.
@@ -536,6 +535,7 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
+    /** Must be called before any part of the record is written. */
     private void checkLimits(@Nullable String recordProblem, long bytes) {
         String problem = recordProblem == null ? limits.commandProblem(entries.commandBytes() + bytes) : recordProblem;
         if (problem != null) {

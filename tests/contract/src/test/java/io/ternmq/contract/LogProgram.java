@@ -691,6 +691,9 @@ final class LogProgram extends Program {
         assertThat(admin.topics()).contains(topic);
         assertThat(admin.groups()).contains(group);
         assertThat(admin.health().status()).isNotEqualTo(Health.Status.DOWN);
+        assertThat(admin.problems())
+                .extracting(Health.Problem::kind)
+                .doesNotContain("unavailable", "shard-stopped", "corruption", "read-only");
     }
 
     private void restart() {

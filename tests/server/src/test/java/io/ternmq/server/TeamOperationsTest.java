@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.Retry;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ternmq.Credentials;
 import io.ternmq.Message;
@@ -138,9 +139,9 @@ class TeamOperationsTest {
         operator = connect(port, null);
         Team other = fill(OTHER, queue);
         Team shop = fill("shop", queue);
-        deadLetter("shop-shared", "news", "headline");
-        deadLetter("shop-shared", "shop-orders", "a pen");
-        deadLetter("shop-shared", OTHER + "-orders", OTHER + " bonus");
+        deadLetter(queue, "shop-shared", "news", "headline");
+        deadLetter(queue, "shop-shared", "shop-orders", "a pen");
+        deadLetter(queue, "shop-shared", OTHER + "-orders", OTHER + " bonus");
         operator.accounts().put("ada", user(Role.ADMIN), AccountAdmin.Mode.CREATE);
         operator = connect(port, "ada");
         operator.accounts()
@@ -401,7 +402,7 @@ class TeamOperationsTest {
     private Team fill(String name, TernMQ queue) throws Exception {
         String topic = name + "-orders";
         String group = name + "-billing";
-        MessageView dead = deadLetter(group, topic, name + " order");
+        MessageView dead = deadLetter(queue, group, topic, name + " order");
         http.text("PUT", "groups/" + name + "-idle", "");
         http.text("POST", "topics/" + topic + "/messages?delay=1h", "{\"body\": \"later\"}");
         var unused = queue.prepare(Message.to(topic).body(name + " undecided"));
@@ -422,21 +423,23 @@ class TeamOperationsTest {
                 shardOf(half.message()));
     }
 
-    private MessageView deadLetter(String group, String topic, String body) throws Exception {
+    private MessageView deadLetter(TernMQ queue, String group, String topic, String body) throws Exception {
         http.text("PUT", "topics/" + topic, "{\"partitions\": 2}");
         http.text("PUT", "groups/" + group, "{\"retriesMax\": 0}");
         http.text("POST", "groups/" + group + "/reset", "{\"topic\": \"" + topic + "\", \"to\": \"latest\"}");
         int before = letters(group).size();
-        http.text(
-                "POST",
-                "topics/" + topic + "/messages",
-                "{\"key\": \"k\", \"properties\": {\"FAILURE\": \"" + body + " failed\"}, \"body\": \"" + body + "\"}");
-        JsonNode taken = http.json("POST", "groups/" + group + "/take?wait=30s&topic=" + topic, "");
-        http.text("POST", "leases/" + taken.findPath("lease").asText() + "/give-back", "");
-        return await().atMost(PATIENCE)
-                .until(() -> letters(group), all -> all.size() > before)
-                .get(0)
-                .message();
+        http.text("POST", "topics/" + topic + "/messages", "{\"key\": \"k\", \"body\": \"" + body + "\"}");
+        try (var unused = queue.consumer(group)
+                .retry(Retry.every(Duration.ofSeconds(1)).attempts(1))
+                .on(topic, message -> {
+                    throw new IllegalStateException(message.text() + " failed");
+                })
+                .start()) {
+            return await().atMost(PATIENCE)
+                    .until(() -> letters(group), all -> all.size() > before)
+                    .get(0)
+                    .message();
+        }
     }
 
     private static ScheduleAdmin.Schedule schedule(String name, String topic, String body) {

@@ -16,7 +16,7 @@ public final class Deduplication {
 
     /** Returns the declared window in milliseconds, or 0 if there is none. */
     public static long windowMs(Map<String, String> attributes) {
-        String declared = attributes.get(TopicSetting.DEDUPLICATION_WINDOW.key());
+        String declared = attributes.isEmpty() ? null : attributes.get(TopicSetting.DEDUPLICATION_WINDOW.key());
         return declared == null ? 0 : Math.max(0, parse(declared));
     }
 

@@ -20,7 +20,7 @@ public final class Priority {
     private Priority() {}
 
     public static boolean isDeclared(Map<String, String> topicAttributes) {
-        String declared = topicAttributes.get(TopicSetting.MESSAGE_TYPE.key());
+        String declared = topicAttributes.isEmpty() ? null : topicAttributes.get(TopicSetting.MESSAGE_TYPE.key());
         return declared != null && MessageType.parse(declared) == MessageType.PRIORITY;
     }
 

@@ -34,6 +34,9 @@ public record TopicRetention(long timeMs, boolean untilConsumed, long bytes) {
 
     /** Returns the declared retention. An invalid stored value deletes nothing. */
     public static TopicRetention of(Map<String, String> attributes) {
+        if (attributes.isEmpty()) {
+            return NONE;
+        }
         String time = attributes.get(TopicSetting.RETENTION_TIME.key());
         String size = attributes.get(TopicSetting.RETENTION_SIZE.key());
         if (time == null && size == null) {

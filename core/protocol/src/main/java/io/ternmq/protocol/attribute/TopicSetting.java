@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Every setting that a topic can have as an attribute, whose name is that of the constant, such as {@code retention.time}.
  * The engines, Kafka's adapter and the command line take the names, the valid values and the defaults from here.
+ * Callers skip this class for a topic without attributes, because loading it delays the opening of an empty queue.
  */
 public enum TopicSetting {
     CLEANUP_POLICY(
