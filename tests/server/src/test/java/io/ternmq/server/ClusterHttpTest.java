@@ -406,6 +406,7 @@ class ClusterHttpTest {
                         "get /api/v1/cluster/upgrade",
                         "put /api/v1/cluster/upgrade",
                         "get /api/v1/nameserver/brokers",
+                        "get /api/v1/problems", // of all shards
                         "get /health",
                         "get /health/live",
                         "get /health/ready",

@@ -58,17 +58,19 @@ class OpenApiTest {
     @Test
     void everyPropertyAndParameterIsDescribed() throws IOException {
         Set<String> keys = new HashSet<>();
+        Set<String> missing = new HashSet<>();
         for (Map.Entry<String, JsonNode> schema :
                 document.at("/components/schemas").properties()) {
             for (Map.Entry<String, JsonNode> property :
                     schema.getValue().get("properties").properties()) {
                 String key = schema.getKey() + "." + property.getKey();
-                assertThat(property.getValue().path("description").asText())
-                        .as(key + " in descriptions.properties")
-                        .isNotBlank();
+                if (property.getValue().path("description").asText().isBlank()) {
+                    missing.add(key);
+                }
                 keys.addAll(List.of(key, property.getKey()));
             }
         }
+        assertThat(missing).as("missing in descriptions.properties").isEmpty();
         document.get("paths")
                 .findValues("parameters")
                 .forEach(parameters -> parameters.forEach(parameter -> {
