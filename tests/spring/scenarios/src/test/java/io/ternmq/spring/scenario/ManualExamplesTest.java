@@ -55,7 +55,7 @@ class ManualExamplesTest {
                 javax.sql.DataSource dataSource;
                 OrderRepository orders;
                 Order order;
-                String id, corrected;
+                String id, corrected, secret;
                 Instant tomorrow;
                 Map<String, javax.sql.DataSource> pools;
                 Map<String, TernTemplate> templates;
