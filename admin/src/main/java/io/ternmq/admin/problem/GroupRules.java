@@ -1,6 +1,5 @@
 package io.ternmq.admin.problem;
 
-import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AlertMetric;
@@ -8,6 +7,7 @@ import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.HealthProblem.AffectedMessages;
 import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.Reading.GroupLag;

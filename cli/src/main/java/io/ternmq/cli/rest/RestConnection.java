@@ -1,6 +1,5 @@
 package io.ternmq.cli.rest;
 
-import io.ternmq.pem.ClientFiles.OnMismatch;
 import io.ternmq.BusyException;
 import io.ternmq.Credentials;
 import io.ternmq.InvalidRequestException;
@@ -17,6 +16,7 @@ import io.ternmq.client.json.JsonText;
 import io.ternmq.client.oauth.BearerToken;
 import io.ternmq.pem.CertificateFailure;
 import io.ternmq.pem.ClientFiles;
+import io.ternmq.pem.ClientFiles.OnMismatch;
 import io.ternmq.pem.Reloading;
 import io.ternmq.pem.TlsCredentials;
 import java.io.IOException;
@@ -111,7 +111,8 @@ public final class RestConnection {
     private static ClientFiles<SSLContext> tlsFiles(Tls tls) {
         try {
             var quiet = new Reloading.Log(line -> {}, line -> {}); // the handshake reports an unusable certificate
-            return new ClientFiles<>(tls.trusted(), tls.certificate(), tls.key(), OnMismatch.REJECT, TlsCredentials::newContext, quiet);
+            return new ClientFiles<>(
+                    tls.trusted(), tls.certificate(), tls.key(), OnMismatch.REJECT, TlsCredentials::newContext, quiet);
         } catch (IOException | GeneralSecurityException invalid) {
             throw new UsageException(
                     (tls.certificate().isEmpty() ? "--trust: " : "--trust, --client-cert, --client-key: ")

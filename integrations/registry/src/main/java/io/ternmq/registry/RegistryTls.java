@@ -1,7 +1,7 @@
 package io.ternmq.registry;
 
-import io.ternmq.pem.ClientFiles.OnMismatch;
 import io.ternmq.pem.ClientFiles;
+import io.ternmq.pem.ClientFiles.OnMismatch;
 import io.ternmq.pem.Pem;
 import io.ternmq.pem.PemIdentity;
 import io.ternmq.pem.Reloading;

@@ -150,7 +150,8 @@ public final class StoredNode {
                         ? problem + "That is another node of its cluster, so their data directories may be swapped. Use"
                                 + " the directory of " + configured + ", or " + resume
                         : problem + "If the node has moved, run 'tern cluster set-address --data " + data + " "
-                                + address + "=" + configured + "', with a pair for each other node that has moved too; see"
+                                + address + "=" + configured
+                                + "', with a pair for each other node that has moved too; see"
                                 + " docs/operate/nodes.md. Otherwise " + resume);
     }
 

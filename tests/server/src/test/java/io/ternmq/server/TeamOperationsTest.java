@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.Retry;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ternmq.Credentials;
 import io.ternmq.Message;
+import io.ternmq.Retry;
 import io.ternmq.TernMQ;
 import io.ternmq.TransactionChecker;
 import io.ternmq.admin.AccountAdmin;

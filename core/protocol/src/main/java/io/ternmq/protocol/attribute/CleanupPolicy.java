@@ -17,7 +17,8 @@ public enum CleanupPolicy {
     /** Returns the declared policy, or {@link #DELETE} if it is missing or invalid. */
     public static CleanupPolicy of(Map<String, String> attributes) {
         return Objects.requireNonNullElse(
-                attributes.isEmpty() ? null : parse(attributes.getOrDefault(TopicSetting.CLEANUP_POLICY.key(), "")), DELETE);
+                attributes.isEmpty() ? null : parse(attributes.getOrDefault(TopicSetting.CLEANUP_POLICY.key(), "")),
+                DELETE);
     }
 
     /** Parses a comma-separated list of RocketMQ's or Kafka's words. Returns null if it is invalid. */

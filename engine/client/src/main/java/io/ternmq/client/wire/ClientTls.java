@@ -1,6 +1,5 @@
 package io.ternmq.client.wire;
 
-import io.ternmq.pem.ClientFiles.OnMismatch;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.SslContext;
@@ -8,6 +7,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.ternmq.Tls;
 import io.ternmq.pem.ClientFiles;
+import io.ternmq.pem.ClientFiles.OnMismatch;
 import io.ternmq.pem.PemIdentity;
 import io.ternmq.pem.Reloading;
 import io.ternmq.pem.TlsCredentials;

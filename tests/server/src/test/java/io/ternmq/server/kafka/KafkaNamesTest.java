@@ -165,8 +165,8 @@ class KafkaNamesTest {
             assertThat(api.get("definitions").findValuesAsText("name")).contains(group, TOPIC);
         }
         await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(api.text("GET", "/metrics", ""))
-                        .contains("subject=\"my team/\\\"app\\\"\\\\<b>\""));
+                .untilAsserted(() ->
+                        assertThat(api.text("GET", "/metrics", "")).contains("subject=\"my team/\\\"app\\\"\\\\<b>\""));
         assertThat(api.text("GET", "problems", "")).contains("my team/").doesNotContain("%2F");
         api.text("POST", "definitions", api.text("GET", "definitions", ""));
         assertThat(api.text("GET", "/metrics", ""))
