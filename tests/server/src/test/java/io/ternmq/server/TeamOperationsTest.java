@@ -428,12 +428,13 @@ class TeamOperationsTest {
         http.text("POST", "groups/" + group + "/reset", "{\"topic\": \"" + topic + "\", \"to\": \"latest\"}");
         int before = letters(group).size();
         http.text("POST", "topics/" + topic + "/messages", "{\"key\": \"k\", \"body\": \"" + body + "\"}");
-        try (var unused = queue.consumer(group)
+        var failing = queue.consumer(group)
                 .retry(Retry.every(Duration.ofSeconds(1)).attempts(1))
                 .on(topic, message -> {
                     throw new IllegalStateException(message.text() + " failed");
                 })
-                .start()) {
+                .start();
+        try (failing) {
             return await().atMost(PATIENCE)
                     .until(() -> letters(group), all -> all.size() > before)
                     .get(0)
