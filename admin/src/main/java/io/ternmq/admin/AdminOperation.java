@@ -22,6 +22,11 @@ public record AdminOperation(String name, Method area, Method method) {
         return ALL.values();
     }
 
+    /** Returns false for an operation of a newer version. */
+    public static boolean exists(String name) {
+        return ALL.containsKey(name);
+    }
+
     /** Throws if there is no such operation. */
     public static AdminOperation named(String name) {
         AdminOperation operation = ALL.get(name);

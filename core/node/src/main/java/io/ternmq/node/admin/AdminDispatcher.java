@@ -46,6 +46,14 @@ final class AdminDispatcher implements AutoCloseable {
     /** How often a change is sent with a new token after other changes have overtaken it. */
     private static final int FENCED_TRIES_MAX = 100;
 
+    /** A node of version 0.3 drops a request with an unknown operation, instead of rejecting it. */
+    private static final Set<String> UNKNOWN_TO_VERSION_0_3 = Set.of(
+            "accounts.changePassword",
+            "deadLetters.resendAt",
+            "deadLetters.startResend",
+            "monitor.problems",
+            "timers.topicOf");
+
     private static final Logger LOG = LoggerFactory.getLogger(AdminDispatcher.class);
 
     private final Node node;
@@ -167,6 +175,13 @@ final class AdminDispatcher implements AutoCloseable {
                 && unreachable.contains(shard.number())) {
             return () -> {
                 throw unreachable(shard, "still electing one");
+            };
+        }
+        String operation = call.operation().name();
+        if (UNKNOWN_TO_VERSION_0_3.contains(operation) && problems.isLedByOlderNode(shard)) {
+            return () -> {
+                throw AdminException.unsupported("operation: " + operation + " (expected: one that the leader of "
+                        + shard.brokerName() + " has; finish the rolling upgrade)");
             };
         }
         if (ChangeOrder.covers(call)) {

@@ -65,7 +65,8 @@ record AdminRequest(String operation, List<byte[]> arguments, long fencingToken)
 
     @Override
     public boolean isIdempotent() {
-        return AdminOperation.named(operation).isRead();
+        // An unknown operation changes nothing, because it is rejected.
+        return !AdminOperation.exists(operation) || AdminOperation.named(operation).isRead();
     }
 
     @Override

@@ -78,13 +78,23 @@ public final class PeerProblems implements OtherNodes {
     }
 
     @Override
-    public Gathered gather(List<HealthProblem> ownProblems) {
-        List<Peer> all = currentPeers();
-        CompletableFuture.allOf(all.stream().map(Peer::refresh).toArray(CompletableFuture[]::new))
+    public boolean isLedByOlderNode(int shard) {
+        NodeAddress leader = shard < shards.size() ? shards.get(shard).remoteLeader() : null;
+        List<Peer> leading = currentPeers().stream().filter(peer -> peer.address.equals(leader)).toList();
+        return responsesOf(leading).stream().anyMatch(response -> response.report() == null);
+    }
+
+    private static List<Response> responsesOf(List<Peer> asked) {
+        CompletableFuture.allOf(asked.stream().map(Peer::refresh).toArray(CompletableFuture[]::new))
                 .completeOnTimeout(null, RESPONSE_MS_MAX, TimeUnit.MILLISECONDS)
                 .join();
+        return asked.stream().flatMap(Peer::recentResponse).toList();
+    }
 
-        List<Response> responses = all.stream().flatMap(Peer::recentResponse).toList();
+    @Override
+    public Gathered gather(List<HealthProblem> ownProblems) {
+        List<Peer> all = currentPeers();
+        List<Response> responses = responsesOf(all);
         List<ProblemReport> reports = responses.stream()
                 .flatMap(response -> Stream.ofNullable(response.report()))
                 .toList();

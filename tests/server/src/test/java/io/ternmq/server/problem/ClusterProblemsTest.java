@@ -198,6 +198,8 @@ class ClusterProblemsTest {
         start(2, ChildJvm.command("256m", released() + "/lib/*", Main.class.getName()));
         awaitLeader(2);
         views(0).awaitBegin(MIXED_VERSIONS);
+        assertThat(views(0).http().text("GET", "problems", "")).doesNotContain("task-failed");
+        assertThat(nodes[2].output()).doesNotContain("monitor.problems");
 
         // The older node logs this problem in its own words, and notifies by its own rules.
         var withoutLog = new ProblemViews("tern://" + address(0), ports.get(0) + HTTP_PORT_ABOVE, null);

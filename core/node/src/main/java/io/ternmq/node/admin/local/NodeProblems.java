@@ -1,5 +1,6 @@
 package io.ternmq.node.admin.local;
 
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.Merges;
@@ -122,6 +123,11 @@ public final class NodeProblems {
         lastConditions = conditions;
         return new OtherNodes.Gathered(
                 conditions, Merges.concat(sampled(), gathered.sampled()), gathered.hasOlderNode());
+    }
+
+    /** Returns whether the shard's leader runs a version before 0.4. May wait for that node's response. */
+    public boolean isLedByOlderNode(ShardHandle shard) {
+        return !shard.catalog().featureLevel().has(Feature.HEALTH_RULES) && others.isLedByOlderNode(shard.number());
     }
 
     /** Returns what the problems mean for the clients of this node. */

@@ -32,6 +32,11 @@ public interface OtherNodes {
         return false;
     }
 
+    /** Returns whether the shard's leader is known to have no list of problems. Waits for at most three seconds. */
+    default boolean isLedByOlderNode(int shard) {
+        return false;
+    }
+
     /**
      * Asks the other nodes for their lists. Needs no leader, and waits for at most three seconds.
      *
