@@ -58,7 +58,8 @@ public final class Examination {
                 "connection",
                 String.valueOf(failure.getMessage()),
                 "start the server, or name it with --connect; 'tern cluster status' works without a leader, and"
-                        + " 'tern doctor --data DIR' checks a stopped server's machine");
+                        + " 'tern doctor --data DIR' checks a stopped server's machine. If a running server does not"
+                        + " respond, connect to its HTTP address");
     }
 
     /** Returns the problems in a health, which a server shows even to a client that may not administer it. */

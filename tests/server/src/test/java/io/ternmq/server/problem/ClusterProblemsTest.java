@@ -197,14 +197,14 @@ class ClusterProblemsTest {
         start(1, tern(), "feature.level=4");
         start(2, ChildJvm.command("256m", released() + "/lib/*", Main.class.getName()));
         awaitLeader(2);
-        views(0).awaitBegin(MIXED_VERSIONS);
+        views(0).awaitBeginOverHttp(MIXED_VERSIONS); // the leader itself serves the broker port
         assertThat(views(0).http().text("GET", "problems", "")).doesNotContain("task-failed");
         assertThat(nodes[2].output()).doesNotContain("monitor.problems");
 
         // The older node logs this problem in its own words, and notifies by its own rules.
         var withoutLog = new ProblemViews("tern://" + address(0), ports.get(0) + HTTP_PORT_ABOVE, null);
         disk.leaveFree(24);
-        assertThat(withoutLog.awaitBegin(OLDER_NODE))
+        assertThat(withoutLog.awaitBeginOverHttp(OLDER_NODE))
                 .singleElement()
                 .satisfies(problem -> assertThat(problem.get("detail").asText()).contains("disk"));
         disk.makeRoom();

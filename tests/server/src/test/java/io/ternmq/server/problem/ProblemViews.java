@@ -107,6 +107,17 @@ final class ProblemViews {
     List<JsonNode> awaitBegin(ProblemKind... kinds) throws Exception {
         var check = new Check(List.of(kinds), true);
         check.awaitViews();
+        return awaitNotified(check);
+    }
+
+    /** Like {@link #awaitBegin}, for a problem that keeps the clients of the other protocols from seeing it. */
+    List<JsonNode> awaitBeginOverHttp(ProblemKind kind) throws Exception {
+        var check = new Check(List.of(kind), true);
+        check.awaitHttpViews(true);
+        return awaitNotified(check);
+    }
+
+    private List<JsonNode> awaitNotified(Check check) throws Exception {
         List<JsonNode> problems = check.reference().stream()
                 .filter(problem -> check.isAskedFor(Entry.of(problem)))
                 .toList();
@@ -114,11 +125,6 @@ final class ProblemViews {
             webhook.awaitFiring(problems.stream().map(Entry::of).toList());
         }
         return problems;
-    }
-
-    /** Like {@link #awaitBegin}, for a problem that locks out the clients of the other protocols. */
-    void awaitBeginOverHttp(ProblemKind kind) {
-        new Check(List.of(kind), true).awaitHttpViews();
     }
 
     /** Waits until no view shows these kinds, and their alerts are resolved. */
@@ -191,20 +197,20 @@ final class ProblemViews {
             this.arePresent = arePresent;
         }
 
-        void awaitHttpViews() {
+        void awaitHttpViews(boolean isDoctorOverHttp) {
             awaitView("/api/v1/problems", this::reference);
             awaitView("/api/v1/health", this::restHealth);
             awaitView("/api/v1/attention", this::attention);
             awaitView("/metrics", this::metrics);
             awaitView("tern health over HTTP", () -> healthCommand(true));
-            awaitView("tern doctor", this::doctor);
+            awaitView("tern doctor", () -> doctor(isDoctorOverHttp));
             if (log != null) {
                 awaitView("the log", this::logLines);
             }
         }
 
         void awaitViews() throws IOException {
-            awaitHttpViews();
+            awaitHttpViews(needsHttp());
             awaitView("tern health", () -> healthCommand(false));
             try (TernMQ mq = open()) {
                 awaitView("Admin.health", () -> adminHealth(mq));
@@ -352,9 +358,9 @@ final class ProblemViews {
             return "";
         }
 
-        private void doctor() throws Exception {
+        private void doctor(boolean overHttp) throws Exception {
             var tern = new CommandRun();
-            int exitCode = run(tern, "doctor --json", needsHttp());
+            int exitCode = run(tern, "doctor --json", overHttp);
             List<JsonNode> findings = items(JSON.readTree(tern.out()));
             List<String> shown = new ArrayList<>();
             for (JsonNode finding : findings) {
