@@ -204,9 +204,12 @@ class ClusterProblemsTest {
         // The older node logs this problem in its own words, and notifies by its own rules.
         var withoutLog = new ProblemViews("tern://" + address(0), ports.get(0) + HTTP_PORT_ABOVE, null);
         disk.leaveFree(24);
-        assertThat(withoutLog.awaitBeginOverHttp(OLDER_NODE))
-                .singleElement()
-                .satisfies(problem -> assertThat(problem.get("detail").asText()).contains("disk"));
+        // Doctor is left out, because it inspects that node and so knows the real kind as well.
+        for (String route : List.of("problems", "health")) {
+            patiently()
+                    .untilAsserted(() -> assertThat(withoutLog.http().text("GET", route, ""))
+                            .contains(OLDER_NODE.code(), "disk nearly full"));
+        }
         disk.makeRoom();
         withoutLog.awaitEnd(OLDER_NODE);
 
