@@ -66,7 +66,8 @@ record AdminRequest(String operation, List<byte[]> arguments, long fencingToken)
     @Override
     public boolean isIdempotent() {
         // An unknown operation changes nothing, because it is rejected.
-        return !AdminOperation.exists(operation) || AdminOperation.named(operation).isRead();
+        return !AdminOperation.exists(operation)
+                || AdminOperation.named(operation).isRead();
     }
 
     @Override

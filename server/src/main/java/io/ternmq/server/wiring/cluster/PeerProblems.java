@@ -80,7 +80,9 @@ public final class PeerProblems implements OtherNodes {
     @Override
     public boolean isLedByOlderNode(int shard) {
         NodeAddress leader = shard < shards.size() ? shards.get(shard).remoteLeader() : null;
-        List<Peer> leading = currentPeers().stream().filter(peer -> peer.address.equals(leader)).toList();
+        List<Peer> leading = currentPeers().stream()
+                .filter(peer -> peer.address.equals(leader))
+                .toList();
         return responsesOf(leading).stream().anyMatch(response -> response.report() == null);
     }
 

@@ -1,6 +1,5 @@
 package io.ternmq.node.admin.local;
 
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.Merges;
@@ -17,6 +16,7 @@ import io.ternmq.node.PerShard;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.protocol.limit.ProblemLog;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.upgrade.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
