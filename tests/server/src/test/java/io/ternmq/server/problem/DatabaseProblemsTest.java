@@ -64,13 +64,13 @@ class DatabaseProblemsTest {
         }
     }
 
-    /** The database's clock cannot be set, so this writes the times that it would have left. */
+    /** The database's clock cannot be set, so this writes the times of a full week of retention. */
     private static void letDaysPass(String url) {
         DatabaseServer.executeAt(
                 url,
                 "UPDATE tern_waiting SET due = tern_now() - 120000",
-                "UPDATE tern_logs SET began = began - 4 * 86400000",
-                "INSERT INTO tern_logs SELECT n, tern_now() - (8 - n) * 43200000::bigint + 36000000"
+                "UPDATE tern_logs SET began = began - 9 * 86400000",
+                "INSERT INTO tern_logs SELECT n, tern_now() - (2 + (7 - n) * 28) * 3600000::bigint"
                         + " FROM generate_series(1, 7) n");
     }
 
