@@ -74,7 +74,8 @@ public final class PeerProblems implements OtherNodes {
 
     @Override
     public boolean hasOpenProblems() {
-        return between.current().stream().anyMatch(HealthProblem::degrades);
+        return between.current().stream()
+                .anyMatch(problem -> problem.degrades() || ProblemKind.MIXED_VERSIONS.matches(problem));
     }
 
     @Override
