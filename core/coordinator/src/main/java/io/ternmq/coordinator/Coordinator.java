@@ -333,7 +333,7 @@ public final class Coordinator implements AutoCloseable {
             return countMax;
         }
 
-        /** Starts what a large assignment needs next, unless some of that is under way. */
+        /** Starts what a large assignment needs next, unless some of that is in progress. */
         private void continueAssignment(StoredGroup stored) {
             if (stored.isHandingOut()) {
                 hasNextStep = assigning.add(name);

@@ -35,7 +35,7 @@ record RegistryTls(
 
     private static final Logger LOG = LoggerFactory.getLogger(RegistryTls.class);
 
-    /** Protects the key in the files for ZooKeeper, whose client is told it only once. Never leaves the memory. */
+    /** Protects the key in the files for ZooKeeper, whose client reads it only once. It is never stored. */
     static final String PASSWORD = UUID.randomUUID().toString();
 
     /** Used instead of a file name to select the JVM's trust store. */

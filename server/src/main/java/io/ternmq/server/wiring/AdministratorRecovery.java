@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restores an administrator from {@code access.recovery-file}. Whoever can configure a node already controls its data,
+ * Restores an administrator from {@code access.recovery-file}. A user who configures a node already controls its data,
  * so this needs no login, and no port is opened to anyone else.
  */
 public final class AdministratorRecovery {

@@ -218,7 +218,7 @@ public final class Accounts implements AccountAdmin {
         store.change(edit -> records.put(edit, prepared, false, true));
     }
 
-    /** The secret does not count, or whoever has it could keep access after its rotation. */
+    /** The secret does not count, or its holder could keep access after its rotation. */
     private boolean isPassword(String text) {
         try {
             return authentication.login(PASSWORD_CHANGES, caller.name(), text).secretChanges() == null;

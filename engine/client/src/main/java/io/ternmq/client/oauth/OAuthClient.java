@@ -83,7 +83,7 @@ public final class OAuthClient {
         this.http = builder.build();
     }
 
-    /** Whoever can change the provider's responses can log in as anyone, so plain text must stay on this machine. */
+    /** A forged response of the provider allows a login as any user, so plain HTTP must stay on this machine. */
     public static URI secure(String url) {
         URI parsed = URI.create(url);
         String host = Objects.requireNonNullElse(parsed.getHost(), "");

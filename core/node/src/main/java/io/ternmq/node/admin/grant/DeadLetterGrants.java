@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whoever manages a group and may read its dead letters can retry and purge them. A redrive also needs the right to
+ * A user who manages a group and may read its dead letters can retry and purge them. A redrive also needs the right to
  * send to the topic, because every group of that topic receives it.
  */
 final class DeadLetterGrants {

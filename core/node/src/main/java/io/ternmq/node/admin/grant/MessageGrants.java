@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Whoever may browse a topic can also follow, search and trace its messages. */
+/** A user who may browse a topic can also follow, search and trace its messages. */
 final class MessageGrants {
     /** A search looks into each topic in turn, so that other teams' matches cannot crowd out the user's. */
     static final int SEARCHED_TOPICS_MAX = 200;

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whoever may browse a topic sees its delayed and uncommitted messages. Changing their fate needs the right to manage
+ * A user who may browse a topic sees its delayed and uncommitted messages. Changing them needs the right to manage
  * the topic, because they may be another sender's.
  */
 final class PendingMessageGrants {

@@ -73,7 +73,7 @@ final class ShardMonitor implements MonitorAdmin {
         return Merges.concat(conditions, sampled);
     }
 
-    /** Returns only the sampled problems of this shard, whoever asks. The caller adds the nodes' conditions. */
+    /** Returns only the sampled problems of this shard, for any user. The caller adds the nodes' conditions. */
     @Override
     public List<HealthProblem> problems() {
         ProblemList sample = admin.problems().sampleOf(shard);
