@@ -37,7 +37,7 @@ public interface ConsumerBuilder {
      *
      * @param topic the topic
      * @param filter selects the messages
-     * @param countMax the maximum batch size, 1 to 1,000. An embedded or database queue delivers up to 256 at once
+     * @param countMax the maximum batch size, 1 to 1,000
      * @param handler called for each batch
      * @return this builder
      */

@@ -43,7 +43,7 @@ public interface GroupMember extends AutoCloseable {
      * The parameters of a receive.
      *
      * @param topic one of the member's topics
-     * @param countMax 1 to {@link #receiveMax}; an engine may return fewer
+     * @param countMax 1 to {@link #receiveMax}, or the size of a handler's batch; an engine may return fewer
      * @param invisible the lease duration
      * @param waitAtMost how long to wait for the first message
      * @param attemptsMax see {@link #retry}
@@ -62,7 +62,7 @@ public interface GroupMember extends AutoCloseable {
         }
     }
 
-    /** The number of messages per receive that every engine accepts. */
+    /** The usual number of messages per receive. A batch handler may ask for more. */
     int RECEIVE_MAX = 256;
 
     default int receiveMax() {

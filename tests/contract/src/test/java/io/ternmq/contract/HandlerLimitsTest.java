@@ -10,6 +10,8 @@ import io.ternmq.Message;
 import io.ternmq.Retry;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
+import io.ternmq.jdbc.server.DatabaseKind;
+import io.ternmq.jdbc.server.DatabaseServer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class HandlerLimitsTest {
@@ -90,5 +93,41 @@ class HandlerLimitsTest {
             await().until(() -> sizes.stream().mapToInt(Integer::intValue).sum() >= 3_000);
             assertThat(Collections.max(sizes)).isBetween(100, 1_000);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 8})
+    void anEmbeddedQueueFillsTheLargestBatchFromABacklog(int partitions) {
+        try (TernMQ mq = TernMQ.open("mem:")) {
+            assertFullBatches(mq, partitions);
+        }
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @CsvSource({"MYSQL, 1", "MYSQL, 8", "POSTGRESQL, 1"})
+    void aDatabaseQueueFillsTheLargestBatchFromABacklog(DatabaseKind kind, int partitions) {
+        try (TernMQ mq = PatientSends.of(TernMQ.at(DatabaseServer.shared(kind).url())
+                .set("prefix", "full_")
+                .open())) {
+            assertFullBatches(mq, partitions);
+        }
+    }
+
+    private static void assertFullBatches(TernMQ mq, int partitions) {
+        String topic = "full-" + partitions;
+        mq.admin().putTopic(topic, partitions);
+        for (int i = 0; i < 64; i++) {
+            mq.send(Collections.nCopies(125, Message.to(topic).key("k" + i).body("m")));
+        }
+        List<Integer> sizes = new CopyOnWriteArrayList<>();
+        mq.consumer(topic)
+                .startAt(StartAt.EARLIEST)
+                .onBatch(topic, Filter.all(), 1_000, batch -> sizes.add(batch.size()))
+                .start();
+
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> sizes.stream().mapToInt(Integer::intValue).sum() >= 8_000);
+        assertThat(sizes).contains(1_000);
     }
 }

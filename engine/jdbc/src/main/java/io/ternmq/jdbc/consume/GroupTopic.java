@@ -62,6 +62,10 @@ final class GroupTopic {
     private int turn;
     private int priorityTurns;
     private long receives;
+
+    /** The most messages that a receive has asked for. */
+    private int batchSize;
+
     private long lastReceiveMs;
     private long wakesAtMs = Long.MAX_VALUE;
 
@@ -167,6 +171,15 @@ final class GroupTopic {
 
     synchronized long receives() {
         return receives;
+    }
+
+    /** Returns how many rows to read at once from a partition with a backlog. Together, those partitions fill a batch. */
+    synchronized int backlogReadCount() {
+        if (batchSize <= OwnedPartition.READ_COUNT) {
+            return OwnedPartition.READ_COUNT;
+        }
+        long backlogs = owned.values().stream().filter(each -> each.hasMore).count();
+        return Math.max(OwnedPartition.READ_COUNT, (int) Math.ceil((double) batchSize / Math.max(1, backlogs)));
     }
 
     synchronized boolean isNextReceiveByPriority() {
@@ -351,6 +364,7 @@ final class GroupTopic {
         synchronized (this) {
             receive = new PendingReceive(
                     ++receives, isPriorityTurn(), request, wanted, ordered, new CompletableFuture<>());
+            batchSize = Math.max(batchSize, request.countMax());
             isFirst = pendingReceives.isEmpty();
             pendingReceives.add(receive);
             lastReceiveMs = context.time().nowMs(); // a short wait may end before the fetch begins
@@ -397,7 +411,7 @@ final class GroupTopic {
         boolean isNearLimit = false;
         synchronized (this) {
             for (OwnedPartition each : owned.values()) {
-                isLow |= each.cursor.prefetchOffset(OwnedPartition.READ_COUNT) >= 0;
+                isLow |= each.cursor.prefetchOffset(each.readCount()) >= 0;
                 isNearLimit |= each.cursor.isNearLimit();
             }
         }

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 final class OwnedPartition implements LogPoller.Subscriber {
 
     static final int READ_COUNT = 256;
-    private static final int PREFETCH_COUNT_MAX = 512;
 
     /**
      * The limit on prefetched bytes for all partitions together. Even at the limit, a partition that has nothing
@@ -39,6 +38,7 @@ final class OwnedPartition implements LogPoller.Subscriber {
     /** Where the group must resume because the database has lost messages; empty while the cursor is valid. */
     OptionalLong divergedAt = OptionalLong.empty();
 
+    private int readCount = READ_COUNT;
     private JdbcPartition part;
     private ReadHistory history;
 
@@ -73,8 +73,12 @@ final class OwnedPartition implements LogPoller.Subscriber {
         synchronized (topic) {
             long from = topic.wantsRows() ? fetchOffset() : -1;
             fetchingAfter = topic.receives();
-            return from < 0 ? null : new FetchRange(part(), from, READ_COUNT, history);
+            return from < 0 ? null : new FetchRange(part(), from, readCount, history);
         }
+    }
+
+    int readCount() {
+        return readCount;
     }
 
     boolean isDelivering() {
@@ -107,7 +111,7 @@ final class OwnedPartition implements LogPoller.Subscriber {
     /** Returns -1 if nothing more should be prefetched. */
     private long fetchOffset() {
         boolean isEnough = topic.aheadBytes() > PREFETCH_BYTES_MAX && cursor.prefetchedBytes() > 0;
-        return !isDelivering() || isEnough || !hasMemory() ? -1 : cursor.prefetchOffset(PREFETCH_COUNT_MAX);
+        return !isDelivering() || isEnough || !hasMemory() ? -1 : cursor.prefetchOffset(2 * readCount);
     }
 
     /** Returns whether the log may hold unfetched messages that were stored before the given receive began. */
@@ -127,6 +131,8 @@ final class OwnedPartition implements LogPoller.Subscriber {
         synchronized (topic) {
             fetchedAfter = fetchingAfter;
             hasMore = isFull;
+            readCount = isFull ? topic.backlogReadCount() : READ_COUNT;
+            cursor.expect(readCount > READ_COUNT ? 2 * readCount : 0);
             isAwaited = hasNewRows || topic.isNextReceiveByPriority();
             hasNewRows = false;
         }

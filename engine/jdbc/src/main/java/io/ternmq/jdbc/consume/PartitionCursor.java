@@ -75,6 +75,7 @@ final class PartitionCursor {
 
     private long rateSinceNext;
     private long lastPerSecond;
+    private int expectedMin;
 
     /** No unacknowledged message is due before this time. The bound saves a scan of those messages on each ack. */
     private long dueMs = Long.MAX_VALUE;
@@ -674,8 +675,9 @@ final class PartitionCursor {
             rateSinceMs = nowMs;
             rateSinceNext = next;
         }
-        long expected = isBusy() ? Math.min(AHEAD_MAX, perSecond() * aheadMs / SECOND_MS) : 0;
-        long newLimit = next + Math.max(expected, Math.min(FETCHED_MAX, prefetched.size()));
+        long byRate = isBusy() ? Math.min(AHEAD_MAX, perSecond() * aheadMs / SECOND_MS) : 0;
+        long expected = aheadMs == 0 ? 0 : Math.max(byRate, expectedMin);
+        long newLimit = next + Math.max(expected, Math.min(Math.max(FETCHED_MAX, expectedMin), prefetched.size()));
         if (!isChanged && newLimit == limit) {
             return null;
         }
@@ -683,6 +685,11 @@ final class PartitionCursor {
         // a lower limit takes effect at once, but a higher limit only after the checkpoint is stored
         limit = Math.min(limit, newLimit);
         return checkpoint(newLimit);
+    }
+
+    /** Lets the following checkpoints allow this many messages, so that the delivery limit cuts no large batch. */
+    void expect(int count) {
+        expectedMin = count;
     }
 
     private long perSecond() {

@@ -68,6 +68,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
     private final Isolation isolation;
     private final OutageLog outageLog;
     private final int receiveMax;
+    private final boolean isBulk;
     private final Duration leaseTime;
     private final CallsInFlight settlements = new CallsInFlight();
     private final Set<HeldBatch> hold = ConcurrentHashMap.newKeySet();
@@ -106,12 +107,12 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
         this.topic = topic;
         this.handlers = new LeaseProcessor(plan, topic, handlerInvoker, () -> stopping);
         // Limiting the workers needs a real-time timer. Only the remote engine receives in bulk, and it always has one.
-        boolean isBulk = member.receiveMax() > GroupMember.RECEIVE_MAX;
+        this.isBulk = member.receiveMax() > GroupMember.RECEIVE_MAX;
         this.workers = new Workers<>(
                 executor, plan.concurrency(), engine::nanoTime, new Work(), isBulk ? engine::schedule : null);
-        this.receiveMax = member.receiveMax();
+        this.receiveMax = Math.max(member.receiveMax(), topic.countMax());
         this.keyRuns = new KeyRuns(topic.countMax());
-        int adaptiveMax = Math.max(PrefetchBudget.ADAPTIVE_MAX, RECEIVES_MAX * receiveMax);
+        int adaptiveMax = Math.max(PrefetchBudget.ADAPTIVE_MAX, RECEIVES_MAX * member.receiveMax());
         this.budget = new PrefetchBudget(plan.concurrency() * topic.countMax(), adaptiveMax, engine.nanoTime());
         this.outageLog = new OutageLog(
                 LOG, "Receiving messages from topic '" + topic.topic() + "' for group '" + plan.group() + "'");
@@ -350,7 +351,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
     @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     private synchronized void ended(CompletableFuture<List<LeasedMessage>> open, int count, long contentBytes) {
         budget.add(count, contentBytes);
-        drainsBacklog = count > GroupMember.RECEIVE_MAX;
+        drainsBacklog = isBulk && count > GroupMember.RECEIVE_MAX;
         receives.remove(open);
         receiveAtCount = Math.max(0, dueAtCount());
         endIfStopping();
