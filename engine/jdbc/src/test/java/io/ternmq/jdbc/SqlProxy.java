@@ -115,7 +115,7 @@ final class SqlProxy {
         private Statement statement() throws SQLException {
             var current = new AtomicReference<>(primary.createStatement());
             return proxy(Statement.class, (self, method, values) -> {
-                if (method.getName().startsWith("execute")) {
+                if (method.getName().startsWith("execute") && values != null) { // a batch stays on the primary
                     current.getAndSet(route((String) values[0]).createStatement())
                             .close();
                 }

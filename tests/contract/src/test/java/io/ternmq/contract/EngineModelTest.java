@@ -227,7 +227,9 @@ class EngineModelTest {
     }
 
     private void runAll(Kind... kinds) {
-        List<Setup> setups = chosen("ternmq.engines", Setup.values());
+        List<Setup> setups = chosen("ternmq.engines", Setup.values()).stream()
+                .filter(setup -> setup != Setup.MYSQL || System.getProperty("ternmq.engines") != null)
+                .toList();
         for (Setup setup : setups) { // creates the tables, or skips the test if a database is not installed
             target(setup).open().close();
         }
@@ -308,7 +310,12 @@ class EngineModelTest {
     }
 
     private static String url(Setup setup) {
-        return DatabaseServer.shared(setup == Setup.MARIADB ? DatabaseKind.MARIADB : DatabaseKind.POSTGRESQL)
+        return DatabaseServer.shared(
+                        switch (setup) {
+                            case MARIADB -> DatabaseKind.MARIADB;
+                            case MYSQL -> DatabaseKind.MYSQL;
+                            default -> DatabaseKind.POSTGRESQL;
+                        })
                 .defaultUrl();
     }
 }

@@ -31,7 +31,8 @@ final class Target implements AutoCloseable {
         SHARDED("tern://"),
         OUTBOX("tern://"),
         POSTGRESQL("jdbc:"),
-        MARIADB("jdbc:");
+        MARIADB("jdbc:"),
+        MYSQL("jdbc:");
 
         final String scheme;
 
@@ -135,7 +136,8 @@ final class Target implements AutoCloseable {
                         .set("outbox.prefix", name + "_")
                         .set("outbox.name", "outbox" + name)
                         .set("outbox.beat", "2s");
-            case POSTGRESQL, MARIADB -> TernMQ.at(url).set("prefix", "model_").set("beat", "2s");
+            case POSTGRESQL, MARIADB, MYSQL ->
+                TernMQ.at(url).set("prefix", "model_").set("beat", "2s");
         };
         var instance = new Instance(
                 settings.apply(builder.instance(name + '-' + instanceCount++)).open(), link);

@@ -29,7 +29,7 @@ public abstract sealed class MySqlDialect implements Dialect permits MySqlProced
     private final String prefix;
     private final int version;
     private final PacketLimit packet;
-    private final ReadRouting routing;
+    final ReadRouting routing;
 
     MySqlDialect(String prefix, int version, PacketLimit packet, ReadRouting routing) {
         this.routing = routing;
@@ -162,9 +162,19 @@ public abstract sealed class MySqlDialect implements Dialect permits MySqlProced
         return rows.isEmpty() ? Optional.empty() : Optional.of(Set.copyOf(rows));
     }
 
+    /** Returns a condition that holds if the topics still have these sizes. See {@link #excludeOrderedWrites}. */
+    static String sizesHold(List<TopicSize> sizes) {
+        return sizes.isEmpty()
+                ? "TRUE"
+                : sizes.stream()
+                        .map(size -> "(SELECT partitions FROM tern_topic WHERE id = " + size.topic()
+                                + " LOCK IN SHARE MODE) = " + size.partitions())
+                        .collect(Collectors.joining(" AND "));
+    }
+
     /**
-     * A write checks its {@link TopicSize} in the arguments of a procedure, whose {@code START TRANSACTION} releases the
-     * check's lock. The pause lets a procedure that has just passed the check reach its partitions.
+     * A write checks its {@link TopicSize} before its {@code START TRANSACTION}, which releases the check's lock. The
+     * pause lets a write that has just passed the check reach its partitions.
      */
     @Override
     public void excludeOrderedWrites(Connection connection, int topic) throws SQLException {

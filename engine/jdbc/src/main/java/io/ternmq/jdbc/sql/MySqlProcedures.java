@@ -7,24 +7,34 @@ import java.io.ByteArrayOutputStream;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes to the log through the stored procedures of schema version 2; {@code mysql-2.sql} describes their arguments. A procedure
  * commits or rolls back before it responds, so a stalled process holds no lock.
  *
  * <p>Stored functions would need the {@code SUPER} privilege, and {@code allowMultiQueries} makes SQL injection more
- * dangerous.
+ * dangerous. The procedure that moves due messages deletes them one by one, which doubles the cost of a move. It is
+ * called only where {@link MySqlMove} cannot be sent in one request.
  */
 final class MySqlProcedures extends MySqlDialect {
 
+    private static final Logger LOG = LoggerFactory.getLogger(MySqlProcedures.class);
+
     private static final int NUMBER_DIGITS = 10;
     private static final int OFFSET_DIGITS = 20;
+
+    /** Whether the path to the server takes several statements in one request; null until that is known. */
+    private volatile @Nullable Boolean takesBatches;
 
     MySqlProcedures(String prefix, int version, PacketLimit packet, ReadRouting routing) {
         super(prefix, version, packet, routing);
@@ -115,6 +125,63 @@ final class MySqlProcedures extends MySqlDialect {
 
     @Override
     public int move(Connection connection, long log, List<DueMessage> messages) throws SQLException {
+        if (routing.isSplit()) { // the proxy might send some of the statements to a standby
+            return moveByProcedure(connection, log, messages);
+        }
+        if (connection.getMetaData().getDatabaseProductVersion().contains("MariaDB")) {
+            return moveByBlock(connection, log, messages);
+        }
+        ConnectorJ driver = ConnectorJ.of(connection);
+        return driver != null && takesBatches(driver)
+                ? moveByBatch(connection, driver, log, messages)
+                : moveByProcedure(connection, log, messages);
+    }
+
+    /** Only MariaDB runs a compound statement outside a procedure. */
+    private int moveByBlock(Connection connection, long log, List<DueMessage> messages) throws SQLException {
+        String block = "BEGIN NOT ATOMIC DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN ROLLBACK; RESIGNAL; END; "
+                + String.join("; ", MySqlMove.statements(log, messages)) + "; " + MySqlMove.outcome(messages) + "; END";
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql(block));
+            RowReader<Integer> outcome = row -> row.getInt(1);
+            return outcome.readAll(statement.getResultSet()).get(0);
+        }
+    }
+
+    private boolean takesBatches(ConnectorJ driver) throws SQLException {
+        if (takesBatches == null) {
+            takesBatches = false;
+            try {
+                int[] unused = driver.executeTogether(Collections.nCopies(ConnectorJ.BATCH_STATEMENTS_MIN, "DO 0"));
+                takesBatches = true;
+            } catch (SQLException e) {
+                LOG.info("Due messages are moved one by one, because a batch of statements failed: {}", e.toString());
+                if (SqlFailures.endsConnection(e)) {
+                    throw e;
+                }
+            }
+        }
+        return Boolean.TRUE.equals(takesBatches);
+    }
+
+    private int moveByBatch(Connection connection, ConnectorJ driver, long log, List<DueMessage> messages)
+            throws SQLException {
+        List<String> statements =
+                MySqlMove.statements(log, messages).stream().map(this::sql).toList();
+        try {
+            int deleted = driver.executeTogether(statements)[statements.size() - 2];
+            return deleted == 0 ? -1 : deleted;
+        } catch (SQLException e) {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("ROLLBACK");
+            } catch (SQLException alsoFailed) {
+                e.addSuppressed(alsoFailed);
+            }
+            throw e;
+        }
+    }
+
+    private int moveByProcedure(Connection connection, long log, List<DueMessage> messages) throws SQLException {
         Partitions partitions = new Partitions(messages, DueMessage::part);
         StringBuilder json = new StringBuilder();
         for (DueMessage each : messages) {
@@ -131,12 +198,7 @@ final class MySqlProcedures extends MySqlDialect {
 
     /** If a size is outdated, the procedure gets a log number that no partition has. */
     private static String call(String procedure, long log, List<TopicSize> sizes) {
-        String number = sizes.isEmpty()
-                ? "?"
-                : sizes.stream()
-                        .map(size -> "(SELECT partitions FROM tern_topic WHERE id = " + size.topic()
-                                + " LOCK IN SHARE MODE) = " + size.partitions())
-                        .collect(Collectors.joining(" AND ", "IF(", ", ?, -1)"));
+        String number = sizes.isEmpty() ? "?" : "IF(" + sizesHold(sizes) + ", ?, -1)";
         return "CALL tern_" + procedure + '_' + log % LOG_TABLES + '(' + number + ", ?, ?, ?)";
     }
 }

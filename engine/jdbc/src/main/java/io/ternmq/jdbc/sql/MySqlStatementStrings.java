@@ -82,7 +82,7 @@ final class MySqlStatementStrings extends MySqlDialect {
             int nth = before.merge(each.part(), 1, Integer::sum) - 1;
             rows.add("(" + each.part() + ", @n" + each.part() + " + " + nth + ", ?, ?, @t, ?, ?)");
         }
-        String text = "BEGIN; " + lock(counts, log, "") + insertInto(log) + "VALUES " + rows + "; COMMIT; SELECT @t, "
+        String text = "BEGIN; " + lock(counts, log) + insertInto(log) + "VALUES " + rows + "; COMMIT; SELECT @t, "
                 + join(counts.keySet(), ", ", part -> "@n" + part);
         try (PreparedStatement statement = connection.prepareStatement(sql(text))) {
             int index = 1;
@@ -105,15 +105,13 @@ final class MySqlStatementStrings extends MySqlDialect {
     /**
      * Returns SQL that locks each partition by updating its row. A non-locking read then stores the offset for each
      * partition's first new message in a variable. The variable is null if the partition does not write to this log.
-     *
-     * @param condition an operand such as {@code + @x} that makes the update fail if it is null; empty for none
      */
-    private static String lock(Map<Integer, Integer> counts, long log, String condition) {
+    private static String lock(Map<Integer, Integer> counts, long log) {
         Set<Integer> parts = counts.keySet();
         String updates = join(
                 parts,
                 "",
-                part -> "UPDATE tern_part SET `next` = `next` + " + counts.get(part) + condition + " WHERE id = " + part
+                part -> "UPDATE tern_part SET `next` = `next` + " + counts.get(part) + " WHERE id = " + part
                         + " AND log = " + log + "; ");
         String firsts =
                 join(parts, ", ", part -> "MAX(IF(id = " + part + ", `next` - " + counts.get(part) + ", NULL))");
@@ -164,40 +162,11 @@ final class MySqlStatementStrings extends MySqlDialect {
 
     @Override
     public int move(Connection connection, long log, List<DueMessage> messages) throws SQLException {
-        Map<Integer, Integer> counts = new TreeMap<>();
-        messages.forEach(each -> counts.merge(each.part(), 1, Integer::sum));
-        String seqs = join(messages, ", ", each -> Long.toString(each.seq()));
-        // @m becomes null if another process is moving due messages, or if a row is locked, deleted or postponed. A
-        // null @m aborts the transaction.
-        String text =
-                "BEGIN; SET @c = NULL; SELECT name INTO @c FROM tern_chore WHERE name = 'move' FOR UPDATE SKIP LOCKED; "
-                        + "SELECT COUNT(*) INTO @w FROM tern_waiting FORCE INDEX (PRIMARY) WHERE @c IS NOT NULL AND half IS NULL"
-                        + " AND due <= $now + " + CLOCK_SLACK_MS + " AND seq IN (" + seqs
-                        + ") FOR UPDATE SKIP LOCKED; "
-                        + "SET @m = IF(@c IS NULL OR @w <> " + messages.size() + ", NULL, 0); "
-                        + lock(counts, log, " + @m") + insertInto(log)
-                        + "SELECT w.part, CASE w.part "
-                        + join(counts.keySet(), "", part -> "WHEN " + part + " THEN @n" + part + " ")
-                        + "END + ROW_NUMBER() OVER (PARTITION BY w.part ORDER BY w.due, w.seq) - 1, w.id, w.sent_at, @t,"
-                        + " w.props, w.body FROM tern_waiting w WHERE w.seq IN (" + seqs + "); "
-                        + join(messages, "", each -> "DELETE FROM tern_waiting WHERE seq = " + each.seq() + "; ")
-                        + "COMMIT";
-        try (PreparedStatement statement = connection.prepareStatement(sql(text))) {
-            finish(statement);
-            return messages.size();
-        } catch (SQLException e) {
-            if (isMissingValue(e)) {
-                afterFailure(connection);
-                return -1;
-            }
-            throw e;
-        }
-    }
-
-    private static void finish(PreparedStatement statement) throws SQLException {
-        boolean isRows = statement.execute();
-        while (isRows || statement.getUpdateCount() >= 0) {
-            isRows = statement.getMoreResults();
+        String text = String.join("; ", MySqlMove.statements(log, messages)) + "; " + MySqlMove.outcome(messages);
+        try (PreparedStatement statement = connection.prepareStatement(sql(text));
+                ResultSet row = lastRows(statement)) {
+            row.next();
+            return row.getInt(1);
         }
     }
 }

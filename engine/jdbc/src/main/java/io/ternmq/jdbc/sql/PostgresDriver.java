@@ -23,17 +23,8 @@ public final class PostgresDriver {
 
     /** Returns null for a connection of another driver. */
     static @Nullable PostgresDriver of(Connection connection) throws SQLException {
-        for (Class<?> origin : new Class<?>[] {connection.getClass(), PostgresDriver.class}) {
-            try {
-                Class<?> type = Class.forName(EXTENSIONS, false, origin.getClassLoader());
-                if (connection.isWrapperFor(type)) {
-                    return new PostgresDriver(type, connection.unwrap(type));
-                }
-            } catch (ClassNotFoundException e) {
-                // not visible to this class loader
-            }
-        }
-        return null;
+        Class<?> type = DriverExtensions.find(connection, EXTENSIONS);
+        return type == null ? null : new PostgresDriver(type, connection.unwrap(type));
     }
 
     /**
