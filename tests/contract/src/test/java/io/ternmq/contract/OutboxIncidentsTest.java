@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.util.stream.LongStream;
 import io.ternmq.Credentials;
 import io.ternmq.Health;
 import io.ternmq.Lease;
@@ -309,6 +310,23 @@ class OutboxIncidentsTest {
         try (TernMQ mq = open(SERVER.queue())) {
             awaitStored(mq, topic, expected);
             patiently().until(() -> lag(mq) == 0);
+        }
+    }
+
+    /** A key's messages go as a list, and those of different keys share requests. */
+    @Test
+    void aMessageKeepsTheTimeOfItsSend() throws SQLException {
+        prefix = "times_";
+        try (TernMQ sender = openWithoutRelay(SERVER.queue())) {
+            sender.admin().putTopic("times", 2);
+            commit(sender, 100, i -> Message.to("times").orderingGroup("key" + Math.min(i, 90)));
+            DatabaseServer.shared(kind).execute("UPDATE times_waiting SET sent_at = 1000000 + seq");
+
+            open(SERVER.queue()).close();
+
+            assertThat(sender.admin().messages("times").browse(MessageSelection.ALL))
+                    .map(message -> message.sentAt().toEpochMilli() - 1_000_000)
+                    .containsExactlyInAnyOrderElementsOf(LongStream.rangeClosed(1, 100).boxed().toList());
         }
     }
 

@@ -40,7 +40,7 @@ final class BatchBodyWriter implements RequestWriter.Body {
         this(messages, false);
     }
 
-    /** @param hasBornTimes whether to write each message's timestamp; no message may then be added */
+    /** @param hasBornTimes whether to write each message's timestamp */
     BatchBodyWriter(List<WireMessage> messages, boolean hasBornTimes) {
         this.hasBornTimes = hasBornTimes;
         this.count = messages.size();
@@ -55,7 +55,7 @@ final class BatchBodyWriter implements RequestWriter.Body {
         length += bytes;
         count++;
         if (chunk == null || bytes > CHUNK_BYTES - chunk.length) {
-            chunk = bytes <= PACKED_BYTES_MAX && parts.size() >= UNPACKED_COUNT ? new Chunk() : null;
+            chunk = !hasBornTimes && bytes <= PACKED_BYTES_MAX && parts.size() >= UNPACKED_COUNT ? new Chunk() : null;
             parts.add(chunk != null ? chunk : message);
         }
         if (chunk != null) {

@@ -36,7 +36,7 @@ final class BatchSend extends Request implements RequestBatcher {
     private final SendAccumulator accumulator;
     private final ServerConnection connection;
     private final WireMessage first;
-    private final BatchBodyWriter body = new BatchBodyWriter(List.of());
+    private final BatchBodyWriter body;
     private final List<SendListener<SendReceipt>> listeners = new ArrayList<>();
     /** An array, because reading from a list would cast each id, and so load it into the CPU cache for nothing. */
     private String[] ids = new String[8];
@@ -50,7 +50,9 @@ final class BatchSend extends Request implements RequestBatcher {
             ServerConnection connection,
             WireMessage first,
             boolean hasKey,
+            boolean keepsTimes,
             SendListener<SendReceipt> listener) {
+        this.body = new BatchBodyWriter(List.of(), keepsTimes);
         this.accumulator = accumulator;
         this.connection = connection;
         this.first = first;
@@ -87,6 +89,10 @@ final class BatchSend extends Request implements RequestBatcher {
         }
         ids[count] = message.id();
         listeners.add(listener);
+    }
+
+    boolean keepsTimes() {
+        return body.hasBornTimes();
     }
 
     ServerConnection connection() {

@@ -40,14 +40,19 @@ final class SendAccumulator {
     }
 
     /**
-     * Adds a message to its partition's open batch. All messages of a batch share one creation time, because the
-     * request has only one field for it.
+     * Adds a message to its partition's open batch.
+     *
+     * @param keepsTime whether the message keeps its own creation time. Otherwise, all messages of the batch get one
      */
     synchronized void add(
-            ServerConnection connection, WireMessage message, boolean hasKey, SendListener<SendReceipt> listener) {
+            ServerConnection connection,
+            WireMessage message,
+            boolean hasKey,
+            boolean keepsTime,
+            SendListener<SendReceipt> listener) {
         BatchSend batch = open.get(message.partition());
-        if (batch == null || !batch.tryAppend(connection, message, hasKey, listener)) {
-            begin(connection, message, hasKey, listener);
+        if (batch == null || batch.keepsTimes() != keepsTime || !batch.tryAppend(connection, message, hasKey, listener)) {
+            begin(new BatchSend(this, connection, keepsTime ? message : message.bornAt(clock.time()), hasKey, keepsTime, listener), message.partition());
         }
         unflushedBytes += message.bytes();
         if (++unflushedCount >= FLUSH_COUNT || unflushedBytes >= FLUSH_BYTES) {
@@ -56,11 +61,9 @@ final class SendAccumulator {
     }
 
     /** Submits under the lock, so that a partition's batches reach the connection in order. */
-    private void begin(
-            ServerConnection connection, WireMessage message, boolean hasKey, SendListener<SendReceipt> listener) {
-        var batch = new BatchSend(this, connection, message.bornAt(clock.time()), hasKey, listener);
-        open.put(message.partition(), batch);
-        connection.submit(batch);
+    private void begin(BatchSend batch, Partition partition) {
+        open.put(partition, batch);
+        batch.connection().submit(batch);
     }
 
     private void flush() {

@@ -75,6 +75,7 @@ public final class SendClient {
                     connection(partition),
                     encode(partition, message, PropertiesText.encode(message), 0),
                     hasKey(message),
+                    message.original() != null,
                     listener);
         } else {
             var unused = send(partition, message).whenComplete(listener::onComplete);
@@ -87,7 +88,7 @@ public final class SendClient {
     }
 
     private static boolean mayShareRequest(OutgoingMessage message) {
-        return !message.message().isDelayed() && message.message().priority() == 0 && message.original() == null;
+        return !message.message().isDelayed() && message.message().priority() == 0;
     }
 
     /** Sends a message with additional system properties. */
@@ -97,8 +98,9 @@ public final class SendClient {
             WireMessage encoded = encode(partition, message, reserved);
             ServerConnection connection = connection(partition);
             var result = new CompletableFuture<SendReceipt>();
-            Runnable send = reserved.isEmpty() && mayShareRequest(message)
-                    ? () -> accumulator.add(connection, encoded, hasKey(message), completing(result))
+            // A copy goes alone, because RocketMQ gives all messages of a request one creation time.
+            Runnable send = reserved.isEmpty() && mayShareRequest(message) && message.original() == null
+                    ? () -> accumulator.add(connection, encoded, hasKey(message), false, completing(result))
                     : () -> accumulator.submitAlone(connection, partition, new SingleSend(context, encoded, result));
             topicCreationGate.submit(partition.topic(), send, result);
             return result;

@@ -74,7 +74,13 @@ public final class OutboxEnvelopes {
         return Optional.ofNullable(envelope.all().get(RECALL));
     }
 
-    static Message unwrap(MessageRow envelope) {
+    /** Returns the message as the application has sent it, with the time of that send. */
+    static OutgoingMessage unwrap(MessageRow envelope) {
+        var original = new OutgoingMessage.Original(envelope.sentMs(), 0);
+        return new OutgoingMessage(envelope.id(), message(envelope), envelope.body(), Map.of(), 0, original);
+    }
+
+    private static Message message(MessageRow envelope) {
         String topic = topic(envelope)
                 .orElseThrow(() -> new InvalidRequestException(TOPIC + ": none (expected: a message of an outbox)"));
         Map<String, String> fields = PropertiesJson.read(envelope.all().getOrDefault(FIELDS, "{}"));

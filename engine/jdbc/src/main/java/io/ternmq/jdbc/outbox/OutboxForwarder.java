@@ -1,5 +1,7 @@
 package io.ternmq.jdbc.outbox;
 
+import io.ternmq.runtime.send.EngineProducer;
+import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
 import io.ternmq.Producer;
@@ -31,7 +33,7 @@ final class OutboxForwarder {
     /** Why a topic's remaining messages were not sent. */
     final Map<String, String> failedTopics = new HashMap<>();
 
-    private final Function<String, Producer> producers;
+    private final Function<String, EngineProducer> producers;
     private final Runnable loginCheck;
     private boolean isLoginChecked;
 
@@ -39,7 +41,7 @@ final class OutboxForwarder {
      * @param producers by topic
      * @param loginCheck throws if the target rejects this instance, which says nothing about its messages
      */
-    OutboxForwarder(Function<String, Producer> producers, Runnable loginCheck) {
+    OutboxForwarder(Function<String, EngineProducer> producers, Runnable loginCheck) {
         this.producers = producers;
         this.loginCheck = loginCheck;
     }
@@ -111,30 +113,26 @@ final class OutboxForwarder {
             return CompletableFuture.completedFuture(false);
         }
         return Futures.of(() -> {
-            Producer target = producers.apply(topic(run));
-            List<Message> messages = run.stream()
+            List<OutgoingMessage> messages = run.stream()
                     .map(each -> OutboxEnvelopes.unwrap(each.message()))
                     .toList();
-            if (messages.size() == 1) {
-                return target.sendAsync(messages.get(0)).thenApply(receipt -> true);
-            }
-            boolean hashesCollide =
-                    messages.stream().map(Message::routingKey).distinct().count() > 1;
+            boolean hashesCollide = messages.size() > 1
+                    && messages.stream().map(each -> each.message().routingKey()).distinct().count() > 1;
             return hashesCollide
                     ? CompletableFuture.completedFuture(false)
-                    : target.sendAsync(messages).thenApply(receipts -> true);
+                    : producers.apply(topic(run)).forward(messages).thenApply(receipts -> true);
         });
     }
 
     private void sendAlone(Row row) {
         String topic = topic(List.of(row));
-        Producer target = producers.apply(topic);
+        EngineProducer target = producers.apply(topic);
         try {
             Optional<String> handle = OutboxEnvelopes.recallHandle(row.message());
             if (handle.isPresent()) {
                 target.recall(topic, handle.get());
             } else {
-                target.send(OutboxEnvelopes.unwrap(row.message()));
+                Awaiting.get(target.forward(List.of(OutboxEnvelopes.unwrap(row.message()))));
             }
             sent.add(row);
         } catch (InvalidRequestException | UnsupportedException | IllegalArgumentException rejection) {

@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.outbox;
 
+import io.ternmq.runtime.send.EngineProducer;
 import io.ternmq.Producer;
 import io.ternmq.TernMQ;
 import io.ternmq.admin.NameEscaping;
@@ -44,10 +45,10 @@ final class PageRelay {
     private static final int UNDELETED_MAX = 4 * OutboxRows.PAGE_ROWS_MAX;
 
     private final OutboxStore store;
-    private final Producer target;
+    private final EngineProducer target;
 
     /** For a topic that has just failed. Further attempts would keep the other topics waiting. */
-    private final Producer impatient;
+    private final EngineProducer impatient;
 
     private final Runnable loginCheck;
     private final Map<String, Waiting> waiting = new ConcurrentHashMap<>();
@@ -85,8 +86,8 @@ final class PageRelay {
     /** @param loginCheck throws if the target is unreachable, or rejects this instance */
     PageRelay(OutboxStore store, TernMQ target, Runnable loginCheck) {
         this.store = store;
-        this.target = target;
-        this.impatient = target.producer().attempts(1).open();
+        this.target = (EngineProducer) target.producer().open();
+        this.impatient = (EngineProducer) target.producer().attempts(1).open();
         this.loginCheck = loginCheck;
     }
 

@@ -151,6 +151,16 @@ public final class EngineProducer implements Producer {
                 .start();
     }
 
+    /**
+     * Like {@link #sendAsync(List)}, for messages that were prepared earlier, such as those of an outbox. It runs no
+     * interceptors. A single message can share a request with other sends.
+     */
+    public CompletableFuture<?> forward(List<OutgoingMessage> messages) {
+        return messages.size() == 1
+                ? attempts(messages.get(0)).start()
+                : new ListSend(sendGate, plan, messages).start();
+    }
+
     private static SendReceipt itself(SendReceipt receipt, int index) {
         return receipt;
     }
