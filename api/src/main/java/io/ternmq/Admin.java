@@ -220,6 +220,17 @@ public interface Admin {
     }
 
     /**
+     * Returns the API that lists, retries and cancels the rejected and the delayed messages of the
+     * {@linkplain TernMQBuilder#outbox outbox}. It covers the messages that this instance may relay.
+     *
+     * @return the operations on those messages
+     * @throws UnsupportedException without an outbox
+     */
+    default OutboxMessages outbox() {
+        throw unsupported("outbox");
+    }
+
+    /**
      * Checks whether the server, database or data directory is reachable and accepts messages, and reports any
      * problems. Intended for health checks: it never throws and returns within six seconds.
      *

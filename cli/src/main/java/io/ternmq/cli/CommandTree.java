@@ -6,6 +6,7 @@ import io.ternmq.cli.dlq.DlqCommandFactory;
 import io.ternmq.cli.group.GroupCommandFactory;
 import io.ternmq.cli.message.MessageCommandFactory;
 import io.ternmq.cli.operator.OperatorCommandFactory;
+import io.ternmq.cli.outbox.OutboxCommandFactory;
 import io.ternmq.cli.security.SecurityCommandFactory;
 import io.ternmq.cli.timer.TimerCommandFactory;
 import io.ternmq.cli.topic.TopicCommandFactory;
@@ -66,6 +67,7 @@ final class CommandTree {
         commands.put("group", () -> group(arguments));
         commands.put("dlq", () -> dlq(arguments));
         commands.put("timer", () -> timer(arguments));
+        commands.put("outbox", () -> outbox(arguments));
         commands.put("transaction", () -> OperatorCommandFactory.transaction(context));
         commands.put("mqtt", () -> OperatorCommandFactory.mqtt(context));
         commands.put("copy", () -> OperatorCommandFactory.copy(context));
@@ -127,6 +129,13 @@ final class CommandTree {
         return family(
                 "Lists, reschedules and cancels pending delayed messages.",
                 TimerCommandFactory.timerSubcommands(context),
+                arguments);
+    }
+
+    private CommandLine outbox(List<String> arguments) {
+        return family(
+                "Shows an application's outbox, and retries or cancels its messages.",
+                OutboxCommandFactory.subcommands(context),
                 arguments);
     }
 

@@ -393,6 +393,7 @@ class ArchitectureTest {
                     "io.ternmq.cli.group",
                     "io.ternmq.cli.dlq",
                     "io.ternmq.cli.timer",
+                    "io.ternmq.cli.outbox",
                     "io.ternmq.cli.security",
                     "io.ternmq.cli.operator",
                     "io.ternmq.cli.bench")

@@ -31,6 +31,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +75,7 @@ public final class ServerOptions {
     @Option(
             names = "--prefix",
             paramLabel = "TEXT",
-            description = "table name prefix, for a queue in a database (default: ${DEFAULT-VALUE})")
+            description = "table name prefix, for a queue or an outbox in a database (default: ${DEFAULT-VALUE})")
     private String prefix = "tern_";
 
     @Option(
@@ -118,6 +119,13 @@ public final class ServerOptions {
     private @Nullable String contextName;
 
     private @Nullable Map<String, String> saved;
+
+    /** Returns the options of a command for an outbox, whose tables have another prefix than those of a queue. */
+    public static ServerOptions ofOutbox() {
+        var options = new ServerOptions();
+        options.prefix = "tern_outbox_";
+        return options;
+    }
 
     /** Returns the options for one address of a command that takes several, such as {@code tern copy}. */
     public static ServerOptions of(
@@ -448,11 +456,24 @@ public final class ServerOptions {
         return Amounts.duration("--timeout", timeout, TIMEOUT_MIN, TIMEOUT_MAX);
     }
 
+    /** @throws UsageException if {@code --connect} is not a database */
+    public DatabaseTools outbox() {
+        if (!isDatabase()) {
+            throw new UsageException("--connect: '" + connect()
+                    + "' (expected: the JDBC URL of the application's database, which holds the outbox)");
+        }
+        return database(false, DatabaseTools::openOutbox);
+    }
+
     private DatabaseTools database(boolean createTables) {
+        return database(createTables, DatabaseTools::open);
+    }
+
+    private DatabaseTools database(boolean createTables, BiFunction<String, Map<String, String>, DatabaseTools> open) {
         DatabaseUrl.requireDriver(connect());
         Map<String, String> settings = Map.of("prefix", prefix, "schema", createTables ? "auto" : "check");
         try {
-            return DatabaseTools.open(connect(), settings);
+            return open.apply(connect(), settings);
         } catch (IllegalArgumentException invalid) {
             throw new UsageException(String.valueOf(invalid.getMessage()));
         }

@@ -2,6 +2,7 @@ package io.ternmq.jdbc;
 
 import io.ternmq.TernMQ;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.jdbc.outbox.OutboxTables;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.spi.Address;
 import io.ternmq.spi.OpenOptions;
@@ -44,6 +45,17 @@ public final class DatabaseTools implements AutoCloseable {
                 OpenOptions.NONE,
                 JdbcSettings.of(settings).withoutRetention(),
                 Database::requireNothingHidden));
+    }
+
+    /** Like {@link #open}, for the tables of an outbox. It leaves their due messages to the outbox's relay. */
+    public static DatabaseTools openOutbox(String url, Map<String, String> settings) {
+        JdbcSettings parsed = JdbcSettings.of(settings).withoutRetention().withoutMoving();
+        return new DatabaseTools(JdbcProvider.engine(Address.parse(url), OpenOptions.NONE, parsed, database -> {}));
+    }
+
+    /** Returns the content of tables that were opened by {@link #openOutbox}. */
+    public OutboxTables outbox() {
+        return new OutboxTables(engine.outboxParts(), queue.admin());
     }
 
     /** Returns the engine, which is closed with this object. */

@@ -2,9 +2,11 @@ package io.ternmq.jdbc;
 
 import io.ternmq.Admin;
 import io.ternmq.Lag;
+import io.ternmq.OutboxMessages;
 import io.ternmq.Partition;
 import io.ternmq.Producer;
 import io.ternmq.RecallResult;
+import io.ternmq.ReceivedMessage;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQException;
@@ -20,6 +22,7 @@ import io.ternmq.jdbc.outbox.OutboxEnvelopes;
 import io.ternmq.jdbc.outbox.OutboxRelay;
 import io.ternmq.jdbc.outbox.OutboxSettings;
 import io.ternmq.jdbc.outbox.OutboxStore;
+import io.ternmq.jdbc.outbox.OutboxTables;
 import io.ternmq.jdbc.send.JdbcRecallHandle;
 import io.ternmq.jdbc.sql.SentId;
 import io.ternmq.runtime.EngineMQ;
@@ -31,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +52,7 @@ final class JdbcOutbox implements TransactionOutbox {
     private final TernMQ database;
     private final String name;
     private final long onceWindowMs;
+    private final OutboxTables tables;
     private final OutboxStore store;
     private final OutboxRelay relay;
     private final ProblemList problems;
@@ -59,8 +64,8 @@ final class JdbcOutbox implements TransactionOutbox {
         this.name = own.name();
         this.onceWindowMs = settings.retention().toMillis();
         this.problems = engine.problems();
-        this.store = new OutboxStore(
-                engine.outboxParts(), own, user, topic -> database.admin().lag(topic, topic));
+        this.tables = new OutboxTables(engine.outboxParts(), database.admin());
+        this.store = new OutboxStore(tables, own, user);
         keep(store.topic(), settings.partitions(), "consumed");
         keep(database.admin().deadLetterTopic(store.topic()), 1, "forever");
         Awaiting.get(engine.outboxParts().topics().getOrCreateGroup(NameEscaping.escapeGroup(store.topic())));
@@ -110,6 +115,10 @@ final class JdbcOutbox implements TransactionOutbox {
         if (hasIssued(handle)) {
             String text = handle.substring(HANDLE_PREFIX.length());
             JdbcRecallHandle parsed = JdbcRecallHandle.parse(text);
+            // A closing relay hands its rows back, although the server may have their messages.
+            if (parsed.dueMs() <= engine.clock().millis() && store.wasTaken(parsed)) {
+                return RecallResult.DELIVERED;
+            }
             RecallResult result = producer.recall(store.topicOf(parsed), text);
             return result == RecallResult.UNKNOWN && store.wasTaken(parsed) ? RecallResult.DELIVERED : result;
         }
@@ -131,7 +140,12 @@ final class JdbcOutbox implements TransactionOutbox {
 
     @Override
     public Lag lag() {
-        return store.lag(store.relayable());
+        return store.lag();
+    }
+
+    @Override
+    public OutboxMessages messages(Function<StoredMessage, ReceivedMessage> view) {
+        return tables.messages(store::relayable, view);
     }
 
     @Override
@@ -139,7 +153,7 @@ final class JdbcOutbox implements TransactionOutbox {
         List<HealthProblem> found = new ArrayList<>();
         try {
             List<String> topics = store.relayable();
-            Lag lag = store.lag(topics);
+            Lag lag = tables.lag(topics);
             Optional<String> obstacle = relay.obstacle();
             if (lag.messages() > 0 && (obstacle.isPresent() || lag.age().compareTo(BACKLOG_AGE_MAX) > 0)) {
                 found.add(ProblemKind.OUTBOX_BACKLOG.at(
@@ -148,13 +162,11 @@ final class JdbcOutbox implements TransactionOutbox {
                                 + lag.age().toSeconds() + " s"
                                 + obstacle.map(cause -> ": " + cause).orElse("")));
             }
-            for (String group : topics) {
-                long rejected = database.admin().deadLetters(group).unresolved();
+            for (String topic : topics) {
+                long rejected = tables.rejectedCount(topic);
                 if (rejected > 0) {
                     found.add(ProblemKind.OUTBOX_REJECTED.at(
-                            group,
-                            "outbox: " + rejected + " rejected messages are dead letters of the group '" + group
-                                    + "' in its database"));
+                            topic, "outbox: " + rejected + " rejected messages wait to be retried or cancelled"));
                 }
             }
             found.addAll(store.stranded(BACKLOG_AGE_MAX));

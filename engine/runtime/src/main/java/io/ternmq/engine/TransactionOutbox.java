@@ -1,12 +1,15 @@
 package io.ternmq.engine;
 
 import io.ternmq.Lag;
+import io.ternmq.OutboxMessages;
 import io.ternmq.RecallResult;
+import io.ternmq.ReceivedMessage;
 import io.ternmq.SendReceipt;
 import io.ternmq.admin.HealthProblem;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +34,9 @@ public interface TransactionOutbox extends AutoCloseable {
     boolean once(String group, StoredMessage message, Object resource);
 
     Lag lag();
+
+    /** @param view returns a listed message as the application sees it */
+    OutboxMessages messages(Function<StoredMessage, ReceivedMessage> view);
 
     /** Checks the outbox, and returns its problems. Blocks. */
     List<HealthProblem> problems();

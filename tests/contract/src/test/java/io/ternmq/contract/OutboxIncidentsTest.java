@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.util.stream.LongStream;
 import io.ternmq.Credentials;
 import io.ternmq.Health;
 import io.ternmq.Lease;
 import io.ternmq.Message;
 import io.ternmq.MessageSelection;
+import io.ternmq.OutboxMessages;
 import io.ternmq.RecallResult;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
@@ -31,8 +31,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -326,7 +329,103 @@ class OutboxIncidentsTest {
 
             assertThat(sender.admin().messages("times").browse(MessageSelection.ALL))
                     .map(message -> message.sentAt().toEpochMilli() - 1_000_000)
-                    .containsExactlyInAnyOrderElementsOf(LongStream.rangeClosed(1, 100).boxed().toList());
+                    .containsExactlyInAnyOrderElementsOf(
+                            LongStream.rangeClosed(1, 100).boxed().toList());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    void rejectedAndDelayedMessagesAreListedRetriedAndCancelled(DatabaseKind database) throws SQLException {
+        kind = database;
+        prefix = "paused_";
+        String topic = "价格." + kind;
+        try (TernMQ mq = open(SERVER.queue())) {
+            mq.admin().putTopic(topic, 1, Map.of("cleanup.policy", "COMPACTION")); // rejects a message without a key
+            Message price = Message.to(topic).orderingGroup("42").property("shop", "north");
+            commit(mq, 3, i -> price.id("rejected" + i).body("x".repeat(i * 3_000)));
+            List<SendReceipt> delayed =
+                    commit(mq, 2, i -> price.id("delayed" + i).body("later").delay(Duration.ofHours(2 - i)));
+            OutboxMessages outbox = mq.admin().outbox();
+            patiently().until(() -> outbox.rejectedCount() == 3);
+
+            assertThat(outbox.rejected(2)).map(OutboxMessages.Entry::truncated).containsExactly(true, false);
+            assertThat(outbox.rejected(10)).allSatisfy(entry -> {
+                assertThat(entry.failure().orElseThrow()).contains("key");
+                assertThat(entry.message().topic()).isEqualTo(topic);
+                assertThat(entry.message().orderingGroup()).contains("42");
+                assertThat(entry.message().properties()).isEqualTo(Map.of("shop", "north"));
+            });
+            assertThat(outbox.delayedCount()).isEqualTo(2);
+            assertThat(outbox.delayed(10)).map(entry -> entry.message().id()).containsExactly("delayed1", "delayed0");
+
+            mq.admin().deleteTopic(topic);
+            mq.admin().putTopic(topic, 1);
+            assertThat(List.of(outbox.cancel("rejected1"), outbox.cancel("delayed0")))
+                    .containsOnly(true);
+            assertThat(List.of(outbox.cancel("rejected1"), outbox.retry("rejected1"), outbox.retry("delayed0")))
+                    .containsOnly(false);
+            assertThat(mq.recall(delayed.get(0))).isEqualTo(RecallResult.CANCELLED);
+            assertThat(List.of(outbox.retry("rejected0"), outbox.retry("delayed1")))
+                    .containsOnly(true);
+            awaitStored(mq, topic, List.of("", "later"));
+
+            assertThat(problems(mq, "outbox-rejected")).hasSize(1);
+            assertThat(outbox.cancelRejected()).isEqualTo(1);
+            assertThat(problems(mq, "outbox-rejected")).isEmpty();
+            assertThat(outbox.retryRejected()).isZero();
+            assertThat(outbox.delayed(10)).isEmpty();
+        }
+    }
+
+    @Test
+    void messagesOfTheLastReleaseUnderAnotherNameAreAProblem() throws SQLException {
+        prefix = "renamed_";
+        try (TernMQ released = openWithoutRelay(SERVER.queue().set("outbox.name", "old"))) {
+            commit(released, "renamed", "left behind");
+        }
+        DatabaseServer.shared(kind).execute("DELETE FROM renamed_entry"); // release 0.3 records no senders
+        DatabaseServer.shared(kind).execute("UPDATE renamed_waiting SET due = due - 120000");
+
+        try (TernMQ mq = open(SERVER.queue())) {
+            assertThat(problems(mq, "outbox-stranded"))
+                    .extracting(Health.Problem::subject)
+                    .containsExactly("old");
+        }
+        try (TernMQ mq = open(SERVER.queue().set("outbox.adopt", "old"))) {
+            awaitStored(mq, "renamed", List.of("left behind"));
+        }
+    }
+
+    /** Release 0.3 moves only the rows without a value in the column {@code half} to the log, and relays from there. */
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    void aRelayHandsTheMessagesThatItHasTakenBackToTheLastRelease(DatabaseKind database) throws SQLException {
+        kind = database;
+        prefix = "rollback_";
+        String topic = "rolled-back-" + kind;
+        Callable<Long> taken =
+                () -> Queries.number(url(), "SELECT count(*) FROM rollback_waiting WHERE half IS NOT NULL");
+        SendReceipt receipt;
+        try (TernMQ mq = open(SERVER.queue())) {
+            mq.admin().putTopic(topic, 1);
+            mq.admin().configureTopic(topic, settings -> settings.writable(false));
+            receipt = commit(mq, 1, i -> Message.to(topic).body("due").delay(Duration.ofMillis(50)))
+                    .get(0);
+            patiently().until(taken, count -> count == 1);
+        }
+        patiently().until(taken, count -> count == 0);
+
+        try (TernMQ mq = openWithoutRelay(SERVER.queue())) {
+            assertThat(mq.recall(receipt)).as("it may have reached the server").isEqualTo(RecallResult.DELIVERED);
+        }
+        try (TernMQ mq = open(SERVER.queue())) {
+            patiently().until(taken, count -> count == 1);
+            try (TernMQ released = DatabaseQueue.of(kind, prefix).open();
+                    Receiver relay = released.receiver("outbox", "outbox").open()) {
+                patiently().until(() -> relay.receive(1, Duration.ofMinutes(5)).size() == 1);
+                assertThat(stored(mq, topic)).isEmpty();
+            }
         }
     }
 

@@ -268,7 +268,9 @@ class ServerOutboxTest {
 
             mq.admin().deleteTopic("prices");
             mq.admin().putTopic("prices", 1);
-            assertThat(outbox.admin().deadLetters("rejections").retryAll()).isEqualTo(1);
+            assertThat(outbox.admin().deadLetters("rejections").retryAll())
+                    .as("as in release 0.3")
+                    .isEqualTo(1);
             await().until(() ->
                     mq.admin().messages("prices").find(sent.get(1).id()).isPresent());
             await().atMost(PATIENCE).until(() -> !problems(mq).contains("outbox-rejected"));

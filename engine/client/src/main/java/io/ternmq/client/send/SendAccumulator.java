@@ -51,8 +51,18 @@ final class SendAccumulator {
             boolean keepsTime,
             SendListener<SendReceipt> listener) {
         BatchSend batch = open.get(message.partition());
-        if (batch == null || batch.keepsTimes() != keepsTime || !batch.tryAppend(connection, message, hasKey, listener)) {
-            begin(new BatchSend(this, connection, keepsTime ? message : message.bornAt(clock.time()), hasKey, keepsTime, listener), message.partition());
+        if (batch == null
+                || batch.keepsTimes() != keepsTime
+                || !batch.tryAppend(connection, message, hasKey, listener)) {
+            begin(
+                    new BatchSend(
+                            this,
+                            connection,
+                            keepsTime ? message : message.bornAt(clock.time()),
+                            hasKey,
+                            keepsTime,
+                            listener),
+                    message.partition());
         }
         unflushedBytes += message.bytes();
         if (++unflushedCount >= FLUSH_COUNT || unflushedBytes >= FLUSH_BYTES) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DatabaseDeadLetterAdmin extends DeadLetterRules<TopicState> {
     private static final String MARKS =
-            " FROM tern_once WHERE grp = " + Resender.RESOLVED_GROUP + " AND part = ? AND pos >= ?";
+            " FROM tern_once WHERE grp = " + ResolvedMarks.GROUP + " AND part = ? AND pos >= ?";
 
     private final AdminContext context;
     private final Resender resender;

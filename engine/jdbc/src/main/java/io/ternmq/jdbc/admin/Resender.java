@@ -38,9 +38,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** Resends stored messages, without the properties that earlier deliveries added. Thread-safe. */
 final class Resender {
-    /** The pseudo group id under which {@code tern_once} records the dead letters that were redriven or retried. */
-    static final int RESOLVED_GROUP = 0;
-
     /** The reserved properties that a sender sets, beside the binary fields. */
     private static final Set<String> HEADERS = Set.of(
             PropertyNames.KEYS,
@@ -48,8 +45,6 @@ final class Resender {
             PropertyNames.SHARDING_KEY,
             PropertyNames.LANE,
             PropertyNames.PRIORITY);
-
-    private static final String MARK = "INSERT INTO tern_once (grp, part, pos, since) VALUES (?, ?, ?, $now)";
 
     private static final int REDIRECTS_MAX = 8;
 
@@ -119,9 +114,8 @@ final class Resender {
                 ProcessIds.requireNoPreviousRelease(connection, dialect, "a retry for one group");
             }
             return SqlTransaction.run(connection, open -> {
-                boolean sends = dialect.insertIfAbsent(
-                                open, MARK, RESOLVED_GROUP, dead.range().id(), dead.offset())
-                        || !resend.skipsMarked();
+                boolean sends =
+                        ResolvedMarks.add(open, dialect, dead.range().id(), dead.offset()) || !resend.skipsMarked();
                 requireStored(open, dead);
                 if (sends) {
                     context.parts().waiting().join(open, part, copy, RouteMark.of(target.routeSize(properties)));
@@ -145,7 +139,11 @@ final class Resender {
             ProcessIds.requireNoPreviousRelease(connection, dialect, "a retry for one group");
             requireStored(connection, dead);
             return dialect.number(
-                            connection, select, RESOLVED_GROUP, dead.range().id(), dead.offset())
+                            connection,
+                            select,
+                            ResolvedMarks.GROUP,
+                            dead.range().id(),
+                            dead.offset())
                     .isPresent();
         });
         if (isMarked && resend.skipsMarked()) {
@@ -158,9 +156,8 @@ final class Resender {
                 .first();
         return context.sql()
                 .call(connection -> SqlTransaction.run(connection, open -> {
-                    dialect.insertIfAbsent(open, MARK, RESOLVED_GROUP, part.id(), offset);
-                    dialect.insertIfAbsent(
-                            open, MARK, RESOLVED_GROUP, dead.range().id(), dead.offset());
+                    ResolvedMarks.add(open, dialect, part.id(), offset);
+                    ResolvedMarks.add(open, dialect, dead.range().id(), dead.offset());
                     return true;
                 }));
     }

@@ -4,15 +4,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
+import io.ternmq.Partition;
+import io.ternmq.ReceivedMessage;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.engine.BinaryProperties;
 import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.message.PropertiesJson;
 import io.ternmq.protocol.message.ReservedProperties;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.runtime.message.OutgoingProperties;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -72,6 +76,25 @@ public final class OutboxEnvelopes {
 
     static Optional<String> recallHandle(MessageRow envelope) {
         return Optional.ofNullable(envelope.all().get(RECALL));
+    }
+
+    /** Returns the message in an envelope that the database queue has listed. */
+    static StoredMessage content(ReceivedMessage envelope, byte[] body) {
+        Map<String, String> fields =
+                PropertiesJson.read(envelope.property(FIELDS).orElse("{}"));
+        Map<String, String> ofUser = new LinkedHashMap<>(fields);
+        ofUser.keySet().removeIf(ReservedProperties::contains);
+        return new StoredMessage(
+                new Partition(envelope.property(TOPIC).orElse(envelope.topic()), "", -1),
+                -1,
+                envelope.id(),
+                body,
+                StoredMessage.SenderHeaders.of(fields),
+                Collections.unmodifiableMap(ofUser),
+                1,
+                envelope.sentAt(),
+                envelope.storedAt(),
+                new StoredFields.Plain(fields, 0));
     }
 
     /** Returns the message as the application has sent it, with the time of that send. */

@@ -1,19 +1,18 @@
 package io.ternmq.jdbc.outbox;
 
-import io.ternmq.runtime.send.EngineProducer;
-import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.InvalidRequestException;
-import io.ternmq.Message;
-import io.ternmq.Producer;
 import io.ternmq.UnsupportedException;
 import io.ternmq.engine.Futures;
+import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.jdbc.outbox.OutboxRows.Row;
 import io.ternmq.runtime.message.Awaiting;
+import io.ternmq.runtime.send.EngineProducer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -117,7 +116,11 @@ final class OutboxForwarder {
                     .map(each -> OutboxEnvelopes.unwrap(each.message()))
                     .toList();
             boolean hashesCollide = messages.size() > 1
-                    && messages.stream().map(each -> each.message().routingKey()).distinct().count() > 1;
+                    && messages.stream()
+                                    .map(each -> each.message().routingKey())
+                                    .distinct()
+                                    .count()
+                            > 1;
             return hashesCollide
                     ? CompletableFuture.completedFuture(false)
                     : producers.apply(topic(run)).forward(messages).thenApply(receipts -> true);
@@ -136,7 +139,7 @@ final class OutboxForwarder {
             }
             sent.add(row);
         } catch (InvalidRequestException | UnsupportedException | IllegalArgumentException rejection) {
-            rejected.add(new Rejection(row, rejection.toString()));
+            rejected.add(new Rejection(row, Objects.requireNonNullElse(rejection.getMessage(), rejection.toString())));
         }
     }
 }

@@ -7,8 +7,11 @@ import io.ternmq.admin.NameEscaping;
 import io.ternmq.engine.DaemonThreads;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.runtime.message.Awaiting;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -108,6 +111,9 @@ public final class OutboxRelay implements AutoCloseable {
         } catch (InterruptedException | TernMQException e) {
             LOG.warn("Closing without relaying the outbox; its messages stay in the database: {}", e.toString());
         } finally {
+            if (store.settings.relays()) {
+                handBackUnlessRelayed();
+            }
             resign();
         }
     }
@@ -141,14 +147,10 @@ public final class OutboxRelay implements AutoCloseable {
         if (assignment != null && nowNanos - assignment.untilNanos() < 0) {
             return assignment;
         }
+        Set<String> consumed = leaveToLastRelease();
         if (nowNanos - loginDueNanos >= 0) {
             logIn();
         }
-        // Release 0.3 relays as a consumer of the log. While it runs, it gets all messages of its topic.
-        Set<String> consumed = Awaiting.get(store.parts.consumers().subscriptions()).stream()
-                .filter(member -> member.filters().containsKey(member.group()))
-                .map(member -> NameEscaping.unescape(member.group()))
-                .collect(Collectors.toSet());
         Assignment renewed = pages.call(connection -> {
             SenderList senders = store.senders(connection, "");
             List<String> awaited = new ArrayList<>(senders.relayable());
@@ -164,6 +166,37 @@ public final class OutboxRelay implements AutoCloseable {
         });
         assignment = renewed;
         return renewed;
+    }
+
+    /**
+     * Returns the topics that release 0.3 relays, as a consumer of the log. While it runs, it gets all their messages,
+     * including those that a relay had taken before a rollback.
+     */
+    private Set<String> leaveToLastRelease() {
+        Set<String> consumed = Awaiting.get(store.parts.consumers().subscriptions()).stream()
+                .filter(member -> member.filters().containsKey(member.group()))
+                .map(member -> NameEscaping.unescape(member.group()))
+                .collect(Collectors.toSet());
+        if (!consumed.isEmpty()) {
+            boolean unused = pages.call(connection -> handBack(connection, consumed));
+        }
+        return consumed;
+    }
+
+    private boolean handBack(Connection connection, Collection<String> topics) throws SQLException {
+        store.rows.handBack(connection, store.rows.partitions(connection, topics));
+        return true;
+    }
+
+    /** The next instance may run release 0.3. The leases show that no other relay is sending these messages. */
+    private void handBackUnlessRelayed() {
+        try {
+            boolean unused = pages.call(connection -> handBack(
+                    connection,
+                    leases.renew(connection, store.senders(connection, "").relayableByLease())));
+        } catch (TernMQException e) {
+            LOG.debug("The outbox's taken messages are left to the next relay: {}", e.toString());
+        }
     }
 
     private void logIn() {
@@ -200,7 +233,7 @@ public final class OutboxRelay implements AutoCloseable {
                 .orElseThrow();
         pages.forgetWaitingTopics();
         assignment = null;
-        if (store.lag(store.relayable()).messages() == 0) {
+        if (store.lag().messages() == 0) {
             return;
         }
         while (hasDue(nowMs)) {

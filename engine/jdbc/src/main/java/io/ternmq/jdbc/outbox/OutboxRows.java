@@ -73,7 +73,7 @@ record OutboxRows(Dialect dialect) {
                     row.getLong(3),
                     row.getInt(1),
                     row.getLong(2),
-                    row.getString(8) != null,
+                    row.getString(8) != null || row.getLong(2) == FIRST_DUE_MS,
                     row.getInt(9),
                     row.getLong(10),
                     row.getLong(10) > INLINE_BYTES_MAX ? null : MessageRow.readWaiting(row));
@@ -207,6 +207,26 @@ record OutboxRows(Dialect dialect) {
         return page.stream()
                 .filter(row -> !row.isCancellable() || taken.contains(row.seq()))
                 .toList();
+    }
+
+    /** Makes the taken rows visible to release 0.3, which ignores a row with a value in {@code half}. */
+    void handBack(Connection connection, List<JdbcPartition> parts) throws SQLException {
+        if (parts.isEmpty()) {
+            return;
+        }
+        // Updating by key locks no gaps, so it neither waits for senders nor blocks them.
+        String select = "SELECT seq" + dueRows(parts, List.of(), "(SELECT $now)") + " AND half IS NOT NULL"
+                + " ORDER BY due, seq LIMIT " + PAGE_ROWS_MAX;
+        List<Long> seqs;
+        do {
+            seqs = dialect.query(connection, select, row -> row.getLong(1));
+            if (!seqs.isEmpty()) {
+                dialect.update(
+                        connection,
+                        "UPDATE tern_waiting" + (dialect.isMySql() ? " FORCE INDEX (PRIMARY)" : "")
+                                + " SET half = NULL WHERE " + seqIn(seqs));
+            }
+        } while (seqs.size() == PAGE_ROWS_MAX);
     }
 
     boolean wasTaken(Connection connection, String idColumn, long dueMs) throws SQLException {

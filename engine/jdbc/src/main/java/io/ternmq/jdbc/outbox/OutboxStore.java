@@ -2,18 +2,14 @@ package io.ternmq.jdbc.outbox;
 
 import io.ternmq.Lag;
 import io.ternmq.admin.HealthProblem;
-import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.jdbc.send.JdbcRecallHandle;
 import io.ternmq.jdbc.sql.Session;
-import io.ternmq.jdbc.topic.JdbcPartition;
-import io.ternmq.runtime.message.Awaiting;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 
 /** The outbox's tables, as one instance sees them: its own topic, and what waits for it. Thread-safe; the methods block. */
 public final class OutboxStore {
@@ -24,21 +20,17 @@ public final class OutboxStore {
     final OutboxLog log;
 
     private final String user;
-    private final Function<String, Lag> logLag;
+    private final OutboxTables tables;
     private final String topic;
 
-    /**
-     * Registers this instance's sender.
-     *
-     * @param logLag returns the lag of a topic's own group
-     */
-    public OutboxStore(OutboxParts parts, OutboxSettings settings, String user, Function<String, Lag> logLag) {
-        this.parts = parts;
+    /** Registers this instance's sender. */
+    public OutboxStore(OutboxTables tables, OutboxSettings settings, String user) {
+        this.tables = tables;
+        this.parts = tables.parts;
+        this.rows = tables.rows;
+        this.log = tables.log;
         this.settings = settings;
         this.user = user;
-        this.logLag = logLag;
-        this.rows = new OutboxRows(parts.dialect());
-        this.log = new OutboxLog(parts.dialect(), parts.topics(), parts.consumers());
         this.topic = query(connection -> senders(connection, "")).own().topic();
     }
 
@@ -57,28 +49,18 @@ public final class OutboxStore {
         return query(connection -> senders(connection, "")).relayable();
     }
 
-    /** Counts the due messages of the topics, wherever they wait. */
-    public Lag lag(List<String> topics) {
-        List<JdbcPartition> partitions = query(connection -> rows.partitions(connection, topics));
-        // The log comes second, so that a message which moves there meanwhile is not missed.
-        Lag lag = query(connection -> rows.lag(connection, partitions));
-        return query(connection -> log.withBacklog(connection, partitions)).stream()
-                .map(part -> NameEscaping.unescape(part.partition().topic()))
-                .distinct()
-                .map(logLag)
-                .reduce(lag, Lag::plus);
+    /** Counts the due messages that this instance may relay. */
+    public Lag lag() {
+        return tables.lag(relayable());
     }
 
     /** Describes each other sender whose messages have been due for this long, and that nobody relays. */
     public List<HealthProblem> stranded(Duration age) {
-        SenderList senders = query(connection -> senders(connection, ""));
-        List<String> relayable = senders.relayable();
-        List<String> held = query(connection -> parts.dialect()
-                .query(connection, "SELECT name FROM tern_chore WHERE until > $now", row -> row.getString(1)));
+        List<String> relayable = relayable();
         List<HealthProblem> found = new ArrayList<>();
-        for (Sender each : senders.all()) {
-            if (!relayable.contains(each.topic()) && !held.contains(OutboxLeases.name(senders.lease(each)))) {
-                Lag lag = lag(List.of(each.topic()));
+        for (OutboxTables.SenderState each : tables.senders()) {
+            if (!relayable.contains(each.topic()) && !each.isRelayed()) {
+                Lag lag = tables.lag(List.of(each.topic()));
                 if (lag.messages() > 0 && lag.age().compareTo(age) > 0) {
                     found.add(ProblemKind.OUTBOX_STRANDED
                             .at(
@@ -109,6 +91,6 @@ public final class OutboxStore {
     }
 
     private <T> T query(Session.Work<T> work) {
-        return Awaiting.get(parts.querying().submit("reading the outbox", work));
+        return tables.query(work);
     }
 }

@@ -1,9 +1,6 @@
 package io.ternmq.jdbc.outbox;
 
-import io.ternmq.runtime.send.EngineProducer;
-import io.ternmq.Producer;
 import io.ternmq.TernMQ;
-import io.ternmq.admin.NameEscaping;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.outbox.OutboxRows.Page;
 import io.ternmq.jdbc.outbox.OutboxRows.Row;
@@ -11,6 +8,7 @@ import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.message.Awaiting;
+import io.ternmq.runtime.send.EngineProducer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -197,9 +195,9 @@ final class PageRelay {
         String group = OutboxLog.group(part);
         Awaiting.get(store.parts.consumers().deadLetter(row.message(), part, group, rejection.reason()));
         LOG.warn(
-                "The outbox's message {} was rejected, and is a dead letter of the group '{}': {}",
+                "The outbox's message {} for the topic '{}' was rejected, and waits to be retried or cancelled: {}",
                 row.message().id(),
-                NameEscaping.unescape(group),
+                OutboxEnvelopes.topic(row.message()).orElse(""),
                 rejection.reason());
     }
 

@@ -22,8 +22,4 @@ record Sender(String topic, String name, String address, String user, String des
         boolean hasChosenName = name.equals(other.name) && !name.equals(OutboxSettings.DEFAULT_NAME);
         return hasSameDestination(other) || (isUnknown && hasChosenName && user.equals(other.user));
     }
-
-    String describe() {
-        return address + (user.isEmpty() ? "" : " as the user '" + user + "'");
-    }
 }

@@ -38,11 +38,7 @@ record SenderList(List<Sender> all, Sender own, List<String> adopted, long versi
         while (true) {
             Optional<Entry> stored = rows.get(connection, SPACE, NAME);
             long version = stored.map(Entry::version).orElse(Entry.ABSENT);
-            List<Sender> all = new ArrayList<>(stored.map(Entry::value)
-                    .orElse("")
-                    .lines()
-                    .map(SenderList::parse)
-                    .toList());
+            List<Sender> all = new ArrayList<>(senders(stored));
             Optional<Sender> known = all.stream()
                     .filter(each -> List.of(each.name(), each.address(), each.user())
                             .equals(List.of(settings.name(), settings.address(), user)))
@@ -60,6 +56,19 @@ record SenderList(List<Sender> all, Sender own, List<String> adopted, long versi
                 return new SenderList(List.copyOf(all), own, settings.adopted(), changed.version());
             }
         }
+    }
+
+    /** Reads the list without joining it. */
+    static List<Sender> read(Connection connection, Dialect dialect) throws SQLException {
+        return senders(new EntryRows(dialect).get(connection, SPACE, NAME));
+    }
+
+    private static List<Sender> senders(Optional<Entry> stored) {
+        return stored.map(Entry::value)
+                .orElse("")
+                .lines()
+                .map(SenderList::parse)
+                .toList();
     }
 
     private static String freeTopic(List<Sender> all, String name) {
@@ -100,10 +109,11 @@ record SenderList(List<Sender> all, Sender own, List<String> adopted, long versi
      */
     Map<String, List<String>> relayableByLease() {
         Map<String, List<String>> topics = new LinkedHashMap<>();
-        topics.put(lease(own), new ArrayList<>());
+        topics.put(lease(all, own), new ArrayList<>());
         for (Sender each : all) {
             if (own.mayRelay(each) || adopted.contains(each.topic())) {
-                topics.computeIfAbsent(lease(each), any -> new ArrayList<>()).add(each.topic());
+                topics.computeIfAbsent(lease(all, each), any -> new ArrayList<>())
+                        .add(each.topic());
             }
         }
         // Release 0.3 registered no senders.
@@ -117,7 +127,8 @@ record SenderList(List<Sender> all, Sender own, List<String> adopted, long versi
         return relayableByLease().values().stream().flatMap(List::stream).toList();
     }
 
-    String lease(Sender sender) {
+    /** Returns the topic that names the sender's lease. */
+    static String lease(List<Sender> all, Sender sender) {
         return all.stream()
                 .filter(sender::hasSameDestination)
                 .findFirst()

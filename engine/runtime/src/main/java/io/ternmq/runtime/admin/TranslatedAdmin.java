@@ -9,12 +9,14 @@ import io.ternmq.GroupDescription;
 import io.ternmq.GroupSettings;
 import io.ternmq.Health;
 import io.ternmq.Lag;
+import io.ternmq.OutboxMessages;
 import io.ternmq.Partition;
 import io.ternmq.ResetEffect;
 import io.ternmq.Schedules;
 import io.ternmq.TopicDescription;
 import io.ternmq.TopicMessages;
 import io.ternmq.TopicSettings;
+import io.ternmq.UnsupportedException;
 import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
@@ -31,6 +33,7 @@ import io.ternmq.engine.ProtocolAdmin;
 import io.ternmq.engine.TransactionOutbox;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.Converters;
+import io.ternmq.runtime.message.EngineReceivedMessage;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -245,6 +248,14 @@ public final class TranslatedAdmin implements Admin {
     @Override
     public Optional<Lag> outboxLag() {
         return Optional.ofNullable(outbox).map(TransactionOutbox::lag);
+    }
+
+    @Override
+    public OutboxMessages outbox() {
+        if (outbox == null) {
+            throw new UnsupportedException("outbox: none (expected: one set with TernMQ.at(…).outbox(database))");
+        }
+        return outbox.messages(stored -> new EngineReceivedMessage(stored, converters));
     }
 
     @Override

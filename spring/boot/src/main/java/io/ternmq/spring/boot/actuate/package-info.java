@@ -1,4 +1,4 @@
-/** {@code /actuator/ternmq}: inspects, stops and pauses the application's listeners at run time. */
+/** The actuator endpoints: {@code ternmq} for the application's listeners, and {@code ternoutbox} for its outboxes. */
 @NullMarked
 package io.ternmq.spring.boot.actuate;
 
