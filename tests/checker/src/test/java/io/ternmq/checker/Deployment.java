@@ -34,12 +34,18 @@ enum Deployment {
     /** A standalone server with one or two shards, or three nodes in a quarter of the seeds. */
     BACKUPS(Setup.BACKUPS),
     /** A standalone server, and applications that send through an outbox in PostgreSQL. */
-    OUTBOX(Setup.SERVER);
+    OUTBOX(Setup.SERVER),
+    /** The same with MySQL. */
+    OUTBOX_MYSQL(Setup.SERVER);
 
     final Setup setup;
 
     Deployment(Setup setup) {
         this.setup = setup;
+    }
+
+    boolean hasOutbox() {
+        return this == OUTBOX || this == OUTBOX_MYSQL;
     }
 
     boolean survives(Fault fault) {
@@ -48,10 +54,11 @@ enum Deployment {
                     // They wait for a minute, and can truncate the binary log that a standby needs.
                     case FULL_DISK -> this != MYSQL && this != MARIADB;
                     // They need other protocols.
-                    case BURST -> this != OUTBOX;
+                    case BURST -> !hasOutbox();
+                    case WRONG_SECRET, LONG_OUTAGE -> hasOutbox();
                     case SPLIT_LEADERS -> this != CLUSTER;
                     // The topics of transactions stay in the shards that exist at the start.
-                    case COORDINATOR_CRASH, PARTICIPANT_CRASH -> this != CLUSTER && this != GROWTH && this != OUTBOX;
+                    case COORDINATOR_CRASH, PARTICIPANT_CRASH -> this != CLUSTER && this != GROWTH && !hasOutbox();
                     // Its own steps add nodes and shards, and take the first round.
                     case RESIZE, ADD_SHARD, UPGRADE -> this != GROWTH;
                     // It begins as a single server, and ends without a zone.
@@ -63,20 +70,20 @@ enum Deployment {
     }
 
     Optional<DatabaseKind> database() {
-        if (this == OUTBOX) {
-            return Optional.of(DatabaseKind.POSTGRESQL);
+        if (hasOutbox()) {
+            return Optional.of(this == OUTBOX ? DatabaseKind.POSTGRESQL : DatabaseKind.MYSQL);
         }
         return setup == Setup.DATABASE ? Optional.of(DatabaseKind.valueOf(name())) : Optional.empty();
     }
 
     boolean serves(Workload workload) {
         // The retries of other protocols get new ids, which once cannot recognize.
-        boolean hasAllProtocols = setup == Setup.CLUSTER || (setup == Setup.SERVER && this != OUTBOX);
+        boolean hasAllProtocols = setup == Setup.CLUSTER || (setup == Setup.SERVER && !hasOutbox());
         return switch (workload) {
             case REMOTING, GRPC, MQTT, KAFKA, SHARE_GROUPS, LIBRDKAFKA, RECORD_BATCHES, USERS -> hasAllProtocols;
             case KAFKA_TRANSACTIONS, KAFKA_STREAMS -> hasAllProtocols;
             case COMPACTION -> hasAllProtocols || setup == Setup.FILE;
-            case HTTP -> setup != Setup.FILE && this != OUTBOX;
+            case HTTP -> setup != Setup.FILE && !hasOutbox();
             case OUTBOX -> database().isPresent();
             case ARCHIVE -> database().isEmpty();
             default -> true;

@@ -17,11 +17,12 @@ import io.ternmq.checker.rule.TransactionCoverage;
 import io.ternmq.checker.rule.Violation;
 import io.ternmq.checker.testbed.Applications;
 import io.ternmq.checker.testbed.Machine;
-import io.ternmq.checker.testbed.OutboxDatabase;
+import io.ternmq.checker.testbed.OutboxSite;
 import io.ternmq.checker.testbed.Target;
 import io.ternmq.checker.testbed.Testbed;
 import io.ternmq.checker.testbed.Version;
 import io.ternmq.checker.workload.Application;
+import io.ternmq.checker.workload.OutboxSender;
 import io.ternmq.checker.workload.Phase;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -55,7 +56,7 @@ final class Run {
     private final HistoryReader reader;
     private final Testbed testbed;
     private final Target target;
-    private final Optional<OutboxDatabase> outbox;
+    private final Optional<OutboxSite> outbox;
     private final Version current = Sandbox.current();
 
     private Run(Scenario scenario, Path scratch, Path output) throws IOException {
@@ -64,17 +65,35 @@ final class Run {
         recorder = new Recorder(output, "run");
         reader = new HistoryReader(output);
         testbed = new Testbed(scratch, output, recorder, scenario.jvm(), scenario.hasSmallDisks());
-        outbox = scenario.target() == Deployment.OUTBOX ? Optional.of(new OutboxDatabase(testbed)) : Optional.empty();
+        outbox = scenario.target()
+                .database()
+                .filter(kind -> scenario.target().hasOutbox())
+                .map(kind -> new OutboxSite(testbed, kind, current, new OutboxSenders(output)));
         Version first = scenario.upgrades() ? Sandbox.released() : current;
+        // Earlier releases have no outbox.
+        boolean upgradesApplications = outbox.isPresent() && scenario.upgrades() && scenario.release() == Release.V0_3;
         var random = new Random(Long.hashCode(scenario.seed() * 0x9E3779B97F4A7C15L));
         target = scenario.target()
                 .create(
                         testbed,
-                        new Applications(testbed, this::application),
+                        new Applications(
+                                testbed, this::application, Optional.of(first).filter(any -> upgradesApplications)),
                         scenario.needs(),
                         first,
                         current,
                         random);
+    }
+
+    private record OutboxSenders(Path output) implements OutboxSite.Senders {
+        @Override
+        public List<String> secondApplication(String address, String url) {
+            return OutboxSender.Role.SECOND_APPLICATION.program(output, address, url);
+        }
+
+        @Override
+        public List<String> withWrongSecret(String address, String url) {
+            return OutboxSender.Role.WRONG_SECRET.program(output, address, url);
+        }
     }
 
     /** The arguments are a scratch directory, the output directory, and the scenario. */
@@ -114,7 +133,7 @@ final class Run {
                 hosts,
                 scenario.workloads(),
                 scenario.loadPercent(),
-                outbox.map(OutboxDatabase::url).orElse(""));
+                outbox.map(OutboxSite::url).orElse(""));
         List<String> words = new ArrayList<>(List.of(Application.class.getName()));
         words.addAll(settings.arguments());
         return words;
@@ -126,13 +145,19 @@ final class Run {
         if (!scenario.upgrades() || scenario.release() != Release.V0_1) {
             Phase.UPGRADED.begin(output);
         }
-        outbox.ifPresent(OutboxDatabase::start);
+        outbox.ifPresent(OutboxSite::start);
         target.start();
+        if (!scenario.upgrades()) {
+            outbox.ifPresent(OutboxSite::startSecondApplication);
+        }
         awaitWorkloads();
         List<Schedule.Round> rounds = new ArrayList<>(scenario.schedule().rounds());
         List<Schedule.Round> spare = new ArrayList<>(scenario.spareRounds());
         while (!rounds.isEmpty()) {
             boolean isStalled = play(rounds.remove(0));
+            if (scenario.upgrades() && !Phase.FINALIZING.hasBegun(output)) {
+                outbox.ifPresent(OutboxSite::startSecondApplication);
+            }
             Phase.FINALIZING.begin(output);
             target.recordLogSizes();
             History history = reader.read();
@@ -221,7 +246,7 @@ final class Run {
 
     private void inject(Schedule.Entry entry) {
         Time.letPass(entry.delay());
-        var injection = new Injection(testbed, target, current, entry);
+        var injection = new Injection(testbed, target, outbox, current, entry);
         Recorder.Call call = recorder.invoke(Operation.of("run", Type.FAULT).key(Scenario.text(entry.fault())));
         entry.fault().inject(injection);
         call.operation().detail(injection.description());

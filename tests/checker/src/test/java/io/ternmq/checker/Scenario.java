@@ -79,7 +79,7 @@ record Scenario(
         if (faults.stream().anyMatch(fault -> fault.needsTransactions() && target.survives(fault))) {
             drawn.add(Workload.KAFKA_TRANSACTIONS);
         }
-        if (target == Deployment.OUTBOX) {
+        if (target.hasOutbox()) {
             drawn.add(Workload.OUTBOX);
         }
         return drawn;
@@ -138,7 +138,7 @@ record Scenario(
 
     ServerTarget.Needs needs() {
         return new ServerTarget.Needs(
-                workloads().contains(Workload.USERS),
+                workloads().contains(Workload.USERS) || target.hasOutbox(),
                 workloads().contains(Workload.COMPACTION),
                 schedule().faults().anyMatch(Fault.BURST::equals),
                 schedule().faults().anyMatch(Fault::needsTransactions),

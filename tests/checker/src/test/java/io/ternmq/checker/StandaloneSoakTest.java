@@ -111,8 +111,10 @@ class StandaloneSoakTest {
                                 POWER_LOSS,
                                 Fault.COORDINATOR_CRASH)
                         .reaching(Goal.COORDINATOR_CRASH),
-                once(Deployment.OUTBOX, List.of(Workload.OUTBOX), KILL, CLIENT_KILL, POWER_LOSS)
-                        .reaching(Goal.COMMIT_WITHOUT_SERVER),
+                once(Deployment.OUTBOX, List.of(Workload.OUTBOX), KILL, CLIENT_KILL, POWER_LOSS, Fault.UPGRADE)
+                        .reaching(Goal.COMMIT_WITHOUT_SERVER, Goal.SECOND_APPLICATION),
+                once(Deployment.OUTBOX_MYSQL, List.of(Workload.OUTBOX), Fault.WRONG_SECRET, Fault.LONG_OUTAGE)
+                        .reaching(Goal.COMMIT_WITHOUT_SERVER, Goal.COMMIT_WITH_WRONG_SECRET, Goal.SECOND_APPLICATION),
                 once(
                                 Deployment.MYSQL,
                                 List.of(

@@ -21,6 +21,8 @@ public interface AdminClient extends Client {
         }
     }
 
+    String PLAIN_TOPIC = "plain";
+
     int PARTITIONS = 2;
 
     /** In each of three shards, after a topic that began in one shard was extended. */

@@ -75,7 +75,11 @@ public enum Fault {
     ASYNCHRONOUS_FAILOVER(Scope.PROCEDURE, fault -> fault.database().failOver(fault.duration), DATABASE),
     READ_ONLY(Scope.PROCEDURE, DatabaseFaults::readOnly, DATABASE),
     LOCKOUT(Scope.PROCEDURE, DatabaseFaults::lockOut, DATABASE),
-    DEADLOCKS(Scope.SHARED, DatabaseFaults::deadlocks, DATABASE);
+    DEADLOCKS(Scope.SHARED, DatabaseFaults::deadlocks, DATABASE),
+
+    // Only for applications with an outbox.
+    WRONG_SECRET(Scope.SHARED, OutboxFaults::wrongSecret, SERVER),
+    LONG_OUTAGE(Scope.PROCEDURE, OutboxFaults::longOutage, SERVER);
 
     /** Which other faults may overlap it. */
     enum Scope {

@@ -6,6 +6,7 @@ import io.ternmq.checker.history.Time;
 import io.ternmq.checker.testbed.DatabaseTarget;
 import io.ternmq.checker.testbed.Machine;
 import io.ternmq.checker.testbed.Network;
+import io.ternmq.checker.testbed.OutboxSite;
 import io.ternmq.checker.testbed.ServerTarget;
 import io.ternmq.checker.testbed.Target;
 import io.ternmq.checker.testbed.Testbed;
@@ -13,6 +14,7 @@ import io.ternmq.checker.testbed.Version;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 
 /** One occurrence of a fault. It belongs to the thread that injects and heals the fault. */
@@ -22,11 +24,14 @@ public final class Injection {
     final Random random;
     final Duration duration;
     final Version upgrade;
+    private final Optional<OutboxSite> outbox;
     private final List<String> victims = new ArrayList<>();
     private final List<Recorder.Call> outages = new ArrayList<>();
 
     /** @param upgrade the version that an upgrade installs */
-    public Injection(Testbed testbed, Target target, Version upgrade, Schedule.Entry entry) {
+    public Injection(
+            Testbed testbed, Target target, Optional<OutboxSite> outbox, Version upgrade, Schedule.Entry entry) {
+        this.outbox = outbox;
         this.testbed = testbed;
         this.target = target;
         this.upgrade = upgrade;
@@ -73,6 +78,10 @@ public final class Injection {
 
     DatabaseTarget database() {
         return (DatabaseTarget) target;
+    }
+
+    OutboxSite outbox() {
+        return outbox.orElseThrow();
     }
 
     int shardCount() {

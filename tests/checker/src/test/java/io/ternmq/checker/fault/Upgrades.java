@@ -9,6 +9,7 @@ import io.ternmq.checker.testbed.Testbed;
 import io.ternmq.checker.testbed.Version;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** The procedures of {@code docs/operate/upgrade.md}. */
 final class Upgrades {
@@ -17,12 +18,20 @@ final class Upgrades {
     /** One server, or all, also go back and forth before they finalize. An embedded queue cannot go back to 0.1. */
     static void upgrade(Injection fault) {
         if (fault.target instanceof ServerTarget servers) {
+            Optional<Version> ofApplications = servers.releasedApplications();
+            boolean areApplicationsFirst = ofApplications.isPresent() && fault.random.nextBoolean();
+            if (areApplicationsFirst) {
+                OutboxFaults.upgradeApplications(fault, ofApplications.get());
+            }
             Version released = servers.version(servers.servers().get(0));
             List<Machine> returning = fault.random.nextBoolean() ? servers.upgradeOrder() : List.of(fault.server());
             roll(fault, fault.upgrade, servers.upgradeOrder());
             roll(fault, released, returning);
             roll(fault, fault.upgrade, returning);
             new Procedures(servers, fault.random).finalizeUpgrade();
+            if (ofApplications.isPresent() && !areApplicationsFirst) {
+                OutboxFaults.upgradeApplications(fault, ofApplications.get());
+            }
         } else {
             roll(fault, fault.upgrade, fault.target.upgradeOrder());
             if (fault.target instanceof FileTarget file && !file.firstVersion().isFirstRelease()) {

@@ -62,7 +62,7 @@ public enum Type {
      * value is the new balance of the account in {@link Field#KEY}.
      */
     POSTING,
-    /** Sends a message and inserts a row into the table that the key names, in one database transaction. */
+    /** Sends a message and inserts a row into the table that the key names, in one database transaction. The value is the delay in microseconds. */
     JOINED_SEND,
     /** Cancels a delayed message. It fails if the message was delivered already. */
     CANCEL,

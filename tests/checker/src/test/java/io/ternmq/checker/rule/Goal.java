@@ -53,6 +53,10 @@ public enum Goal {
     COMPRESSED_BATCH,
     /** A transaction with a send committed while a server was down. */
     COMMIT_WITHOUT_SERVER,
+    /** An instance with a wrong secret committed a send. */
+    COMMIT_WITH_WRONG_SECRET,
+    /** A second application committed a send in the same outbox tables. */
+    SECOND_APPLICATION,
     /** The list of problems named a fault. */
     NAMED_FAULT;
 
@@ -143,6 +147,8 @@ public enum Goal {
                                         .anyMatch(down -> down.actor().startsWith("node")
                                                 && down.startMicros() < send.startMicros()
                                                 && send.endMicros() < down.endMicros()));
+            case COMMIT_WITH_WRONG_SECRET -> commitsOf(history, "app3");
+            case SECOND_APPLICATION -> commitsOf(history, "payroll");
             case NAMED_FAULT -> count(history, Type.LASTING_FAULT, fault -> ProblemRules.isNamed(history, fault));
             case SURPLUS_SEGMENT -> SpaceRules.surplusSegments(history);
             case COMPRESSED_BATCH ->
@@ -154,6 +160,11 @@ public enum Goal {
 
     private static long count(History history, Type type, Predicate<Operation> selection) {
         return history.stream(type).filter(selection).count();
+    }
+
+    private static long commitsOf(History history, String machine) {
+        return count(
+                history, Type.JOINED_SEND, send -> send.isOk() && send.machine().equals(machine));
     }
 
     private static boolean beginsIn(Operation send, List<Operation> periods) {

@@ -3,6 +3,7 @@ package io.ternmq.checker.rule;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toMap;
 
+import io.ternmq.checker.history.Field;
 import io.ternmq.checker.history.History;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Outcome;
@@ -35,6 +36,32 @@ final class OrderRules {
                         ? Stream.empty()
                         : Stream.of(Violation.of("a key's messages are stored out of order", earlier, later, a, b));
             });
+        });
+    }
+
+    /** One actor sends all messages of an ordering key, each in a transaction of its own. */
+    static Stream<Violation> relayedOrder(History history) {
+        return StorageRules.finalReads(history).flatMap(read -> {
+            Map<String, Operation> first = firstCopies(history, read);
+            return history.ofTopic(Type.JOINED_SEND, read.topic()).stream()
+                    .filter(send ->
+                            send.isOk() && !send.field(Field.ORDERING_KEY).isEmpty())
+                    .filter(send -> first.containsKey(send.id()))
+                    .collect(groupingBy(send -> send.field(Field.ORDERING_KEY)))
+                    .values()
+                    .stream()
+                    .flatMap(sends -> IntStream.range(1, sends.size()).boxed().flatMap(i -> {
+                        Operation a = first.get(sends.get(i - 1).id());
+                        Operation b = first.get(sends.get(i).id());
+                        return a.partition().equals(b.partition()) && a.offset() < b.offset()
+                                ? Stream.empty()
+                                : Stream.of(Violation.of(
+                                        "a key's messages are relayed out of order",
+                                        sends.get(i - 1),
+                                        sends.get(i),
+                                        a,
+                                        b));
+                    }));
         });
     }
 

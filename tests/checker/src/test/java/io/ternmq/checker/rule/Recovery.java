@@ -12,11 +12,12 @@ import java.util.stream.Stream;
 
 /**
  * Whether the system works again. A sender has resumed once a new send succeeds, a group once it receives a new
- * message, and the replicas once they are in sync.
+ * message, an outbox once a group receives a new message from it, and the replicas once they are in sync.
  */
 public final class Recovery {
     static final long LIMIT_MICROS = 30 * SECOND_MICROS;
     private static final String REPLICAS = "the replicas";
+    private static final String OUTBOX = "the outbox";
 
     private Recovery() {}
 
@@ -54,6 +55,16 @@ public final class Recovery {
         history.stream(Type.DELIVER)
                 .filter(delivery -> delivery.endMicros() <= toMicros && newMessages.contains(delivery.id()))
                 .forEach(delivery -> resumed.add("group " + delivery.group()));
+        if (!history.all(Type.JOINED_SEND).isEmpty() && !Impact.isInDatabase(history)) {
+            stalled.add(OUTBOX);
+            if (history.stream(Type.DELIVER)
+                    .anyMatch(delivery -> delivery.endMicros() <= toMicros
+                            && newMessages.contains(delivery.id())
+                            && !history.ofMessage(Type.JOINED_SEND, delivery.id())
+                                    .isEmpty())) {
+                resumed.add(OUTBOX);
+            }
+        }
         if (history.stream(Type.IN_SYNC).anyMatch(check -> check.overlaps(fromMicros, toMicros))) {
             resumed.add(REPLICAS);
         }

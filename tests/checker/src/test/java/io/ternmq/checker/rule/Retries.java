@@ -39,7 +39,11 @@ final class Retries {
     static boolean mayBeRelayedAgain(History history, Operation send) {
         return send.type() == Type.JOINED_SEND
                 && !Impact.isInDatabase(history)
-                && new Impact(history, Operation.ANY_SHARD, send.startMicros(), send.endMicros() + RELAY_MICROS)
+                && new Impact(
+                                history,
+                                Operation.ANY_SHARD,
+                                send.startMicros(),
+                                send.endMicros() + send.value() + RELAY_MICROS)
                         .isImpaired("app1", "app2");
     }
 

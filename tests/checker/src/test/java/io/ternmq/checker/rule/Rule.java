@@ -106,6 +106,8 @@ public enum Rule {
     TRANSACTION_COVERAGE(false, TransactionCoverage::violations),
     /** A joined send is stored if and only if its transaction committed. */
     OUTBOX(false, DatabaseRules::outbox),
+    /** An outbox keeps the order of a key's transactions. */
+    OUTBOX_ORDER(false, OrderRules::relayedOrder),
     /** A handler that calls {@code once} applies each message exactly once. */
     EXACTLY_ONCE(false, DatabaseRules::exactlyOnce);
 

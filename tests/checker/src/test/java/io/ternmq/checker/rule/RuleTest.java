@@ -503,6 +503,11 @@ class RuleTest {
                         s -> s.sendJoined("a", UNKNOWN).read("a").readTable(Script.TABLE, "a"),
                         s -> s.sendJoined("a", UNKNOWN).read().readTable(Script.TABLE, "a")),
                 row(
+                        Rule.OUTBOX_ORDER,
+                        "a transaction's message overtakes that of an earlier one",
+                        s -> s.sendJoinedInOrder("a", "b").read("a", "b"),
+                        s -> s.sendJoinedInOrder("a", "b").read("b", "a")),
+                row(
                         Rule.EXACTLY_ONCE,
                         "a message is applied twice",
                         s -> idempotent(s).readTable(Script.GROUP, "a"),

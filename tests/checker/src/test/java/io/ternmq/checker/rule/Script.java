@@ -244,6 +244,13 @@ final class Script {
         return add(operation(Type.JOINED_SEND).id(id).key(TABLE), outcome);
     }
 
+    Script sendJoinedInOrder(String... ids) {
+        for (String id : ids) {
+            add(operation(Type.JOINED_SEND).id(id).key(TABLE).fields(Map.of(Field.ORDERING_KEY, "key")), Outcome.OK);
+        }
+        return readTable(TABLE, ids);
+    }
+
     Script decide(String id, boolean commits) {
         return add(operation(Type.DECIDE).id(id).value(commits ? 1 : 0), Outcome.OK);
     }

@@ -3,11 +3,13 @@ package io.ternmq.checker.testbed;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The two machines that run the workloads. */
 public final class Applications {
     private final Testbed testbed;
     private final Program program;
+    private final Optional<Version> released;
     private final Machine first;
     private final Machine second;
 
@@ -23,7 +25,9 @@ public final class Applications {
         List<String> mainClassAndArguments(int number, String address, List<String> hosts);
     }
 
-    public Applications(Testbed testbed, Program program) {
+    /** @param released the version on which they start, if that is not the target's choice */
+    public Applications(Testbed testbed, Program program, Optional<Version> released) {
+        this.released = released;
         this.testbed = testbed;
         this.program = program;
         first = testbed.add("app1", 2);
@@ -34,11 +38,22 @@ public final class Applications {
         return first;
     }
 
+    Optional<Version> released() {
+        return released;
+    }
+
     List<Machine> both() {
         return List.of(first, second);
     }
 
     void install(Machine machine, Version version, String address, List<Machine> servers) {
+        List<String> hosts = servers.stream().map(Machine::address).toList();
+        machine.install(
+                java(testbed, version, program.mainClassAndArguments(machine.equals(first) ? 1 : 2, address, hosts)));
+    }
+
+    /** Returns the command that runs a program with this version's libraries. */
+    static List<String> java(Testbed testbed, Version version, List<String> mainClassAndArguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(Testbed.JVM_OPTIONS);
@@ -48,16 +63,13 @@ public final class Applications {
         // A killed process leaves the native libraries that its codecs have unpacked.
         command.add("-Djava.io.tmpdir=" + testbed.scratch());
         command.addAll(List.of("-cp", version.classPath()));
-        command.addAll(program.mainClassAndArguments(
-                machine.equals(first) ? 1 : 2,
-                address,
-                servers.stream().map(Machine::address).toList()));
-        machine.install(command);
+        command.addAll(mainClassAndArguments);
+        return command;
     }
 
     void start(Version version, String address, List<Machine> servers) {
         for (Machine machine : both()) {
-            install(machine, version, address, servers);
+            install(machine, released.orElse(version), address, servers);
             machine.release();
         }
     }

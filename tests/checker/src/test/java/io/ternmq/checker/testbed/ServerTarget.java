@@ -160,6 +160,20 @@ public final class ServerTarget implements Target {
         return addresses(hosts);
     }
 
+    /** Returns the release on which the applications have started, if they take part in the upgrade. */
+    public Optional<Version> releasedApplications() {
+        return applications.released();
+    }
+
+    /** Installs the version for the application's next start. */
+    void installApplication(Machine application, Version version) {
+        applications.install(application, version, "tern://" + address(), hosts);
+    }
+
+    Optional<Login> login() {
+        return login;
+    }
+
     RestClient restClient(List<Machine> nodes) {
         return new RestClient(
                 new Rest(Duration.ofSeconds(7), login),

@@ -162,7 +162,10 @@ public final class Application {
     private void start() {
         boolean isFirst = settings.number() == 1;
         var database = has(Workload.OUTBOX)
-                ? new DatabaseWorkload(settings.outbox().isEmpty() ? settings.address() : settings.outbox(), java.api())
+                ? new DatabaseWorkload(
+                        settings.outbox().isEmpty() ? settings.address() : settings.outbox(),
+                        java.api(),
+                        !settings.outbox().isEmpty())
                 : null;
         if (isFirst && !Phase.CREATED.hasBegun(settings.directory())) {
             // With several shards, each change takes about a second.

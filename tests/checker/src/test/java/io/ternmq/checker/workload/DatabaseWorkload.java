@@ -30,38 +30,60 @@ final class DatabaseWorkload {
 
     private final String url;
     private final TernMQ mq;
+    private final boolean isRelayed;
 
     @SuppressWarnings("ThreadLocalUsage") // a process has one instance
     private final ThreadLocal<Connection> connections = new ThreadLocal<>();
 
-    DatabaseWorkload(String url, TernMQ mq) {
+    /** @param isRelayed whether the messages go through an outbox. Some are then ordered, and some delayed */
+    DatabaseWorkload(String url, TernMQ mq, boolean isRelayed) {
+        this.isRelayed = isRelayed;
         this.url = url;
         this.mq = mq;
     }
 
     void createTables() throws SQLException {
+        createTable(PLACED);
+        createTable(BOOKED);
+    }
+
+    void createTable(String table) throws SQLException {
         try (Connection connection = DriverManager.getConnection(url);
                 Statement statement = connection.createStatement()) {
-            for (String table : List.of(PLACED, BOOKED)) {
-                statement.execute("CREATE TABLE IF NOT EXISTS " + table + " (id VARCHAR(100))");
-            }
+            statement.execute("CREATE TABLE IF NOT EXISTS " + table + " (id VARCHAR(100))");
         }
     }
 
-    /** Some transactions stay open for seconds, which must delay nobody else. */
     void place(Actor actor) {
+        place(actor, Topics.PLAIN, PLACED);
+    }
+
+    private Outgoing varied(Actor actor, Outgoing message) {
+        if (!isRelayed) {
+            return message;
+        }
+        return switch (actor.random.nextInt(4)) {
+            case 0 -> message;
+            case 1 -> message.after(Duration.ofMillis(1 + actor.random.nextInt(2_000)));
+            default -> message.orderedBy(actor.name());
+        };
+    }
+
+    /** Some transactions stay open for seconds, which must delay nobody else. */
+    void place(Actor actor, String topic, String table) {
         Payload payload = actor.payload(Payload.Plan.SUCCEED);
-        Outgoing message = Outgoing.of(Topics.PLAIN, payload);
+        Outgoing message = varied(actor, Outgoing.of(topic, payload));
         Recorder.Call call = actor.recorder()
                 .invoke(actor.operation(Type.JOINED_SEND)
-                        .topic(Topics.PLAIN)
-                        .key(PLACED)
+                        .topic(topic)
+                        .key(table)
+                        .value(Time.micros(message.delay()))
                         .fields(actor.fieldsOf(message))
                         .id(payload.id()));
         Outcome ifThrown = Outcome.FAILED;
         try {
             Connection connection = connection();
-            insert(connection, PLACED, payload.id());
+            insert(connection, table, payload.id());
             mq.joining(connection).send(JavaClient.message(message));
             if (actor.random.nextInt(20) == 0) {
                 Time.letPass(Duration.ofSeconds(4));

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /** The topics and groups that last for a whole run. */
 final class Topics {
     /** Every protocol sends to it, and every protocol consumes it. */
-    static final String PLAIN = "plain";
+    static final String PLAIN = AdminClient.PLAIN_TOPIC;
 
     static final String BULK = "bulk";
     static final String DELAYED = "delayed";
