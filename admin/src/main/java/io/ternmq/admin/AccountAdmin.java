@@ -62,7 +62,7 @@ public interface AccountAdmin {
     AccountView revoke(String name, Grant.Resource resource);
 
     /**
-     * Returns the users' grants as Kafka's ACLs, sorted by user. Roles and MQTT grants are left out. The caller needs the
+     * Returns the users' grants and DENY rules as Kafka's ACLs, sorted by user. Roles and MQTT grants are left out. The caller needs the
      * admin role, or the ACL {@code DESCRIBE} on the cluster.
      */
     @Requires(Role.APPLICATION)
@@ -85,6 +85,24 @@ public interface AccountAdmin {
             parameters = {"subject", "what"})
     @Requires(Role.ADMIN)
     default void removeAcl(String name, Acl acl) {
+        throw AdminException.unsupported("Kafka's ACLs");
+    }
+
+    /** Denies operations, whatever the user's grants allow. Creates a user without credentials if necessary. */
+    @Audited(
+            value = "user deny",
+            parameters = {"subject", "what"})
+    @Requires(Role.ADMIN)
+    default void addDenial(String name, Acl acl) {
+        throw AdminException.unsupported("Kafka's ACLs");
+    }
+
+    /** Removes those of the operations that the user is denied. */
+    @Audited(
+            value = "user undeny",
+            parameters = {"subject", "what"})
+    @Requires(Role.ADMIN)
+    default void removeDenial(String name, Acl acl) {
         throw AdminException.unsupported("Kafka's ACLs");
     }
 
@@ -143,7 +161,7 @@ public interface AccountAdmin {
         throw AdminException.unsupported("sessions");
     }
 
-    record UserAcl(String user, Acl acl) {}
+    record UserAcl(String user, Acl acl, boolean isDenied) {}
 
     record ScramView(String user, int hashBits, int iterations) {}
 

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param grants permissions in addition to the role
  * @param previousSecretUntil when the rotated secret expires; null if no such secret is valid
  * @param hasScram whether the user can log in to Kafka with a SCRAM credential, which needs no password or secret
- * @param aclRights what Kafka's ACLs allow beyond the grants: {@code cluster=describe}, or such as
- *     {@code topic:orders=delete}
+ * @param aclRights what Kafka's ACLs add to the grants or take from them, such as {@code cluster=describe},
+ *     {@code topic:orders=delete} and {@code deny:topic:salaries=read}
  */
 public record AccountView(
         String name,

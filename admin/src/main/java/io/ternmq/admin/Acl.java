@@ -6,7 +6,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Kafka's access control list for one resource allows one user.
+ * What Kafka's access control list for one resource allows or denies one user.
  *
  * @param resource null for the cluster
  */

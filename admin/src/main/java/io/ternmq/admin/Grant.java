@@ -56,6 +56,10 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
     }
 
     public record Resource(Kind kind, @Name String pattern) {
+        public boolean matches(String name) {
+            return Grant.matches(pattern, name);
+        }
+
         @Override
         public String toString() {
             return kind.label() + ":" + kind.encode(pattern);
@@ -97,6 +101,10 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
     }
 
     public boolean matches(String name) {
+        return matches(pattern, name);
+    }
+
+    private static boolean matches(String pattern, String name) {
         return pattern.endsWith(WILDCARD)
                 ? name.regionMatches(0, pattern, 0, pattern.length() - 1)
                 : name.equals(pattern);

@@ -18,7 +18,7 @@ import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.cli.text.CredentialsFile;
 import io.ternmq.cli.text.TextFile;
-import io.ternmq.protocol.access.IdentityProvider;
+import io.ternmq.protocol.access.UserNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,9 +113,9 @@ final class UserCommands extends HelpOption {
                     @Nullable
                     Path save) {
         AccountChange given = options.change(context.console());
-        boolean isOfProvider =
-                name.startsWith(IdentityProvider.USER_PREFIX) || name.startsWith(IdentityProvider.GROUP_PREFIX);
-        boolean isGenerated = given.secret() == null && given.password() == null && !isOfProvider;
+        boolean needsNoSecret =
+                UserNames.isOfProvider(name) || UserNames.isDistinguished(name) || name.equals(UserNames.EVERYONE);
+        boolean isGenerated = given.secret() == null && given.password() == null && !needsNoSecret;
         String secret = isGenerated ? randomSecret() : given.secret();
         var change = new AccountChange(given.role(), given.enabled(), given.password(), secret, null);
         if (save != null && secret == null) {

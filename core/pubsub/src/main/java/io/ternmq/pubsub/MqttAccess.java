@@ -51,7 +51,8 @@ public final class MqttAccess {
         } else if (name != null) {
             principal = authentication.login(from, name, password == null ? "" : password);
         } else {
-            principal = certificate == null ? Principal.UNAUTHENTICATED : authentication.byCertificate(certificate);
+            principal =
+                    certificate == null ? Principal.UNAUTHENTICATED : authentication.byCertificate(certificate, false);
         }
         principal.requireAuthenticated();
         return principal;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param port 0 for any free port
  * @param isOptional whether the server runs without the listener if the port is in use
  * @param rack the node's zone; null for none
- * @param allowsCertificateLogin whether a client certificate logs in the user in its common name
+ * @param allowsCertificateLogin whether a client certificate logs in the user that it names
  * @param newTopicPartitions the partitions of a topic whose creator names no number
  * @param bodyBytesMax the largest value of a record, from feature level 5 on
  * @param leaderOverlapMs how long a deposed leader may still serve reads, in a cluster

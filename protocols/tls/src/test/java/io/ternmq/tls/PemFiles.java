@@ -23,7 +23,7 @@ public record PemFiles(Path certificate, Path key) {
 
     /** Makes a new pair whose common name is the user's. */
     public static PemFiles ofUser(Path folder, String user, long nowMs) throws IOException, GeneralSecurityException {
-        return of(folder, user, SelfSigned.generate(nowMs, key -> List.of(user)));
+        return of(folder, user.replace('/', '-'), SelfSigned.generate(nowMs, key -> List.of(user)));
     }
 
     private static PemFiles of(Path folder, String name, ServerIdentity self)

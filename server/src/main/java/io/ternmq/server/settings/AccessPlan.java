@@ -1,12 +1,13 @@
 package io.ternmq.server.settings;
 
 import io.ternmq.Credentials;
-import io.ternmq.broker.account.Account;
+import io.ternmq.broker.account.CertificateNames;
 import io.ternmq.broker.account.Secrets;
 import io.ternmq.cli.text.CredentialsFile;
 import io.ternmq.cli.text.TextFile;
 import io.ternmq.pem.Pem;
 import io.ternmq.protocol.access.IdentityProvider;
+import io.ternmq.protocol.access.UserNames;
 import io.ternmq.server.oidc.OidcSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,13 +20,25 @@ import org.jspecify.annotations.Nullable;
  * How clients log in, beyond the stored users.
  *
  * @param recovery the administrator to restore at the start; null for none
+ * @param certificates names the users of client certificates
  * @param oidc null without an identity provider
  */
 public record AccessPlan(
-        @Nullable Credentials recovery, @Nullable OidcSettings oidc) {
+        @Nullable Credentials recovery,
+        CertificateNames certificates,
+        @Nullable OidcSettings oidc) {
     /** @throws SettingException if a file is unusable */
     static AccessPlan of(ServerConfig config) {
-        return new AccessPlan(recovery(config.get(ServerSetting.ACCESS_RECOVERY_FILE)), oidc(config));
+        return new AccessPlan(
+                recovery(config.get(ServerSetting.ACCESS_RECOVERY_FILE)), certificates(config), oidc(config));
+    }
+
+    private static CertificateNames certificates(ServerConfig config) {
+        try {
+            return CertificateNames.parse(config.get(ServerSetting.TLS_PRINCIPAL_MAPPING_RULES));
+        } catch (IllegalArgumentException malformed) {
+            throw new SettingException(ServerSetting.TLS_PRINCIPAL_MAPPING_RULES.key() + ": " + malformed.getMessage());
+        }
     }
 
     private static @Nullable OidcSettings oidc(ServerConfig config) {
@@ -74,7 +87,7 @@ public record AccessPlan(
         }
         try {
             Credentials user = CredentialsFile.read(Path.of(file));
-            Account.checkName(user.accessKey());
+            UserNames.check(user.accessKey());
             var unused = Secrets.checked("secret", user.secretKey());
             return user;
         } catch (IOException | IllegalArgumentException unusable) {

@@ -221,6 +221,13 @@ public final class ServerSetting {
             "PEM file with the CA certificates for client certificates. If set, TLS clients must "
                     + "present a certificate (mutual TLS), unless tls.*-client-auth exempts their listener. Requires tls.certificate.");
 
+    public static final Setting<String> TLS_PRINCIPAL_MAPPING_RULES = define(
+            "tls.principal-mapping-rules",
+            Text.matching("\\P{Cc}*", "rules on one line, or empty"),
+            "",
+            "Rules that turn the subject of a client certificate into a user name, as Kafka's ssl.principal.mapping.rules. "
+                    + "If empty, the user is the whole subject if such a user exists, and otherwise the common name.");
+
     public static final Setting<ClientAuthentication> TLS_REMOTING_CLIENT_AUTH = define(
             "tls.remoting-client-auth",
             new OneOf<>(ClientAuthentication.class),
@@ -300,7 +307,7 @@ public final class ServerSetting {
             "kafka.certificate-login",
             new YesNo(),
             "false",
-            "Whether a Kafka client that uses no SASL logs in as the user in its certificate's common name. "
+            "Whether a Kafka client that uses no SASL logs in as the user that its certificate names. "
                     + "Applies if tls.client-authorities is set.");
 
     public static final Setting<Integer> KAFKA_PARTITIONS = define(

@@ -67,6 +67,7 @@ public final class NodeRuntime implements AutoCloseable {
         var authentication =
                 new Authentication(() -> router.metadata().catalog().table(), clock);
         authentication.configure(plan.access(), keys, new Bcrypt());
+        authentication.nameCertificates(plan.logins().certificates());
         int loopCount = loopCount(Runtime.getRuntime().availableProcessors());
         this.readers = new ReaderPool(Math.max(2, loopCount / 2));
         this.loops = openLoops(loopCount);

@@ -3,9 +3,9 @@ package io.ternmq.broker.account;
 import io.ternmq.admin.Acl;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Role;
-import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.access.AccessRules;
+import io.ternmq.protocol.access.UserNames;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param previous the secret that the last change replaced; kept after it expires, to tell its clients from guessers
  * @param acls the ACLs as Kafka's clients wrote them, for the grants that were made from ACLs
  * @param scram at most one for each hash function; empty if there is a secret
+ * @param denials Kafka's DENY rules, at most one for each resource
  */
 public record Account(
         String name,
@@ -32,22 +33,20 @@ public record Account(
         long secretChanges,
         @Nullable PreviousSecret previous,
         List<Acl> acls,
-        List<ScramKeys> scram) {
+        List<ScramKeys> scram,
+        List<Acl> denials) {
     public static final int GRANTS_MAX = 256;
-
-    private static final int NAME_CHARS_MAX = 128;
-    private static final Pattern NAME =
-            Pattern.compile("(?! )[\\p{L}\\p{M}\\p{Nd} ._@:+-]{1," + NAME_CHARS_MAX + "}(?<! )");
 
     /** A replaced secret, which stays valid before {@code untilMs}. */
     public record PreviousSecret(String sealed, long untilMs) {}
 
     /** Throws {@link IllegalArgumentException} if the name is invalid or there are too many grants. */
     public Account {
-        checkName(name);
+        UserNames.check(name);
         grants = List.copyOf(grants);
         acls = List.copyOf(acls);
         scram = List.copyOf(scram);
+        denials = List.copyOf(denials);
         if (grants.size() > GRANTS_MAX) {
             throw new IllegalArgumentException(
                     "grants of user " + name + ": " + grants.size() + " (expected: at most " + GRANTS_MAX + ")");
@@ -75,11 +74,17 @@ public record Account(
                 secretChanges,
                 previous,
                 List.of(),
+                List.of(),
                 List.of());
     }
 
-    Principal principal() {
-        return new Principal(name, createdMs, role, grants, acls);
+    /** Returns a user without credentials or rights. */
+    static Account empty(String name, long createdMs) {
+        return new Account(name, Role.APPLICATION, true, null, null, List.of(), createdMs, 0, null);
+    }
+
+    AccessRules rules() {
+        return new AccessRules(grants, acls, denials);
     }
 
     boolean hasCredentials() {
@@ -98,19 +103,58 @@ public record Account(
                 secretChanges,
                 previous,
                 newAcls,
-                scram);
+                scram,
+                denials);
+    }
+
+    Account withDenials(List<Acl> newDenials) {
+        return new Account(
+                name,
+                role,
+                enabled,
+                passwordHash,
+                sealedSecret,
+                grants,
+                createdMs,
+                secretChanges,
+                previous,
+                acls,
+                scram,
+                newDenials);
     }
 
     Account withPrevious(PreviousSecret secret) {
         return new Account(
-                name, role, enabled, passwordHash, sealedSecret, grants, createdMs, secretChanges, secret, acls, scram);
+                name,
+                role,
+                enabled,
+                passwordHash,
+                sealedSecret,
+                grants,
+                createdMs,
+                secretChanges,
+                secret,
+                acls,
+                scram,
+                denials);
     }
 
     /** Replacing or removing keys counts as a change of the secret, which ends the connections that used them. */
     Account withScram(List<ScramKeys> keys) {
         long changes = secretChanges + (keys.containsAll(scram) ? 0 : 1);
         return new Account(
-                name, role, enabled, passwordHash, sealedSecret, grants, createdMs, changes, previous, acls, keys);
+                name,
+                role,
+                enabled,
+                passwordHash,
+                sealedSecret,
+                grants,
+                createdMs,
+                changes,
+                previous,
+                acls,
+                keys,
+                denials);
     }
 
     @Nullable
@@ -129,18 +173,6 @@ public record Account(
     /** Returns whether clients may still have a replaced credential that is no longer stored. */
     boolean hasForgottenSecret() {
         return secretChanges > (previous == null ? 0 : 1);
-    }
-
-    static boolean isValidName(String name) {
-        return NAME.matcher(name).matches();
-    }
-
-    /** Throws {@link IllegalArgumentException} if the name is invalid. */
-    public static void checkName(String name) {
-        if (!isValidName(name)) {
-            throw new IllegalArgumentException("user: '" + name + "' (expected: 1 to " + NAME_CHARS_MAX
-                    + " letters, digits, inner spaces and ._@:+-)");
-        }
     }
 
     /** Omits the credentials. */

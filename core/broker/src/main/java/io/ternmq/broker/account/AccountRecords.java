@@ -15,6 +15,7 @@ import io.ternmq.protocol.access.PasswordHashing;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.SecretKeys;
 import io.ternmq.protocol.access.SettingStore;
+import io.ternmq.protocol.access.UserNames;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKind;
@@ -113,7 +114,7 @@ public final class AccountRecords {
      * input.
      */
     public Prepared prepare(String name, AccountChange change) {
-        Account.checkName(name);
+        UserNames.check(name);
         String password = change.password();
         String secret = change.secret();
         SecretBox box = secret == null || secret.isEmpty() ? null : box();
@@ -247,7 +248,8 @@ public final class AccountRecords {
                 before == null ? 0 : before.secretChanges() + (changesSecret ? 1 : 0),
                 before == null || changesSecret ? replaced : before.previous(),
                 before == null ? List.of() : before.acls(),
-                before == null ? List.of() : before.scram());
+                before == null ? List.of() : before.scram(),
+                before == null ? List.of() : before.denials());
         updated = AclMapping.withGrants(updated, requireNonNullElse(change.grants(), updated.grants()));
         if (change.secret() != null) {
             updated = updated.withScram(List.of());
@@ -274,7 +276,7 @@ public final class AccountRecords {
 
     /** Adds grants, each replacing any grant of the same kind and pattern. */
     public Account grant(SettingStore.Edit edit, String name, List<Grant> added) {
-        Account account = requireExisting(edit, name);
+        Account account = name.equals(UserNames.EVERYONE) ? existingOrNew(edit, name) : requireExisting(edit, name);
         for (Grant grant : added) {
             List<Grant> grants = without(account, grant.kind(), grant.pattern());
             grants.add(grant);
@@ -308,6 +310,13 @@ public final class AccountRecords {
         return store(edit, AclMapping.changed(before, change, isAdded));
     }
 
+    /** Adds or removes the operations of a DENY rule. */
+    public Account changeDenial(SettingStore.Edit edit, String name, Acl change, boolean isAdded) {
+        edit.featureLevel().require(Feature.ACL_RULES, "a DENY rule");
+        Account before = isAdded ? existingOrNew(edit, name) : requireExisting(edit, name);
+        return store(edit, AclMapping.changedDenials(before, change, isAdded));
+    }
+
     public Account changeScram(
             SettingStore.Edit edit, String name, List<ScramKeys> added, List<Integer> removedHashBits) {
         edit.featureLevel().require(Feature.KAFKA_ACCESS, "changing a SCRAM credential");
@@ -339,7 +348,7 @@ public final class AccountRecords {
             return account;
         }
         requireCapacity(edit, edit.table().count(USERS), LimitKind.USERS);
-        return new Account(name, Role.APPLICATION, true, null, null, List.of(), edit.nowMs(), 0, null);
+        return Account.empty(name, edit.nowMs());
     }
 
     /** Deletes a user and the user's tokens. */
@@ -357,6 +366,13 @@ public final class AccountRecords {
     }
 
     private Account store(SettingStore.Edit edit, Account account) {
+        if (!UserNames.isPlain(account.name())) {
+            edit.featureLevel().require(Feature.ACL_RULES, "user: " + account.name());
+        }
+        if (account.name().equals(UserNames.EVERYONE)
+                && (account.role() != Role.APPLICATION || !account.enabled() || account.hasCredentials())) {
+            throw everyoneHasOnlyRules();
+        }
         for (Grant grant : account.grants()) {
             if (AccountText.isUnknownToLevel2(grant)) {
                 edit.featureLevel().require(Feature.KAFKA_ACCESS, "grant: " + grant);
@@ -367,6 +383,11 @@ public final class AccountRecords {
         edit.put(USERS.key(account.name()), account);
         edit.put(Authentication.HAS_USERS, true);
         return account;
+    }
+
+    private static RejectedException everyoneHasOnlyRules() {
+        return new RejectedException(
+                ErrorCode.ILLEGAL, "user: * (expected: only grants and DENY rules, because it stands for every user)");
     }
 
     /**
@@ -413,7 +434,9 @@ public final class AccountRecords {
     }
 
     public AccessToken putToken(SettingStore.Edit edit, AccessToken token) {
-        requireExisting(edit, token.user());
+        if (requireExisting(edit, token.user()).name().equals(UserNames.EVERYONE)) {
+            throw everyoneHasOnlyRules();
+        }
         requireCapacity(edit, tokenCount(edit.table()), LimitKind.TOKENS);
         edit.requireSpace();
         edit.put(TOKENS.key(token.digest()), token);

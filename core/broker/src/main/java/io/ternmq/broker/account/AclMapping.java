@@ -16,6 +16,7 @@ import io.ternmq.admin.AclOperation;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.Right;
+import io.ternmq.admin.Role;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayList;
@@ -24,10 +25,13 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,17 +55,21 @@ public final class AclMapping {
         return List.copyOf(acls.values());
     }
 
-    /** Returns what the ACLs allow although no right says so, such as {@code topic:orders=delete}. */
+    /** Returns what the ACLs allow or deny although no grant says so, such as {@code topic:orders=delete}. */
     public static List<String> rightsBeyondGrants(Account account) {
-        return account.acls().stream()
+        Stream<String> allowed = account.acls().stream()
                 .filter(AclMapping::exceedsGrant)
-                .map(acl -> {
-                    Grant.Resource resource = acl.resource();
-                    return resource == null
-                            ? "cluster=describe"
-                            : NameEscaping.unescape(resource.toString()) + "=delete";
-                })
-                .toList();
+                .map(acl -> label(acl.resource(), Set.of(acl.resource() == null ? DESCRIBE : DELETE)));
+        Stream<String> denied =
+                account.denials().stream().map(acl -> "deny:" + label(acl.resource(), acl.operations()));
+        return Stream.concat(allowed, denied).toList();
+    }
+
+    private static String label(Grant.@Nullable Resource resource, Set<AclOperation> operations) {
+        return (resource == null ? "cluster" : NameEscaping.unescape(resource.toString()))
+                + operations.stream()
+                        .map(operation -> operation.name().toLowerCase(Locale.ROOT))
+                        .collect(Collectors.joining(",", "=", ""));
     }
 
     private static boolean exceedsGrant(Acl acl) {
@@ -128,6 +136,36 @@ public final class AclMapping {
             throw rejected(change, "at most " + Account.GRANTS_MAX + " resources for a user; use prefixes");
         }
         return account.withGrants(grants, acls);
+    }
+
+    /** Adds or removes denied operations. Throws {@link RejectedException} for a rule that would have no effect. */
+    static Account changedDenials(Account account, Acl change, boolean isAdded) {
+        Grant.Resource resource = change.resource();
+        if (isAdded && account.role() != Role.APPLICATION) {
+            throw rejected(
+                    change,
+                    "a user with the role application, because the role "
+                            + account.role().label() + " of " + account.name() + " wins over DENY rules");
+        } else if (resource != null && !applicable(resource.kind()).containsAll(change.operations())) {
+            throw rejected(change, "some of " + applicable(resource.kind()));
+        }
+        Predicate<Acl> isSame = acl -> Objects.equals(acl.resource(), resource);
+        Set<AclOperation> operations = EnumSet.noneOf(AclOperation.class);
+        account.denials().stream().filter(isSame).forEach(acl -> operations.addAll(acl.operations()));
+        if (isAdded) {
+            operations.addAll(change.operations());
+        } else {
+            operations.removeAll(change.operations());
+        }
+        List<Acl> denials = new ArrayList<>(account.denials());
+        denials.removeIf(isSame);
+        if (!operations.isEmpty()) {
+            denials.add(new Acl(resource, operations));
+        }
+        if (denials.size() > Account.GRANTS_MAX) {
+            throw rejected(change, "at most " + Account.GRANTS_MAX + " denied resources for a user; use prefixes");
+        }
+        return account.withDenials(denials);
     }
 
     private static Set<Right> rights(Grant.Kind kind, Acl acl) {

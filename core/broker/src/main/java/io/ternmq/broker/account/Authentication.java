@@ -4,12 +4,14 @@ import io.ternmq.admin.TokenView;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.Limits;
 import io.ternmq.protocol.access.AccessMode;
+import io.ternmq.protocol.access.AccessRules;
 import io.ternmq.protocol.access.Authenticator;
 import io.ternmq.protocol.access.IdentityProvider;
 import io.ternmq.protocol.access.PasswordHashing;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.ScramProof;
 import io.ternmq.protocol.access.SecretKeys;
+import io.ternmq.protocol.access.UserNames;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -30,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -51,6 +54,8 @@ public final class Authentication implements Authenticator {
     static final StateKey<String> KEY_FINGERPRINT =
             StateType.of(StateKind.KEY_FINGERPRINT, String.class).key();
 
+    static final StateKey<Account> EVERYONE = AccountRecords.USERS.key(UserNames.EVERYONE);
+
     /** The user name under which failed logins by token are reported. */
     private static final String TOKEN_NAME = "(token)";
 
@@ -70,6 +75,8 @@ public final class Authentication implements Authenticator {
     private final Authorizer authorizer = new Authorizer(this);
     private final Map<String, CachedUser> cache = new ConcurrentHashMap<>();
     private final ProviderUsers providerUsers;
+    private final UnlistedUsers unlistedUsers;
+    private volatile CertificateNames certificateNames = CertificateNames.WITHOUT_RULES;
     private volatile @Nullable IdentityProvider provider;
     private volatile Supplier<FeatureLevel> featureLevel = () -> FeatureLevel.NEWEST;
     private volatile AccessMode mode = AccessMode.AUTO;
@@ -85,6 +92,7 @@ public final class Authentication implements Authenticator {
         this.loginThrottle = new LoginThrottle(clock, limits.get(LimitKind.FAILED_LOGINS));
         AccountRecords.measure(limits, state);
         this.providerUsers = new ProviderUsers(state);
+        this.unlistedUsers = new UnlistedUsers(state);
         this.verifiedPasswords = new VerifiedPasswords(state);
     }
 
@@ -110,6 +118,11 @@ public final class Authentication implements Authenticator {
         hashing = newHashing;
         mode = newMode;
         keys = newKeys;
+    }
+
+    /** Call at startup, before the ports are opened. */
+    public void nameCertificates(CertificateNames names) {
+        certificateNames = names;
     }
 
     /** Also accepts the provider's tokens. Call at startup, before the ports are opened. */
@@ -320,14 +333,17 @@ public final class Authentication implements Authenticator {
     }
 
     @Override
-    public Principal byCertificate(X509Certificate certificate) {
+    public Principal byCertificate(X509Certificate certificate, boolean admitsUnlisted) {
         try {
-            String name = CommonName.of(certificate.getSubjectX500Principal());
+            String name = certificateNames.userOf(certificate.getSubjectX500Principal(), this::exists);
             Principal user = currentPrincipal(name);
+            if (!user.isAuthenticated() && admitsUnlisted) {
+                user = unlistedUsers.find(name);
+            }
             if (!user.isAuthenticated()) {
                 throw new RejectedException(
                         ErrorCode.UNAUTHENTICATED,
-                        "certificate: common name '" + name + "' (expected: the name of an enabled user)");
+                        "certificate: '" + name + "' (expected: the distinguished or common name of an enabled user)");
             }
             return user;
         } catch (InvalidNameException e) {
@@ -378,6 +394,11 @@ public final class Authentication implements Authenticator {
     /** Returns the current rights of a {@link Principal#providerIdentity}. */
     Principal providerUser(String identity) {
         return isRequired() ? providerUsers.find(identity) : Principal.ANONYMOUS;
+    }
+
+    /** Returns the current rights of a certificate's name that has no stored user. */
+    Principal unlistedUser(String name) {
+        return unlistedUsers.find(name);
     }
 
     @Override
@@ -450,6 +471,9 @@ public final class Authentication implements Authenticator {
         CachedUser user = find(login.name());
         Principal.TokenLogin token = login.token();
         Long secret = login.secretChanges();
+        if (user == null && UnlistedUsers.isUnlisted(login.identity())) {
+            return unlistedUsers.find(login.name());
+        }
         if (user == null || (token != null && !isValid(token))) {
             return Principal.UNAUTHENTICATED;
         }
@@ -523,7 +547,7 @@ public final class Authentication implements Authenticator {
 
     /** Records a failure. An invalid name is not recorded, because it could contain anything. */
     private RejectedException failed(HostAddress from, String name, long digest, String detail) {
-        boolean isValid = Account.isValidName(name);
+        boolean isValid = UserNames.isPlain(name) || (UserNames.isValid(name) && exists(name));
         loginThrottle.failed(from, isValid || name.equals(TOKEN_NAME) ? name : "?", isValid && exists(name), digest);
         return new RejectedException(ErrorCode.UNAUTHENTICATED, detail);
     }
@@ -532,16 +556,19 @@ public final class Authentication implements Authenticator {
     private @Nullable CachedUser find(String name) {
         CachedUser before = cache.get(name);
         StateValue stored = state.get().value((before == null ? AccountRecords.USERS.key(name) : before.key).id());
-        if (stored == null) {
+        if (stored == null || name.equals(UserNames.EVERYONE)) {
             if (before != null) {
                 cache.remove(name, before);
             }
             return null;
         }
-        if (before != null && before.stored.equals(stored)) { // fast: usually the same instance
+        StateValue shared = state.get().value(EVERYONE.id());
+        if (before != null
+                && before.stored.equals(stored)
+                && Objects.equals(before.shared, shared)) { // fast: usually the same instance
             return before.account.enabled() ? before : null;
         }
-        CachedUser now = new CachedUser(name, stored, this::secret);
+        CachedUser now = new CachedUser(name, stored, shared, this::secret);
         cache.put(name, now);
         return now.account.enabled() ? now : null;
     }
@@ -573,6 +600,7 @@ public final class Authentication implements Authenticator {
     private static final class CachedUser {
         private final StateKey<Account> key;
         private final StateValue stored;
+        private final @Nullable StateValue shared;
         private final Account account;
         private final Principal principal;
 
@@ -581,11 +609,18 @@ public final class Authentication implements Authenticator {
         /** The current secret, and then the previous one. */
         private final List<UserSecret> secrets;
 
-        CachedUser(String name, StateValue stored, SecretReader reader) {
+        /** @param shared the row with the rules for every user */
+        CachedUser(String name, StateValue stored, @Nullable StateValue shared, SecretReader reader) {
             this.key = AccountRecords.USERS.key(name);
             this.stored = stored;
             this.account = stored.decode(key);
-            this.principal = account.principal();
+            this.shared = shared;
+            this.principal = new Principal(
+                    name,
+                    account.createdMs(),
+                    account.role(),
+                    account.rules(),
+                    shared == null ? AccessRules.NONE : shared.decode(EVERYONE).rules());
 
             this.currentSecret = listed(reader.secret(account, account.sealedSecret()), account.secretChanges());
             this.secrets = new ArrayList<>(currentSecret);

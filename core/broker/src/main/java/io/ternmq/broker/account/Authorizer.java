@@ -40,6 +40,9 @@ public final class Authorizer {
         if (Principal.isProviderIdentity(identity)) {
             return authentication.providerUser(identity);
         }
+        if (UnlistedUsers.isUnlisted(identity)) {
+            return authentication.unlistedUser(Principal.nameOf(identity));
+        }
         Principal user = authentication.currentPrincipal(Principal.nameOf(identity));
         return user == Principal.ANONYMOUS || user.hasIdentity(identity) ? user : Principal.UNAUTHENTICATED;
     }

@@ -1,7 +1,10 @@
 package io.ternmq.broker.account;
 
+import io.ternmq.admin.Role;
+import io.ternmq.protocol.access.AccessRules;
 import io.ternmq.protocol.access.IdentityProvider;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.access.UserNames;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
@@ -9,6 +12,7 @@ import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.state.StateValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -95,22 +99,33 @@ final class ProviderUsers {
         List<StateKey<Account>> keys = new ArrayList<>(List.of(AccountRecords.USERS.key(name)));
         Principal.groupsOf(identity)
                 .forEach(group -> keys.add(AccountRecords.USERS.key(IdentityProvider.GROUP_PREFIX + group)));
+        keys.add(Authentication.EVERYONE);
         List<@Nullable StateValue> rows = new ArrayList<>();
-        List<Principal> sources = new ArrayList<>();
+        List<AccessRules> rules = new ArrayList<>();
+        List<Role> roles = new ArrayList<>();
         boolean isLockedOut = false;
         for (StateKey<Account> key : keys) {
             StateValue row = table.value(key.id());
             rows.add(row);
             Account account = row == null ? null : row.decode(key);
-            if (account != null && account.enabled() && !account.hasCredentials()) {
-                sources.add(account.principal());
-            } else if (account != null && account.name().equals(name)) {
-                isLockedOut = true;
+            if (account == null) {
+                continue;
+            }
+            if (account.name().equals(UserNames.EVERYONE)) { // admits nobody by itself
+                rules.add(account.rules());
+            } else if (account.enabled() && !account.hasCredentials()) {
+                rules.add(account.rules());
+                roles.add(account.role());
+            } else { // disabling a group must not widen the rights of its members
+                rules.add(new AccessRules(List.of(), List.of(), account.denials()));
+                isLockedOut |= account.name().equals(name);
             }
         }
         return new Merged(
                 keys,
                 rows,
-                isLockedOut || sources.isEmpty() ? Principal.UNAUTHENTICATED : Principal.ofProvider(identity, sources));
+                isLockedOut || roles.isEmpty()
+                        ? Principal.UNAUTHENTICATED
+                        : Principal.ofProvider(identity, Collections.max(roles), rules));
     }
 }

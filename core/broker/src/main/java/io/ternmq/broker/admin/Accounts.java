@@ -19,6 +19,7 @@ import io.ternmq.broker.account.Secrets;
 import io.ternmq.protocol.access.MqttRights;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.SettingStore;
+import io.ternmq.protocol.access.UserNames;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
@@ -157,18 +158,37 @@ public final class Accounts implements AccountAdmin {
         if (!caller.mayDescribeCluster()) {
             caller.requireAdmin();
         }
-        return all().flatMap(user -> AclMapping.aclsOf(user).stream().map(acl -> new UserAcl(user.name(), acl)))
+        return all().flatMap(user -> Stream.concat(
+                        AclMapping.aclsOf(user).stream().map(acl -> new UserAcl(user.name(), acl, false)),
+                        user.denials().stream().map(acl -> new UserAcl(user.name(), acl, true))))
                 .toList();
     }
 
     @Override
     public void addAcl(String name, Acl acl) {
         caller.requireAdmin();
-        Account.checkName(name);
+        checkAcl(name, acl);
+        store.change(edit -> records.changeAcl(edit, name, acl, true));
+    }
+
+    @Override
+    public void addDenial(String name, Acl acl) {
+        caller.requireAdmin();
+        checkAcl(name, acl);
+        store.change(edit -> records.changeDenial(edit, name, acl, true));
+    }
+
+    @Override
+    public void removeDenial(String name, Acl acl) {
+        caller.requireAdmin();
+        store.change(edit -> records.changeDenial(edit, name, acl, false));
+    }
+
+    private static void checkAcl(String name, Acl acl) {
+        UserNames.check(name);
         if (acl.resource() != null) {
             checkResource(acl.resource());
         }
-        store.change(edit -> records.changeAcl(edit, name, acl, true));
     }
 
     @Override
@@ -192,7 +212,7 @@ public final class Accounts implements AccountAdmin {
     @Override
     public void alterScramCredentials(String name, List<ScramCredential> added, List<Integer> removedHashBits) {
         caller.requireAdmin();
-        Account.checkName(name);
+        UserNames.check(name);
         List<ScramKeys> keys = added.stream().map(ScramKeys::of).toList();
         store.change(edit -> records.changeScram(edit, name, keys, removedHashBits));
     }

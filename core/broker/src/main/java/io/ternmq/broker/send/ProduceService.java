@@ -144,8 +144,8 @@ public final class ProduceService {
                 requirePartitions(produceRequest, topic);
             }
             if (topic == null) {
-                TopicConfig config =
-                        newTopic(produceRequest.topic(), produceRequest.template(), produceRequest.templateQueues());
+                TopicConfig config = newTopic(
+                        client, produceRequest.topic(), produceRequest.template(), produceRequest.templateQueues());
                 createTopicAndSend(config, client, produceRequest, answer);
             } else {
                 sendTo(topic, client, validated(produceRequest), answer);
@@ -205,10 +205,11 @@ public final class ProduceService {
             // The result is empty if another request has created the topic since.
             Callback<Optional<Topic>> created = callback.after(result -> callback.onSuccess(
                     result.or(() -> Optional.ofNullable(topic(name))).orElseThrow(RejectedException::busy)));
-            create = TopicTotals.create(newTopic(name, template, 1), queues, new LoopCallback<>(client, created));
+            create = TopicTotals.create(
+                    newTopic(client, name, template, 1), queues, new LoopCallback<>(client, created));
         } else {
             create = StateCommands.putTopicIfAbsent(
-                    newTopic(name, template, queues), new LoopCallback<>(client, callback));
+                    newTopic(client, name, template, queues), new LoopCallback<>(client, callback));
         }
         if (!client.submit(create)) {
             throw RejectedException.busy();
@@ -245,7 +246,7 @@ public final class ProduceService {
         return topic;
     }
 
-    private TopicConfig newTopic(String name, @Nullable String template, int queues) {
+    private TopicConfig newTopic(Client client, String name, @Nullable String template, int queues) {
         TopicConfig config = null;
         try {
             if (template != null && Names.isRetryTopic(name)) {
@@ -259,6 +260,7 @@ public final class ProduceService {
         if (config == null) {
             throw RejectedException.unknownTopic(name);
         }
+        client.principal().requireAutoCreate(name);
         return config;
     }
 

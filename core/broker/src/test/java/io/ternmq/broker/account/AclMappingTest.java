@@ -3,17 +3,21 @@ package io.ternmq.broker.account;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.Acl;
 import io.ternmq.admin.AclOperation;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Role;
 import io.ternmq.broker.legacy.AccountText;
+import io.ternmq.protocol.access.AccessRules;
+import io.ternmq.protocol.access.IdentityProvider;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.SettingStore;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -38,7 +42,7 @@ class AclMappingTest {
     }
 
     private static Principal principal(Account account) {
-        return new Principal(account.name(), 1, account.role(), account.grants(), account.acls());
+        return new Principal(account.name(), 1, account.role(), account.rules(), AccessRules.NONE);
     }
 
     @Test
@@ -62,7 +66,7 @@ class AclMappingTest {
 
     @Test
     void nothingThatLevel2LacksIsStoredBeforeFinalizing() {
-        var edit = new EditAtLevel2(new StateTable(), 1);
+        var edit = new EditAtLevel(new StateTable(), 1, FeatureLevel.V0_1);
         edit.put(AccountRecords.USERS.key("ann"), account());
         AccountRecords records = new Authentication(edit::table, edit::nowMs).records();
         List<ThrowingCallable> changes = List.of(
@@ -75,12 +79,79 @@ class AclMappingTest {
         assertThat(changes).allSatisfy(change -> assertThatThrownBy(change).hasMessageContaining("feature level 3"));
     }
 
-    private record EditAtLevel2(StateTable table, long nowMs) implements SettingStore.Edit {
-        @Override
-        public FeatureLevel featureLevel() {
-            return FeatureLevel.V0_1;
-        }
+    @Test
+    void nothingThatVersion03WouldIgnoreIsStoredBeforeFinalizing() {
+        var edit = new EditAtLevel(new StateTable(), 1, FeatureLevel.V0_3);
+        AccountRecords records = new Authentication(edit::table, edit::nowMs).records();
+        var acl = new Acl(Grant.Resource.parse("topic:a"), Set.of(AclOperation.READ));
+        List<ThrowingCallable> changes = List.of(
+                () -> records.changeDenial(edit, "ann", acl, true),
+                () -> records.changeAcl(edit, "*", acl, true),
+                () -> records.changeAcl(edit, "CN=ann", acl, true));
 
+        assertThat(changes).allSatisfy(change -> assertThatThrownBy(change).hasMessageContaining("feature level 5"));
+    }
+
+    private static Account denied(Account account, String resource, AclOperation operation) {
+        return AclMapping.changedDenials(account, new Acl(Grant.Resource.parse(resource), Set.of(operation)), true);
+    }
+
+    @Test
+    void aDeniedTopicStaysClosedInRetriesDeadLettersAndReplies() {
+        Principal user =
+                principal(denied(account("topic:*=receive", "group:*=receive"), "topic:pay*", AclOperation.READ));
+
+        assertThat(user.mayReadMessage("%DLQ%g", Map.of("RETRY_TOPIC", "orders")::get))
+                .isTrue();
+        assertThat(user.mayReadMessage("%DLQ%g", Map.of("RETRY_TOPIC", "payroll")::get))
+                .isFalse();
+        assertThat(user.mayReadMessage("%DLQ%g", unknownOrigin -> null)).isFalse();
+        assertThat(user.isGuestOf("g")).isTrue();
+        assertThat(user.maySend("%RETRY%g")).isFalse();
+        assertThat(user.mayReplyTo(principal(account("topic:orders=send")))).isTrue();
+        assertThat(user.mayReplyTo(principal(account("topic:payroll=send")))).isFalse();
+    }
+
+    @Test
+    void denyingOnePartOfManageLeavesCreateAndDeleteUnlessTheyAreDenied() {
+        Account all = account("topic:*=manage", "group:*=view");
+        Principal user = principal(denied(
+                denied(denied(all, "topic:kept", AclOperation.DELETE), "topic:fixed", AclOperation.ALTER),
+                "topic:hidden",
+                AclOperation.DESCRIBE));
+        List<String> topics = List.of("free", "kept", "fixed", "hidden");
+
+        assertThat(topics.stream().filter(user::mayManageTopic)).containsExactly("free");
+        assertThat(topics.stream().filter(user::mayDeleteTopic)).containsExactly("free", "fixed");
+        assertThat(topics.stream().filter(user::mayCreateTopic)).containsExactly("free", "kept", "fixed");
+        assertThat(topics.stream().filter(user::mayViewTopic)).containsExactly("free", "kept", "fixed");
+        assertThat(principal(all).mayMonitor()).isTrue();
+        assertThat(user.mayMonitor()).isFalse();
+    }
+
+    @Test
+    void theRulesForEveryUserReachProviderUsersButAdmitNobody() {
+        var edit = new EditAtLevel(new StateTable(), 1, FeatureLevel.NEWEST);
+        edit.put(Authentication.HAS_USERS, true);
+        var authentication = new Authentication(edit::table, edit::nowMs);
+        AccountRecords records = authentication.records();
+        records.grant(edit, "*", List.of(Grant.parse("topic:*=send")));
+        records.changeDenial(
+                edit, "oidc:auth0|7", new Acl(Grant.Resource.parse("topic:a"), Set.of(AclOperation.WRITE)), true);
+        Principal login = authentication.byClaims(new IdentityProvider.Claims("auth0|7", List.of(), 2));
+        records.changeDenial(edit, "*", new Acl(Grant.Resource.parse("topic:b"), Set.of(AclOperation.ALL)), true);
+
+        assertThat(Stream.of("a", "b", "c").filter(authentication.current(login)::maySend))
+                .containsExactly("c");
+        assertThat(authentication.currentPrincipal("*").isAuthenticated()).isFalse();
+        assertThatThrownBy(() -> authentication.byClaims(new IdentityProvider.Claims("other", List.of(), 2)))
+                .hasMessageContaining("has no rights");
+        assertThatThrownBy(() -> records.put(
+                        edit, records.prepare("*", new AccountChange(Role.READER, null, null, null, null)), true, true))
+                .hasMessageContaining("only grants and DENY rules");
+    }
+
+    private record EditAtLevel(StateTable table, long nowMs, FeatureLevel featureLevel) implements SettingStore.Edit {
         @Override
         public <V> void put(StateKey<V> key, V value) {
             table.apply(key.id(), key.type().encode(value, featureLevel()));

@@ -48,7 +48,9 @@ final class AdminDispatcher implements AutoCloseable {
 
     /** A node of version 0.3 drops a request with an unknown operation, instead of rejecting it. */
     private static final Set<String> UNKNOWN_TO_VERSION_0_3 = Set.of(
+            "accounts.addDenial",
             "accounts.changePassword",
+            "accounts.removeDenial",
             "deadLetters.resendAt",
             "deadLetters.startResend",
             "monitor.problems",

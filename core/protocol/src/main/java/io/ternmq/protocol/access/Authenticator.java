@@ -53,11 +53,12 @@ public interface Authenticator {
     ScramProof.@Nullable Salting scramSalting(String name, int hashBits);
 
     /**
-     * Authenticates a client as the user in the common name of its certificate, which TLS has verified.
+     * Authenticates a client as the user that its certificate names. TLS has verified the certificate.
      *
+     * @param admitsUnlisted whether a name without a stored user gets the grants for every user, as in Kafka
      * @throws RejectedException if that is no enabled user
      */
-    Principal byCertificate(X509Certificate certificate);
+    Principal byCertificate(X509Certificate certificate, boolean admitsUnlisted);
 
     /**
      * Authenticates a client by a token of this server or of the {@link #provider}.

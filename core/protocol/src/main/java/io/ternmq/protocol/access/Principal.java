@@ -1,6 +1,5 @@
 package io.ternmq.protocol.access;
 
-import io.ternmq.admin.Acl;
 import io.ternmq.admin.AclOperation;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Right;
@@ -11,11 +10,11 @@ import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateId;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * An authenticated caller and its permissions. The {@code require} methods throw if the permission is missing; a
  * successful check costs one map lookup and no allocation. A group's retry and dead-letter topics need the permission
  * on the group, and each message in them also {@linkplain #mayReadMessage that on its original topic}.
+ * DENY rules win over grants, and a role wins over both.
  * Effectively immutable and thread-safe.
  */
 public final class Principal {
@@ -51,7 +51,7 @@ public final class Principal {
     /** Permissions are cached for up to this many names, and computed on each call beyond that. */
     private static final int CACHED_MAX = 4_096;
 
-    /** Separates the parts of an identity. This character cannot occur in a user name. */
+    /** Separates the parts of an identity. Only a distinguished name can contain it, and is escaped. */
     private static final char IDENTITY_SEPARATOR = '/';
 
     private static final String PROVIDER_MARK = "/oidc/";
@@ -67,7 +67,8 @@ public final class Principal {
     private final Role role;
     private final boolean mayUseAll;
     private final List<Grant> grants;
-    private final List<Acl> acls;
+    private final List<AccessRules> rules;
+    private final Denials denials;
     private final MqttRights mqttRights;
     private final Map<String, Integer> topicRights;
     private final Map<String, Integer> groupRights;
@@ -84,16 +85,21 @@ public final class Principal {
     public record SessionLogin(String digest, long expiresMs) {}
 
     public Principal(String name, long createdMs, Role role, List<Grant> grants) {
-        this(name, createdMs, role, grants, List.of());
+        this(name, createdMs, role, new AccessRules(grants, List.of(), List.of()), AccessRules.NONE);
     }
 
-    /** @param acls the ACLs that some of the grants were made from */
-    public Principal(String name, long createdMs, Role role, List<Grant> grants, List<Acl> acls) {
-        this(name, name.isEmpty() ? "" : name + IDENTITY_SEPARATOR + createdMs, name, role, grants, acls);
+    /** @param shared the rules for {@linkplain UserNames#EVERYONE every user} */
+    public Principal(String name, long createdMs, Role role, AccessRules own, AccessRules shared) {
+        this(
+                name,
+                name.isEmpty() ? "" : escape(name) + IDENTITY_SEPARATOR + createdMs,
+                name,
+                role,
+                List.of(own, shared));
     }
 
     /** @param mqttUser what <code>${user}</code> stands for */
-    private Principal(String name, String identity, String mqttUser, Role role, List<Grant> grants, List<Acl> acls) {
+    private Principal(String name, String identity, String mqttUser, Role role, List<AccessRules> rules) {
         this.name = name;
         this.identity = identity;
         this.isOfProvider = isProviderIdentity(identity);
@@ -105,8 +111,13 @@ public final class Principal {
         this.groupRights = new ConcurrentHashMap<>();
         this.role = role;
         this.mayUseAll = role.includes(Role.OPERATOR);
-        this.grants = List.copyOf(grants);
-        this.acls = List.copyOf(acls);
+        this.grants = rules.stream()
+                .flatMap(each -> each.grants().stream())
+                .distinct()
+                .toList();
+        this.rules = List.copyOf(rules);
+        this.denials = new Denials(
+                rules.stream().flatMap(each -> each.denials().stream()).toList());
         this.mqttRights = new MqttRights(mqttUser, grants);
     }
 
@@ -128,7 +139,8 @@ public final class Principal {
         this.role = user.role;
         this.mayUseAll = user.mayUseAll;
         this.grants = user.grants;
-        this.acls = user.acls;
+        this.rules = user.rules;
+        this.denials = user.denials;
         this.mqttRights = user.mqttRights;
     }
 
@@ -162,23 +174,18 @@ public final class Principal {
      *
      * @param identity from {@link #providerIdentity}
      */
-    public static Principal ofProvider(String identity, List<Principal> sources) {
+    public static Principal ofProvider(String identity, Role role, List<AccessRules> rules) {
         String name = nameOf(identity);
         return new Principal(
-                name,
-                identity,
-                name.substring(IdentityProvider.USER_PREFIX.length())
-                        .replace("%2F", "/")
-                        .replace("%25", "%"),
-                sources.stream()
-                        .map(Principal::role)
-                        .max(Comparator.naturalOrder())
-                        .orElse(Role.APPLICATION),
-                sources.stream()
-                        .flatMap(source -> source.grants.stream())
-                        .distinct()
-                        .toList(),
-                sources.stream().flatMap(source -> source.acls.stream()).toList());
+                name, identity, unescape(name.substring(IdentityProvider.USER_PREFIX.length())), role, rules);
+    }
+
+    private static String escape(String name) {
+        return name.replace("%", "%25").replace("/", "%2F");
+    }
+
+    private static String unescape(String text) {
+        return text.replace("%2F", "/").replace("%25", "%");
     }
 
     /**
@@ -188,14 +195,12 @@ public final class Principal {
      * @param groups without slashes
      */
     public static String providerIdentity(String subject, List<String> groups) {
-        return IdentityProvider.USER_PREFIX
-                + subject.replace("%", "%25").replace("/", "%2F")
-                + PROVIDER_MARK
-                + String.join("/", groups);
+        return IdentityProvider.USER_PREFIX + escape(subject) + PROVIDER_MARK + String.join("/", groups);
     }
 
     public static boolean isProviderIdentity(String identity) {
-        return identity.startsWith(PROVIDER_MARK, identity.indexOf(IDENTITY_SEPARATOR));
+        return identity.startsWith(IdentityProvider.USER_PREFIX)
+                && identity.startsWith(PROVIDER_MARK, identity.indexOf(IDENTITY_SEPARATOR));
     }
 
     /** Returns the groups in a {@link #providerIdentity}. */
@@ -256,7 +261,11 @@ public final class Principal {
     /** Returns the user name in an {@link #identity()}. */
     public static String nameOf(String identity) {
         int separator = identity.indexOf(IDENTITY_SEPARATOR);
-        return separator < 0 ? identity : identity.substring(0, separator);
+        if (separator < 0) {
+            return identity;
+        }
+        String name = identity.substring(0, separator);
+        return isProviderIdentity(identity) ? name : unescape(name);
     }
 
     /** Returns the user name; empty for {@link #OWNER}, {@link #ANONYMOUS} and {@link #UNAUTHENTICATED}. */
@@ -292,8 +301,17 @@ public final class Principal {
 
     public boolean maySend(String topic) {
         return mayUseAll
-                || (isAuthenticated() && topic.equals(Names.TRACE_TOPIC)) // clients send traces automatically
+                || (isAuthenticated()
+                        && topic.equals(Names.TRACE_TOPIC) // clients send traces automatically
+                        && !denials.denies(Grant.Kind.TOPIC, topic, AclOperation.WRITE))
                 || mayUse(Right.SEND, topic);
+    }
+
+    /** Rejects a send that would create its topic against a DENY rule. */
+    public void requireAutoCreate(String topic) {
+        if (!mayUseAll && !Names.isGroupTopic(topic) && denials.denies(Grant.Kind.TOPIC, topic, AclOperation.CREATE)) {
+            throw denied("create the topic", topic);
+        }
     }
 
     /** Returns whether the role or any grant allows sending. */
@@ -303,7 +321,8 @@ public final class Principal {
         }
         for (int i = 0; i < grants.size(); i++) {
             if (grants.get(i).kind() == Grant.Kind.TOPIC
-                    && grants.get(i).rights().contains(Right.SEND)) {
+                    && grants.get(i).rights().contains(Right.SEND)
+                    && !denials.denies(Grant.Kind.TOPIC, grants.get(i).pattern(), AclOperation.WRITE)) {
                 return true;
             }
         }
@@ -413,9 +432,10 @@ public final class Principal {
     }
 
     private boolean isNamedMemberOf(String group) {
-        return grantsOn(Grant.Kind.GROUP, group)
-                .anyMatch(grant -> grant.rights().contains(Right.RECEIVE)
-                        && !grant.pattern().equals(EVERY_NAME));
+        return has(Right.RECEIVE, groupRights(group))
+                && grantsOn(Grant.Kind.GROUP, group)
+                        .anyMatch(grant -> grant.rights().contains(Right.RECEIVE)
+                                && !grant.pattern().equals(EVERY_NAME));
     }
 
     /**
@@ -427,8 +447,16 @@ public final class Principal {
             return requester.maySendAnywhere();
         }
         return topicGrants(Right.RECEIVE)
-                .anyMatch(own ->
-                        requester.mayUseAll || requester.topicGrants(Right.SEND).anyMatch(own::overlaps));
+                .anyMatch(own -> requester.mayUseAll
+                        ? !denials.denies(Grant.Kind.TOPIC, own.pattern(), AclOperation.READ)
+                        : requester.topicGrants(Right.SEND).anyMatch(sent -> sharesTopic(own, requester, sent)));
+    }
+
+    private boolean sharesTopic(Grant own, Principal requester, Grant sent) {
+        String narrower = own.matches(sent.pattern()) ? sent.pattern() : own.pattern();
+        return own.overlaps(sent)
+                && !denials.denies(Grant.Kind.TOPIC, narrower, AclOperation.READ)
+                && !requester.denials.denies(Grant.Kind.TOPIC, narrower, AclOperation.WRITE);
     }
 
     private Stream<Grant> topicGrants(Right right) {
@@ -438,7 +466,7 @@ public final class Principal {
     }
 
     private boolean mayReceiveEveryTopic() {
-        return has(Right.RECEIVE, topicRights(EVERY_NAME));
+        return has(Right.RECEIVE, topicRights(EVERY_NAME)) && !denials.deniesSome(Grant.Kind.TOPIC, AclOperation.READ);
     }
 
     private boolean mayUse(Right right, String topic) {
@@ -447,7 +475,10 @@ public final class Principal {
         }
         return has(Right.RECEIVE, groupRights(Names.groupOf(topic)))
                 && (right == Right.RECEIVE
-                        || (right == Right.SEND && Names.isRetryTopic(topic) && mayReceiveEveryTopic()));
+                        || (right == Right.SEND
+                                && Names.isRetryTopic(topic)
+                                && mayReceiveEveryTopic()
+                                && !denials.deniesSome(Grant.Kind.TOPIC, AclOperation.WRITE)));
     }
 
     // ---- MQTT: needs a grant on either the broker topic or an MQTT topic filter
@@ -460,7 +491,8 @@ public final class Principal {
     }
 
     public boolean mayPublish(String topic, String mqttName, String clientId) {
-        return maySend(topic) || (hasMqttRight(Right.SEND, mqttName, clientId) && isOrdinary(topic));
+        return maySend(topic)
+                || (hasMqttRight(Right.SEND, mqttName, clientId) && isOpenToMqtt(topic, AclOperation.WRITE));
     }
 
     /**
@@ -471,7 +503,7 @@ public final class Principal {
      */
     public boolean mayReceivePublished(String topic, String mqttName, String clientId) {
         return mayReadMessage(topic, property -> null)
-                || (hasMqttRight(Right.RECEIVE, mqttName, clientId) && isOrdinary(topic));
+                || (hasMqttRight(Right.RECEIVE, mqttName, clientId) && isOpenToMqtt(topic, AclOperation.READ));
     }
 
     /** Returns whether a grant on an MQTT topic filter covers the name. Ignores the role and all other grants. */
@@ -482,6 +514,10 @@ public final class Principal {
     /** Returns whether an MQTT grant permits receiving from at least one topic name that matches the filter. */
     public boolean mayReceiveSome(String filter, String clientId) {
         return mqttRights.overlaps(Right.RECEIVE, filter, clientId);
+    }
+
+    private boolean isOpenToMqtt(String topic, AclOperation operation) {
+        return isOrdinary(topic) && !denials.denies(Grant.Kind.TOPIC, topic, operation);
     }
 
     private static boolean isOrdinary(String topic) {
@@ -553,7 +589,7 @@ public final class Principal {
     }
 
     public boolean mayDeleteTopic(String topic) {
-        return mayManageTopic(topic) || hasDeleteAcl(Grant.Kind.TOPIC, topic);
+        return mayManageTopic(topic) || isAllowedToDelete(Grant.Kind.TOPIC, topic);
     }
 
     /** Requires permission to delete the group or its offsets. */
@@ -564,7 +600,7 @@ public final class Principal {
     }
 
     public boolean mayDeleteGroup(String group) {
-        return mayManageGroup(group) || hasDeleteAcl(Grant.Kind.GROUP, group);
+        return mayManageGroup(group) || isAllowedToDelete(Grant.Kind.GROUP, group);
     }
 
     public void requireCreateTopic(String topic) {
@@ -593,46 +629,56 @@ public final class Principal {
     public boolean mayAutoCreateInKafka(String topic) {
         return maySend(topic)
                 && (mayCreateTopic(topic)
-                        || grantsOn(Grant.Kind.TOPIC, topic)
-                                .anyMatch(grant ->
-                                        grant.rights().contains(Right.SEND) && aclsAllow(grant, AclOperation.CREATE)));
+                        || allows(
+                                Grant.Kind.TOPIC,
+                                topic,
+                                AclOperation.CREATE,
+                                (source, grant) -> grant.rights().contains(Right.SEND)
+                                        && source.implies(grant, AclOperation.CREATE)));
     }
 
     public boolean mayDescribeConfigs(Grant.Kind kind, String resource) {
         if (kind == Grant.Kind.TOPIC && !isOrdinary(resource)) {
             return mayViewTopic(resource);
         }
-        return mayRead() || grantsOn(kind, resource).anyMatch(grant -> aclsAllow(grant, AclOperation.DESCRIBE_CONFIGS));
+        return mayRead()
+                || allows(
+                        kind,
+                        resource,
+                        AclOperation.DESCRIBE_CONFIGS,
+                        (source, grant) -> source.implies(grant, AclOperation.DESCRIBE_CONFIGS));
     }
 
     private Stream<Grant> grantsOn(Grant.Kind kind, String resource) {
         return grants.stream().filter(grant -> grant.kind() == kind && grant.matches(resource));
     }
 
-    private boolean hasDeleteAcl(Grant.Kind kind, String resource) {
-        return grantsOn(kind, resource)
-                .filter(grant -> kind == Grant.Kind.GROUP
-                        || isOrdinary(resource)
-                        || grant.pattern().equals(resource))
-                .anyMatch(grant -> hasAcl(grant.resource(), AclOperation.DELETE));
+    private boolean isAllowedToDelete(Grant.Kind kind, String resource) {
+        return allows(
+                kind,
+                resource,
+                AclOperation.DELETE,
+                (source, grant) -> (kind == Grant.Kind.GROUP
+                                || isOrdinary(resource)
+                                || grant.pattern().equals(resource))
+                        && (grant.rights().contains(Right.MANAGE)
+                                || source.hasAcl(grant.resource(), AclOperation.DELETE)));
+    }
+
+    /** Returns whether the operation is not denied, and a grant on the resource passes the test. */
+    private boolean allows(
+            Grant.Kind kind, String resource, AclOperation operation, BiPredicate<AccessRules, Grant> test) {
+        return !denials.denies(kind, resource, operation)
+                && rules.stream()
+                        .anyMatch(source -> source.grants().stream()
+                                .anyMatch(grant ->
+                                        grant.kind() == kind && grant.matches(resource) && test.test(source, grant)));
     }
 
     /** Returns whether the caller has the ACL {@code DESCRIBE} on the cluster. */
     public boolean mayDescribeCluster() {
-        return hasAcl(null, AclOperation.DESCRIBE);
-    }
-
-    private boolean hasAcl(Grant.@Nullable Resource resource, AclOperation operation) {
-        return acls.stream()
-                .anyMatch(acl -> Objects.equals(acl.resource(), resource)
-                        && acl.operations().contains(operation));
-    }
-
-    private boolean aclsAllow(Grant grant, AclOperation operation) {
-        return grant.rights().contains(Right.MANAGE)
-                || acls.stream()
-                        .filter(acl -> grant.resource().equals(acl.resource()))
-                        .allMatch(acl -> acl.operations().contains(operation));
+        return !denials.deniesOnCluster(AclOperation.DESCRIBE)
+                && rules.stream().anyMatch(source -> source.hasAcl(null, AclOperation.DESCRIBE));
     }
 
     // ---- server-wide
@@ -650,7 +696,11 @@ public final class Principal {
 
     /** Returns whether the caller may see the metrics, which name every topic and group but hold no messages. */
     public boolean mayMonitor() {
-        return mayRead() || mayDescribeCluster() || (topicRights(EVERY_NAME) != 0 && groupRights(EVERY_NAME) != 0);
+        return mayRead() || mayDescribeCluster() || (mayViewEvery(Grant.Kind.TOPIC) && mayViewEvery(Grant.Kind.GROUP));
+    }
+
+    private boolean mayViewEvery(Grant.Kind kind) {
+        return rights(kind, EVERY_NAME) != 0 && !denials.deniesSome(kind, AclOperation.DESCRIBE);
     }
 
     public void requireMonitor() {
@@ -725,7 +775,7 @@ public final class Principal {
                 rights |= grant.bits();
             }
         }
-        return rights;
+        return denials.restrict(kind, resource, rights);
     }
 
     private RejectedException denied(String action, @Nullable String resource) {

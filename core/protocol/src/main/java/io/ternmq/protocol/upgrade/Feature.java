@@ -50,6 +50,8 @@ public enum Feature {
     PRODUCER_SLICES(FeatureLevel.V0_4),
     /** A committed offset includes its leader epoch, which then needs no row of its own. */
     OFFSET_EPOCHS(FeatureLevel.V0_4),
+    /** Kafka's DENY rules and {@code User:*}, and users that are named after a certificate's subject. */
+    ACL_RULES(FeatureLevel.V0_4),
     /** A body can exceed 4 MiB. */
     LARGE_MESSAGES(FeatureLevel.V0_4),
 

@@ -6,7 +6,7 @@ import { session } from '../core/session.js';
 import { phrase, t } from '../core/text.js';
 import { button, card, clock, copy, empty, head, mono, tag } from '../parts/basics.js';
 import { ask, say } from '../parts/dialog.js';
-import { checkedGrants, grantForm, grantSummary } from '../parts/grants.js';
+import { checkedGrants, grantForm, grantSummary, rightsSummary } from '../parts/grants.js';
 import { table } from '../parts/table.js';
 
 const ROLES = {
@@ -84,7 +84,7 @@ function columns(done) {
   return [
     { title: t('Name'), class: 'name', cell: (user) => user.name },
     { title: t('Role'), class: 'keep', cell: (user) => [tag(t(ROLES[user.role][0])), !user.enabled && [' ', tag(t('disabled'), 'warn')]] },
-    { title: t('Grants'), class: 'wrap', cell: (user) => (user.grants.length ? user.grants.map(grantSummary) : '–') },
+    { title: t('Grants'), class: 'wrap', cell: rightsSummary },
     { title: t('Created at'), class: 'keep', cell: (user) => clock(user.createdAt) },
     { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (user) => [
       button(t('Edit'), () => edit(user, done), { isSmall: true }), ' ', button(t('Delete'), () => remove(user, done), { isSmall: true }),

@@ -15,6 +15,12 @@ export function grantSummary({ kind, pattern, rights }) {
   return h('div', [t(KINDS[kind]), ' ', mono(pattern), labels.map((label) => [' ', tag(label)])]);
 }
 
+/** A user's grants, and what Kafka's ACLs add to them or deny. */
+export function rightsSummary({ grants, aclRights = [] }) {
+  const lines = [...grants.map(grantSummary), ...aclRights.map((right) => h('div', mono(right)))];
+  return lines.length > 0 ? lines : '–';
+}
+
 /** @param grants a reactive list, edited in place */
 export function grantForm(grants) {
   return h('fieldset', { class: 'grants' }, [

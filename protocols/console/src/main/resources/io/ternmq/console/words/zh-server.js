@@ -126,6 +126,8 @@ export default {
   'user import': '导入用户',
   'user put': '设置用户',
   'user revoke': '撤销权限',
+  'user deny': '添加拒绝规则',
+  'user undeny': '删除拒绝规则',
 
   // general patterns, which must come last
   '{shard}: {text}': '{shard}: {text}',

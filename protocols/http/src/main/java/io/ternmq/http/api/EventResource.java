@@ -159,7 +159,11 @@ public final class EventResource {
             if (call.response().closed() || call.response().writeQueueFull() || endIfUnauthorized()) {
                 return;
             }
-            if (round++ % STATS_EVERY == 0 && call.client().principal().mayRead()) {
+            boolean isDue = round++ % STATS_EVERY == 0;
+            if (isDue && !call.client().principal().mayRead()) {
+                // A comment sends the headers, and keeps a stream without messages from timing out as idle.
+                var unused = call.response().write(":\n\n");
+            } else if (isDue) {
                 emit("stats", admin -> admin.monitor().stats());
                 if (topic != null) {
                     emit("topic", admin -> admin.topics().get(topic));

@@ -78,7 +78,7 @@ public final class SessionCookies {
      */
     public record Session(boolean isUser, String name, String fingerprint, long expiresMs) {
         String owner() {
-            return isUser ? Principal.nameOf(name) : TokenView.SETUP_USER;
+            return ownerOf(isUser, name);
         }
 
         /** Omits the fingerprint. */
@@ -125,12 +125,15 @@ public final class SessionCookies {
         return session;
     }
 
+    private static String ownerOf(boolean isUser, String name) {
+        if (!isUser) {
+            return TokenView.SETUP_USER;
+        }
+        return Principal.isProviderIdentity(name) ? Principal.nameOf(name) : name;
+    }
+
     private Session session(boolean isUser, String name, long expiresMs) {
-        return new Session(
-                isUser,
-                name,
-                authentication.credentialFingerprint(isUser ? Principal.nameOf(name) : TokenView.SETUP_USER),
-                expiresMs);
+        return new Session(isUser, name, authentication.credentialFingerprint(ownerOf(isUser, name)), expiresMs);
     }
 
     /** A session also ends if the lifetime was shortened below what it has left. The margin allows for clock skew. */

@@ -1,6 +1,5 @@
 package io.ternmq.kafka.access;
 
-import static io.ternmq.kafka.access.AclEntry.ALLOW;
 import static io.ternmq.kafka.access.ResourcePattern.WILDCARD;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
@@ -24,7 +23,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -57,7 +58,7 @@ final class AclHandlers {
                     on -> new DescribeAclsApi.Resource(on.type(), on.name(), on.patternType(), new ArrayList<>()));
             resource.acls()
                     .add(new DescribeAclsApi.Acl(
-                            entry.principal(), WILDCARD, entry.operation().code(), ALLOW));
+                            entry.principal(), WILDCARD, entry.operation().code(), entry.permissionType()));
         }
         return List.copyOf(resources.values());
     }
@@ -140,7 +141,7 @@ final class AclHandlers {
                     entry.principal(),
                     WILDCARD,
                     entry.operation().code(),
-                    ALLOW));
+                    entry.permissionType()));
             if (outcome.error() != KafkaError.NONE) {
                 overall = outcome;
             }
@@ -157,20 +158,44 @@ final class AclHandlers {
         for (AclEntry entry : entries) {
             operations.computeIfAbsent(entry.target(), first -> new HashSet<>()).add(entry.operation());
         }
-        runner.run(
-                exchange,
-                operations.keySet(),
-                KafkaError.INVALID_REQUEST,
-                (accounts, target) -> {
-                    var acl = new Acl(target.resource(), requireNonNull(operations.get(target)));
-                    if (isAdded) {
-                        accounts.addAcl(target.user(), acl);
-                    } else {
-                        accounts.removeAcl(target.user(), acl);
-                    }
-                    return acl;
-                },
-                outcomes -> completion.accept(entry -> requireNonNull(outcomes.get(entry.target()))));
+        BiFunction<AccountAdmin, Target, Acl> work = (accounts, target) ->
+                apply(accounts, target, new Acl(target.resource(), requireNonNull(operations.get(target))), isAdded);
+        // Rights are taken away first. If that fails, none are given, because they were meant to go together.
+        List<Target> narrowing = operations.keySet().stream()
+                .filter(target -> target.isDenied() == isAdded)
+                .toList();
+        List<Target> widening = operations.keySet().stream()
+                .filter(target -> target.isDenied() != isAdded)
+                .toList();
+        runner.run(exchange, narrowing, KafkaError.INVALID_REQUEST, work, first -> {
+            Optional<Outcome<Acl>> failure = first.values().stream()
+                    .filter(outcome -> outcome.error() != KafkaError.NONE)
+                    .findFirst();
+            if (failure.isPresent()) {
+                completion.accept(entry -> first.getOrDefault(entry.target(), failure.get()));
+                return;
+            }
+            runner.run(
+                    exchange,
+                    widening,
+                    KafkaError.INVALID_REQUEST,
+                    work,
+                    second -> completion.accept(
+                            entry -> requireNonNull(first.getOrDefault(entry.target(), second.get(entry.target())))));
+        });
+    }
+
+    private static Acl apply(AccountAdmin accounts, Target target, Acl acl, boolean isAdded) {
+        if (target.isDenied() && isAdded) {
+            accounts.addDenial(target.user(), acl);
+        } else if (target.isDenied()) {
+            accounts.removeDenial(target.user(), acl);
+        } else if (isAdded) {
+            accounts.addAcl(target.user(), acl);
+        } else {
+            accounts.removeAcl(target.user(), acl);
+        }
+        return acl;
     }
 
     private List<AclEntry> entries(AccountAdmin accounts) {

@@ -132,7 +132,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         if (presented != null && !principal.isAuthenticated()) {
             certificate = null;
             try {
-                logIn(context.authenticator.byCertificate(presented));
+                logIn(context.authenticator.byCertificate(presented, true));
             } catch (RejectedException unknown) {
                 loginAdvice = String.valueOf(unknown.getMessage());
             }

@@ -195,7 +195,9 @@ class DeliveryAuthorizationTest {
     }
 
     private static String events(Scene scene) {
-        if (scene.right != Right.NEVER_HAD) {
+        if (scene.right == Right.DENIED) { // a role would win over the rule
+            scene.grantTested("topic", scene.topic, "receive");
+        } else if (scene.right != Right.NEVER_HAD) {
             server.admin("PUT", scene.userPath(), "{'role': 'reader'}");
         }
         var request = server.request("GET", "/events?tail=" + scene.topic, "")

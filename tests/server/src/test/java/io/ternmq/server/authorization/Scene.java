@@ -3,8 +3,17 @@ package io.ternmq.server.authorization;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ternmq.Credentials;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 
 /** One case of the table: its own user, topic and group on the shared server. */
 final class Scene implements AutoCloseable {
@@ -18,7 +27,9 @@ final class Scene implements AutoCloseable {
         GRANTED,
         NEVER_HAD,
         REVOKED,
-        USER_DELETED
+        USER_DELETED,
+        /** The grant stays, and one of Kafka's DENY rules is added. */
+        DENIED
     }
 
     final SecuredServer server;
@@ -32,6 +43,7 @@ final class Scene implements AutoCloseable {
 
     private final Deque<AutoCloseable> clients = new ArrayDeque<>();
     private String revocation = "";
+    private final List<AclBinding> denials = new ArrayList<>();
 
     Scene(SecuredServer server, Right right) {
         int number = COUNT.incrementAndGet();
@@ -60,17 +72,33 @@ final class Scene implements AutoCloseable {
     /** Grants the right under test, unless the user never has it. */
     void grantTested(String kind, String name, String action) {
         revocation = "/grants?kind=" + kind + "&pattern=" + name;
+        denials.add(new AclBinding(
+                kind.equals("group")
+                        ? new ResourcePattern(ResourceType.GROUP, name, PatternType.LITERAL)
+                        : new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
+                new AccessControlEntry(
+                        "User:" + user.accessKey(),
+                        "*",
+                        action.equals("send") ? AclOperation.WRITE : AclOperation.READ,
+                        AclPermissionType.DENY)));
         if (right != Right.NEVER_HAD) {
             grant(kind, name, action);
         }
     }
 
-    /** Revokes the right under test or deletes the user, as the case says. */
+    /** Revokes or denies the right under test, or deletes the user, as the case says. */
     void withdraw() {
         if (right == Right.REVOKED) {
             server.admin("DELETE", userPath() + revocation, "");
         } else if (right == Right.USER_DELETED) {
             server.admin("DELETE", userPath(), "");
+        } else if (right == Right.DENIED) {
+            server.adminKafka
+                    .createAcls(denials)
+                    .all()
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .join();
         }
     }
 

@@ -17,7 +17,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.clients.admin.Admin;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
@@ -30,6 +32,7 @@ final class SecuredServer implements AutoCloseable {
     final Credentials admin;
     final TernMQ adminClient;
     final RemotingClient adminRemoting;
+    final Admin adminKafka;
     final HttpClient userHttp =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -51,6 +54,16 @@ final class SecuredServer implements AutoCloseable {
         admin = CredentialsFile.read(data.resolve("admin.credentials"));
         adminClient = client(admin);
         adminRemoting = new RemotingClient(this, admin);
+        adminKafka = Admin.create(Map.of(
+                "bootstrap.servers",
+                "127.0.0.1:" + fixture.server().kafkaPort(),
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "PLAIN",
+                "sasl.jaas.config",
+                "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%s\" password=\"%s\";"
+                        .formatted(admin.accessKey(), admin.secretKey())));
         admin("POST", "/login", "{'user': '%s', 'password': '%s'}".formatted(admin.accessKey(), admin.secretKey()));
     }
 
@@ -94,6 +107,7 @@ final class SecuredServer implements AutoCloseable {
 
     @Override
     public void close() {
+        adminKafka.close();
         adminRemoting.close();
         adminClient.close();
         fixture.close();

@@ -20,6 +20,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Credentials;
 import io.ternmq.Lease;
+import io.ternmq.Message;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.server.PatientClient;
@@ -91,6 +92,7 @@ class KafkaAclTest {
     private static PemFiles own;
     private static PemFiles device;
     private static PemFiles stranger;
+    private static PemFiles visitor;
 
     @BeforeAll
     static void start() throws Exception {
@@ -98,9 +100,12 @@ class KafkaAclTest {
         own = PemFiles.make(folder, "localhost", nowMs);
         device = PemFiles.ofUser(folder, "device", nowMs);
         stranger = PemFiles.ofUser(folder, "stranger", nowMs);
+        visitor = PemFiles.ofUser(folder, "visitor/eu", nowMs);
         Path authorities = Files.writeString(
                 folder.resolve("authorities"),
-                Files.readString(device.certificate()) + Files.readString(stranger.certificate()));
+                Files.readString(device.certificate())
+                        + Files.readString(stranger.certificate())
+                        + Files.readString(visitor.certificate()));
         server = KafkaSetup.server(
                 folder,
                 2,
@@ -378,9 +383,8 @@ class KafkaAclTest {
     @ParameterizedTest
     @CsvSource({
         "User:no, 10.0.0.1, TOPIC LITERAL a, READ, host: 10.0.0.1",
-        "User:*, *, TOPIC LITERAL a, READ, principal: User:*",
+        "User:ANONYMOUS, *, TOPIC LITERAL a, READ, principal: User:ANONYMOUS",
         "Group:no, *, TOPIC LITERAL a, READ, principal: Group:no",
-        "User:CN=no, *, TOPIC LITERAL a, READ, common name",
         "User:a/b, *, TOPIC LITERAL a, READ, a/b",
         "User:no, *, TOPIC LITERAL a*, READ, resource name",
         "User:no, *, TOPIC PREFIXED *, READ, resource name",
@@ -404,12 +408,130 @@ class KafkaAclTest {
     @Test
     void anAllowIsNotStoredWithoutTheDenyNextToIt() throws Exception {
         AclBinding allow = acls("no", "TOPIC LITERAL *", READ).get(0);
-        var deny = new AclBinding(
-                resource("TOPIC LITERAL salaries"),
-                new AccessControlEntry("User:no", "*", READ, AclPermissionType.DENY));
+        AclBinding deny = denials("root", "TOPIC LITERAL salaries", READ).get(0);
         assertThatThrownBy(root.createAcls(List.of(allow, deny)).values().get(allow)::get)
-                .hasMessageContaining("permission type: DENY");
+                .hasMessageContaining("the role admin of root wins over DENY rules");
         assertThat(listed("no")).isEmpty();
+    }
+
+    @Test
+    void denyRulesWildcardsAndDistinguishedNamesReadBackAsWritten() throws Exception {
+        List<AclBinding> written = new ArrayList<>();
+        for (String user : List.of("*", "CN=db/eu 100%,OU=R\\+D,O=Acme\\, Inc.,C=DE")) {
+            written.addAll(acls(user, "TOPIC PREFIXED rt.", READ, WRITE));
+            written.addAll(denials(user, "TOPIC PREFIXED rt.", WRITE, ALTER, ALL));
+            written.addAll(denials(user, "GROUP LITERAL rt group", READ));
+            written.addAll(denials(user, "TRANSACTIONAL_ID PREFIXED rt", WRITE));
+            written.addAll(denials(user, "CLUSTER LITERAL kafka-cluster", ALTER));
+        }
+        Collection<AclBinding> others =
+                root.describeAcls(AclBindingFilter.ANY).values().get();
+        root.createAcls(written).all().get();
+        var denied = new AclBindingFilter(
+                ResourcePatternFilter.ANY,
+                new AccessControlEntryFilter("User:*", null, AclOperation.ANY, AclPermissionType.DENY));
+        assertThat(root.describeAcls(denied).values().get())
+                .containsExactlyInAnyOrderElementsOf(
+                        written.stream().filter(denied::matches).toList());
+        assertThat(tern("user list")).contains("deny:topic:rt.*=all,write,alter", "deny:cluster=alter");
+        while (!written.isEmpty()) {
+            assertThat(root.describeAcls(AclBindingFilter.ANY).values().get())
+                    .filteredOn(acl -> !others.contains(acl))
+                    .containsExactlyInAnyOrderElementsOf(written);
+            AclBinding next = written.remove(0);
+            assertThat(root.deleteAcls(List.of(next.toFilter())).all().get()).containsExactly(next);
+        }
+        assertThat(listed("*")).isEmpty();
+    }
+
+    @Test
+    void aDenyRuleWinsOverEveryAllowRule() throws Exception {
+        alter(password("intern", SCRAM_SHA_256, 4_096, SECRET)).get();
+        root.createTopics(List.of(topic("hr.news"), topic("hr.pay"), topic("hr.secret"), topic("hr.frozen")))
+                .all()
+                .get();
+        List<AclBinding> rules = new ArrayList<>(acls("*", "TOPIC PREFIXED hr.", ALL));
+        rules.addAll(denials("*", "TOPIC LITERAL hr.frozen", WRITE, DELETE));
+        rules.addAll(denials("intern", "TOPIC LITERAL hr.pay", READ));
+        rules.addAll(denials("intern", "TOPIC PREFIXED hr.s", ALL));
+        root.createAcls(rules).all().get();
+        try (Admin intern = admin("intern");
+                var producer = server.producer(login("SCRAM-SHA-256", "intern", SECRET, "enable.idempotence=false"));
+                var consumer =
+                        server.consumer(login("SCRAM-SHA-256", "intern", SECRET, "auto.offset.reset=earliest"))) {
+            assertThat(intern.listTopics().names().get()).containsExactlyInAnyOrder("hr.news", "hr.pay", "hr.frozen");
+            producer.send(new ProducerRecord<>("hr.news", 0, null, new byte[1])).get();
+            producer.send(new ProducerRecord<>("hr.pay", 0, null, new byte[1])).get();
+            assertFail(
+                    TopicAuthorizationException.class,
+                    producer.send(new ProducerRecord<>("hr.frozen", new byte[1])),
+                    intern.deleteTopics(List.of("hr.frozen")).all());
+            consumer.assign(List.of(new TopicPartition("hr.news", 0)));
+            assertThat(consumer.poll(Duration.ofMinutes(1))).hasSize(1);
+            consumer.assign(List.of(new TopicPartition("hr.pay", 0)));
+            assertThatThrownBy(() -> consumer.poll(Duration.ofMinutes(1)))
+                    .isInstanceOf(TopicAuthorizationException.class);
+            assertThat(operations(root, "hr.frozen")).contains(WRITE, DELETE);
+
+            root.deleteAcls(List.of(rules.get(1).toFilter())).all().get();
+            producer.send(new ProducerRecord<>("hr.frozen", new byte[1])).get();
+        } finally {
+            root.deleteAcls(List.of(ofUser("*"))).all().get();
+        }
+    }
+
+    @Test
+    void aDenyRuleStopsTheSendThatWouldCreateATopicInOtherProtocols() throws Exception {
+        tern("user create maker --secret-file " + folder.resolve("secret"));
+        tern("grant add maker --send made-*");
+        root.createAcls(denials("maker", "TOPIC LITERAL made-no", CREATE)).all().get();
+        try (TernMQ queue = PatientClient.at(server.url())
+                .credentials(new Credentials("maker", SECRET))
+                .open()) {
+            queue.send(Message.to("made-yes").body("a"));
+            assertThatThrownBy(() -> queue.send(Message.to("made-no").body("a")))
+                    .hasMessageContaining("may not create the topic 'made-no'");
+        }
+    }
+
+    @Test
+    void aCertificateHasTheRightsOfEveryUserUntilItsDistinguishedNameIsDenied() throws Exception {
+        allow("*", "TOPIC LITERAL orders", WRITE);
+        try (var producer = server.producer(tls("SSL", visitor))) {
+            for (int partition = 0; partition < 2; partition++) {
+                producer.send(new ProducerRecord<>("orders", partition, null, new byte[1]))
+                        .get();
+            }
+            root.createAcls(denials("CN=visitor/eu", "TOPIC LITERAL orders", WRITE))
+                    .all()
+                    .get();
+            allow("CN=visitor/eu", "TOPIC LITERAL salaries", WRITE);
+
+            assertFail(TopicAuthorizationException.class, producer.send(new ProducerRecord<>("orders", new byte[1])));
+            try (var next = server.producer(tls("SSL", visitor))) {
+                next.send(new ProducerRecord<>("salaries", new byte[1])).get();
+            }
+        } finally {
+            root.deleteAcls(List.of(ofUser("*"))).all().get();
+        }
+    }
+
+    @Test
+    void mappingRulesNameTheUserOfACertificate(@TempDir Path other) throws Exception {
+        try (var mapping = KafkaSetup.server(
+                other,
+                1,
+                "tls.certificate=" + own.certificate(),
+                "tls.key=" + own.key(),
+                "tls.client-authorities=" + device.certificate(),
+                "kafka.certificate-login=true",
+                "tls.principal-mapping-rules=RULE:^CN=(dev).*$/$1@acme/U,DEFAULT")) {
+            Path saved = other.resolve("saved");
+            mapping.tern("user create DEV@ACME --role admin --save " + saved, saved);
+            try (Admin admin = Admin.create(mapping.clientSettings(tls("SSL", device)))) {
+                assertThat(clusterOperations(admin)).contains(ALTER);
+            }
+        }
     }
 
     @Test
@@ -542,8 +664,17 @@ class KafkaAclTest {
     }
 
     private static List<AclBinding> acls(String user, String resource, AclOperation... operations) {
+        return bindings(AclPermissionType.ALLOW, user, resource, operations);
+    }
+
+    private static List<AclBinding> denials(String user, String resource, AclOperation... operations) {
+        return bindings(AclPermissionType.DENY, user, resource, operations);
+    }
+
+    private static List<AclBinding> bindings(
+            AclPermissionType type, String user, String resource, AclOperation... operations) {
         return Stream.of(operations)
-                .map(operation -> new AccessControlEntry("User:" + user, "*", operation, AclPermissionType.ALLOW))
+                .map(operation -> new AccessControlEntry("User:" + user, "*", operation, type))
                 .map(entry -> new AclBinding(resource(resource), entry))
                 .toList();
     }
