@@ -109,7 +109,7 @@ public final class Coordinator implements AutoCloseable {
     /** Throws unless the client may join the group and the group may consume. Auto-creates the group. */
     void admit(Client client, String group) {
         client.principal().requireReceive(group);
-        GroupConfig unused = rules.group(group);
+        GroupConfig unused = rules.group(client::owner, group);
     }
 
     /** Like {@link #admit}, for a member. If its group was deleted, it finds out that it is no member any more. */
@@ -124,8 +124,8 @@ public final class Coordinator implements AutoCloseable {
         return matcher;
     }
 
-    void createIfMissing(String group) {
-        GroupConfig unused = rules.find(group);
+    void createIfMissing(Client client, String group) {
+        GroupConfig unused = rules.find(client::owner, group);
     }
 
     Map<String, GroupState> list(Principal principal) {

@@ -158,7 +158,7 @@ public sealed interface GroupRequest<T> extends ServiceRequest<GroupReply<T>, Co
         public void executeOn(Coordinator coordinator, Client client, Callback<GroupReply<Boolean>> callback) {
             client.principal().requireReceive(group);
             if (epoch < 0) {
-                coordinator.createIfMissing(group);
+                coordinator.createIfMissing(client, group);
             }
             coordinator.run(client, group, callback, (stored, reply, nowMs) -> {
                 if (epoch < 0 && stored.machine().members().isEmpty()) {
@@ -187,7 +187,7 @@ public sealed interface GroupRequest<T> extends ServiceRequest<GroupReply<T>, Co
         public void executeOn(Coordinator coordinator, Client client, Callback<GroupReply<Boolean>> callback) {
             client.principal().requireReceive(group);
             if (epoch < 0) {
-                coordinator.createIfMissing(group);
+                coordinator.createIfMissing(client, group);
             }
             coordinator.run(client, group, callback, (stored, reply, nowMs) -> {
                 GroupLimits.requireGroupName(group);

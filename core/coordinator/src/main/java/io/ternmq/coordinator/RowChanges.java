@@ -64,7 +64,7 @@ final class RowChanges {
 
     private void add(StateWrite write) {
         if (!isAdmitted) {
-            write.requireCapacity(true);
+            write.requireCapacity(decision.owner());
             growthBytes += write.growthBytes();
         }
         int bytes = Math.toIntExact(write.storedBytes());

@@ -82,7 +82,7 @@ abstract class BoundClient implements Client {
 
     @Override
     public boolean submit(Command command) {
-        return commands.submit(command);
+        return commands.submit(command.ownedBy(owner()));
     }
 
     @Override

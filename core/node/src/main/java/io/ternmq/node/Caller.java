@@ -4,6 +4,7 @@ import io.ternmq.broker.request.Client;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.ClientThrottles;
 import io.ternmq.protocol.limit.MemoryLimit;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.receive.ResponseMemory;
@@ -20,6 +21,10 @@ public interface Caller {
     Principal principal();
 
     HostAddress address();
+
+    default Owner owner() {
+        return new Owner(principal().name(), address(), id());
+    }
 
     boolean isOpen();
 

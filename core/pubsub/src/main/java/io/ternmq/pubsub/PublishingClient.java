@@ -5,6 +5,7 @@ import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.MemoryLimit;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.shard.command.Command;
 
@@ -35,7 +36,12 @@ record PublishingClient(Client server, HostAddress address) implements Client {
 
     @Override
     public boolean submit(Command command) {
-        return server.submit(command);
+        return server.submit(command.ownedBy(owner()));
+    }
+
+    @Override
+    public Owner owner() {
+        return Owner.of(address);
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.ternmq.protocol.batch.BatchSummary;
 import io.ternmq.protocol.legacy.LegacyNames;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -255,6 +256,11 @@ final class Batch implements Decision, StagedChanges.Target {
     @Override
     public MemoryAccount memory() {
         return memory.account();
+    }
+
+    @Override
+    public Owner owner() {
+        return deciding == null ? Owner.SERVER : deciding.owner();
     }
 
     @Override

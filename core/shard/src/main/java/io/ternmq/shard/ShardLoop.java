@@ -154,7 +154,7 @@ final class ShardLoop {
         this.claims = new QueueClaims(settings.queueLockMs());
         this.progress = new PendingProgress(state.progress(), claims);
         Limits limits = opened.memory().limits();
-        this.waiters = new Waiters(limits.get(LimitKind.LONG_POLLS));
+        this.waiters = new Waiters(opened.memory());
         DueDelivery due = new DueDelivery(listener::delayedMessageDropped, listener::delayedMessageUndelivered);
         this.delayed = new DelayedDelivery(log, state, due);
         this.timed = new TimedDelivery(log, state, due);

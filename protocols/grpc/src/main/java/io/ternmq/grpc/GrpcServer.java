@@ -14,10 +14,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
-import io.ternmq.admin.problem.Limit;
-import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.grpc.call.CallLimiter;
-import io.ternmq.grpc.call.CallLoop;
 import io.ternmq.grpc.call.ConnectionAttributes;
 import io.ternmq.grpc.call.GrpcConnection;
 import io.ternmq.grpc.call.InboundBytes;
@@ -25,6 +22,7 @@ import io.ternmq.grpc.gateway.GrpcGateway;
 import io.ternmq.grpc.route.RouteHandlers;
 import io.ternmq.grpc.tls.TlsContexts;
 import io.ternmq.grpc.tls.TlsOrPlain;
+import io.ternmq.node.CallerLoop;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.gateway.ShardDialer;
@@ -34,14 +32,15 @@ import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.limit.Rate;
 import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.net.CannotListenException;
+import io.ternmq.protocol.net.ConnectionLimit;
 import io.ternmq.protocol.net.EventLoops;
+import io.ternmq.protocol.net.UnreadResponses;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,9 +69,10 @@ public final class GrpcServer implements AutoCloseable {
 
     private final ClientErrorLogFilter clientErrorLogFilter;
     private final EventLoops eventLoops;
-    private final Map<EventLoop, CallLoop> loops = new ConcurrentHashMap<>();
+    private final Map<EventLoop, CallerLoop> loops = new ConcurrentHashMap<>();
     private final Map<GrpcConnection, Boolean> connections = new ConcurrentHashMap<>();
-    private final AtomicInteger connectionCount = new AtomicInteger();
+    private final ConnectionLimit connectionLimit;
+    private final UnreadResponses.Settings readers;
     private volatile boolean isAccepting;
     private volatile Rate sendRate;
     private volatile int connectionsMax;
@@ -104,7 +104,7 @@ public final class GrpcServer implements AutoCloseable {
         this.clientErrorLogFilter = ClientErrorLogFilter.install(line -> warnings.warn("garbage", line));
         this.eventLoops = eventLoops;
         for (EventLoop loop : eventLoops.loops()) {
-            loops.put(loop, new CallLoop(loop, settings.limits().stalledMs()));
+            loops.put(loop, new CallerLoop(loop, () -> {}));
         }
         this.tls = new TlsOrPlain(
                 new TlsContexts(settings.tls(), node.clock()), settings.tls().isRequired(), node::offload);
@@ -112,10 +112,9 @@ public final class GrpcServer implements AutoCloseable {
         this.inbound = new InboundBytes(limits.inboundBytesMax(), limits.busyBytesMax(), node.memory());
         String place = "gRPC port " + settings.port();
         inbound.measure(place);
-        node.memory()
-                .limits()
-                .get(LimitKind.CONNECTIONS)
-                .measure(place, () -> new Limit.Use(connectionCount.get(), connectionsMax));
+        this.connectionLimit = new ConnectionLimit(node.memory(), () -> connectionsMax, CONNECTION_BYTES);
+        connectionLimit.measure(place);
+        this.readers = new UnreadResponses.Settings(node.memory(), limits::stalledMs);
         this.calls = new CallLimiter(limits.callsMax(), node.memory());
         calls.measure(place);
         this.server = NettyServerBuilder.forAddress(new InetSocketAddress(settings.host(), settings.port()))
@@ -272,36 +271,19 @@ public final class GrpcServer implements AutoCloseable {
 
     @SuppressWarnings("FutureReturnValueIgnored") // An excess connection is just closed; nothing depends on the result.
     private void onNewConnection(Channel channel) {
-        CallLoop loop = Objects.requireNonNull(loops.get(channel.eventLoop()));
+        CallerLoop loop = Objects.requireNonNull(loops.get(channel.eventLoop()));
         ClientThrottles throttles = new ClientThrottles(sendRate, node.clock().time());
-        GrpcConnection connection = new GrpcConnection(
-                channel,
-                loop,
-                throttles,
-                memory.newShare(),
-                node.authentication(),
-                node.memory().limits());
-        channel.pipeline().addFirst(connection.newWriteObserver());
+        GrpcConnection connection =
+                new GrpcConnection(channel, loop, throttles, memory.newShare(), node.authentication(), readers);
         connections.put(connection, true);
         // set the rate again, in case it has just changed
         throttles.setSendRate(sendRate, node.clock().time());
-        boolean isCharged = node.memory().chargeConnection(CONNECTION_BYTES) == null;
-        if (!isCharged) {
-            connection.close();
-        }
-        if (connectionCount.incrementAndGet() > connectionsMax) {
-            connection.hit(LimitKind.CONNECTIONS, "");
-            connection.close();
-        } else if (!isAccepting) {
+        if (!connectionLimit.admit(channel) || !isAccepting) {
             connection.close();
         }
         channel.closeFuture().addListener(closed -> {
             connections.remove(connection);
             connection.memory().close();
-            connectionCount.decrementAndGet();
-            if (isCharged) {
-                node.memory().releaseConnection(CONNECTION_BYTES);
-            }
         });
         attributes.add(connection);
     }

@@ -16,6 +16,7 @@ import io.ternmq.http.call.RequestOrigin;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.page.PageRoute;
 import io.ternmq.node.Caller;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.vertx.core.Vertx;
@@ -182,7 +183,8 @@ final class HttpRoutes {
                 caller.principal().get().requireAuthenticated();
                 bytesMax = BODY_BYTES_MAX;
             }
-            HttpMemory.Reservation memory = clientMemory.newReservation();
+            HttpMemory.Reservation memory = clientMemory.newReservation(
+                    new Owner(caller.principal().get().name(), origin.address(), ""));
             context.addEndHandler(ended -> memory.close());
             Consumer<byte[]> run = body -> {
                 Caller client = callers.of(context, caller, origin.address());

@@ -52,12 +52,11 @@ import io.ternmq.http.page.PageRoute;
 import io.ternmq.http.websocket.MqttWebSockets;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.protocol.access.IdentityProvider;
-import io.ternmq.protocol.limit.MemoryAccount;
-import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.net.CannotListenException;
+import io.ternmq.protocol.net.ConnectionLimit;
 import io.ternmq.protocol.net.EventLoops;
-import io.ternmq.protocol.net.ProxyProtocol;
+import io.ternmq.protocol.net.UnreadResponses;
 import io.ternmq.tls.TlsDetector;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -85,6 +84,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -111,6 +111,7 @@ public final class HttpServer implements AutoCloseable {
     private static final int CONNECTION_BYTES = 8 * 1024;
 
     private static final int IDLE_S_MAX = 120;
+    private static final long STALL_TIMEOUT_MS = 30_000;
     private static final int HEADER_BYTES_MAX = 16 * 1024;
     private static final int URL_CHARS_MAX = 16 * 1024;
 
@@ -125,6 +126,8 @@ public final class HttpServer implements AutoCloseable {
 
     private final HttpCallers httpCallers;
     private final HttpMemory memory;
+    private final ConnectionLimit connectionLimit;
+    private final UnreadResponses.Settings readers;
     private final List<Integer> ports = new ArrayList<>();
     /** Null until the first request. Always null for a backend without shards. */
     private volatile @Nullable FastPathContext fastPathContext;
@@ -140,6 +143,7 @@ public final class HttpServer implements AutoCloseable {
             HttpSettings settings,
             HttpBackend backend,
             HttpGate gate,
+            LongSupplier stallTimeoutMs,
             @Nullable MqttWebSockets mqtt) {
         ServerToken serverToken = token(settings);
         if (serverToken != null) {
@@ -161,6 +165,8 @@ public final class HttpServer implements AutoCloseable {
                 .build();
         this.backend = backend;
         this.gate = gate;
+        this.connectionLimit = new ConnectionLimit(backend.memory(), () -> Integer.MAX_VALUE, CONNECTION_BYTES);
+        this.readers = new UnreadResponses.Settings(backend.memory(), stallTimeoutMs);
         this.httpCallers = new HttpCallers(backend.memory());
         this.memory = new HttpMemory(backend.memory());
         this.host = settings.host();
@@ -179,12 +185,16 @@ public final class HttpServer implements AutoCloseable {
 
     /** @throws CannotListenException if a port is in use and fallback is disabled, or the address is not local */
     public static HttpServer start(HttpSettings settings, HttpBackend backend, HttpGate gate) {
-        return start(settings, backend, gate, null);
+        return start(settings, backend, gate, () -> STALL_TIMEOUT_MS, null);
     }
 
     /** @param mqtt null if MQTT is not served */
     public static HttpServer start(
-            HttpSettings settings, HttpBackend backend, HttpGate gate, @Nullable MqttWebSockets mqtt) {
+            HttpSettings settings,
+            HttpBackend backend,
+            HttpGate gate,
+            LongSupplier stallTimeoutMs,
+            @Nullable MqttWebSockets mqtt) {
         VertxOptions options = new VertxOptions()
                 .setEventLoopPoolSize(LOOPS)
                 .setWorkerPoolSize(1)
@@ -192,7 +202,7 @@ public final class HttpServer implements AutoCloseable {
                 .setMaxEventLoopExecuteTimeUnit(TimeUnit.MILLISECONDS)
                 .setMaxEventLoopExecuteTime(BLOCKED_CHECK_MS) // generous, because the first request loads many classes
                 .setBlockedThreadCheckInterval(BLOCKED_CHECK_MS); // the default of 1 s would keep waking an idle server
-        HttpServer server = new HttpServer(options, settings, backend, gate, mqtt);
+        HttpServer server = new HttpServer(options, settings, backend, gate, stallTimeoutMs, mqtt);
         try {
             settings.ports().forEach(port -> server.ports.add(server.listen(settings, port)));
             return server;
@@ -356,7 +366,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private boolean tryAccept(Channel connection) {
-        if (!tryCharge(connection, CONNECTION_BYTES)) {
+        if (!connectionLimit.admit(connection)) {
             return false;
         }
         connections.add(connection);
@@ -368,23 +378,15 @@ public final class HttpServer implements AutoCloseable {
     private ChannelHandler firstHandler(Channel connection) {
         boolean isLoopback = connection.remoteAddress() instanceof InetSocketAddress remote
                 && remote.getAddress().isLoopbackAddress();
-        return tls.newHandler(isLoopback, secure -> tryCharge(secure, TlsDetector.CONNECTION_BYTES));
-    }
-
-    @SuppressWarnings("FutureReturnValueIgnored") // the listener cannot fail
-    private boolean tryCharge(Channel connection, int bytes) {
-        MemoryAccount memory = backend.memory();
-        if (!memory.tryCharge(MemoryUse.CONNECTIONS, bytes)) {
-            String unused = memory.reportRejection(MemoryUse.CONNECTIONS, ProxyProtocol.clientName(connection));
-            return false;
-        }
-        connection.closeFuture().addListener(closed -> memory.release(MemoryUse.CONNECTIONS, bytes));
-        return true;
+        return tls.newHandler(isLoopback, secure -> connectionLimit.charge(secure, TlsDetector.CONNECTION_BYTES));
     }
 
     private void onConnected(HttpConnection connection) {
         ChannelPipeline pipeline =
                 ((HttpServerConnection) connection).channelHandlerContext().pipeline();
+        if (UnreadResponses.of(pipeline.channel()) == null) { // an upgrade to HTTP/2 connects a second time
+            var unused = UnreadResponses.watch(pipeline.channel(), readers);
+        }
         IdleTimeout.replaceIn(pipeline);
         FastPathHandler.addTo(pipeline, () -> fastPathContext);
     }

@@ -4,13 +4,11 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
-import io.ternmq.protocol.net.WriteProgress;
+import io.ternmq.protocol.net.UnreadResponses;
 import java.util.concurrent.TimeUnit;
 
 /** Replaces Vert.x's idle timeout, which also closes a connection whose client is still reading a large response. */
 final class IdleTimeout extends IdleStateHandler {
-    private final WriteProgress progress = new WriteProgress();
-
     private IdleTimeout(long idleMs) {
         super(0, 0, idleMs, TimeUnit.MILLISECONDS);
     }
@@ -24,7 +22,8 @@ final class IdleTimeout extends IdleStateHandler {
 
     @Override
     protected void channelIdle(ChannelHandlerContext context, IdleStateEvent event) throws Exception {
-        if (!progress.hasAdvanced(context.channel(), getAllIdleTimeInMillis())) {
+        UnreadResponses unread = UnreadResponses.of(context.channel());
+        if (unread == null || unread.unreadMs() == 0) {
             super.channelIdle(context, event);
         }
     }

@@ -124,7 +124,7 @@ public final class KafkaServer implements AutoCloseable {
     }
 
     private void accept(Channel channel, boolean isExternal) {
-        if (!backend.isAvailable().getAsBoolean() || !context.admit(channel)) {
+        if (!backend.isAvailable().getAsBoolean() || !context.connections().admit(channel)) {
             channel.close();
             return;
         }
@@ -133,7 +133,8 @@ public final class KafkaServer implements AutoCloseable {
         CallerLoop loop = Objects.requireNonNull(callerLoops.get(channel.eventLoop()));
         channel.pipeline()
                 .addLast(
-                        tls.newHandler(false, secured -> context.charge(secured, TlsDetector.CONNECTION_BYTES)),
+                        tls.newHandler(
+                                false, secured -> context.connections().charge(secured, TlsDetector.CONNECTION_BYTES)),
                         new KafkaConnection(channel, context, loop, isExternal));
     }
 

@@ -179,15 +179,14 @@ public final class NodeServices implements AutoCloseable {
         // so they must listen on exactly those.
         boolean mayFallBack = gate == HttpGate.OPEN;
         HttpSettings http = plan.settings(settings, brokerPort, node.clock(), mayFallBack);
-        MqttWebSockets webSockets = hasMqtt
-                ? new MqttWebSockets(
-                        node,
-                        http.hostNames(),
-                        http.proxies(),
-                        plan.webSocketOrigins(),
-                        () -> settings.limits().stallMs())
-                : null;
-        return HttpServer.start(http, HttpBackend.of(node, messaging, admin), gate, webSockets);
+        MqttWebSockets webSockets =
+                hasMqtt ? new MqttWebSockets(node, http.hostNames(), http.proxies(), plan.webSocketOrigins()) : null;
+        return HttpServer.start(
+                http,
+                HttpBackend.of(node, messaging, admin),
+                gate,
+                () -> settings.limits().stallMs(),
+                webSockets);
     }
 
     /** @param sharedPorts null without a cluster */

@@ -22,6 +22,10 @@ public final class Clusters {
                         .allMatch(server -> !(server instanceof ClusteredServer node) || hasLeaders(node)));
     }
 
+    public static boolean leadsFirstShard(ClusteredServer node) {
+        return node.node().router().metadata().local() != null;
+    }
+
     private static boolean hasLeaders(ClusteredServer node) {
         return node.isReady()
                 && node.node().router().shards().stream()

@@ -11,6 +11,7 @@ import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -85,11 +86,16 @@ public final class AdminExecutor implements AutoCloseable {
      * @throws RejectedException with {@code STOPPED} if this executor is closed
      */
     public <T extends @Nullable Object> T callAs(Principal principal, Function<AdminService, T> request) {
+        return callAs(principal, Owner.SERVER, request);
+    }
+
+    /** Like {@link #callAs(Principal, Function)}, for a client that owns what the request creates. */
+    public <T extends @Nullable Object> T callAs(Principal principal, Owner owner, Function<AdminService, T> request) {
         if (threads.isShutdown() || !running.readLock().tryLock()) {
             throw new RejectedException(ErrorCode.STOPPED, "the shard has stopped on this node");
         }
         try {
-            return request.apply(new AdminService(principal, shared));
+            return request.apply(new AdminService(principal, owner, shared));
         } finally {
             running.readLock().unlock();
         }
@@ -108,8 +114,9 @@ public final class AdminExecutor implements AutoCloseable {
         } else {
             Principal principal =
                     client.principal(); // captured now: the client's next request may have another principal
+            Owner owner = client.owner();
             threads.execute(
-                    () -> client.replies().run(execute(new AdminService(principal, shared), request, callback)));
+                    () -> client.replies().run(execute(new AdminService(principal, owner, shared), request, callback)));
         }
     }
 
@@ -127,7 +134,7 @@ public final class AdminExecutor implements AutoCloseable {
         var unused = threads.scheduleWithFixedDelay(
                 () -> {
                     try {
-                        work.accept(new AdminService(Principal.OWNER, shared));
+                        work.accept(new AdminService(Principal.OWNER, Owner.SERVER, shared));
                     } catch (RuntimeException failure) { // an uncaught exception would cancel all later runs
                         if (!isStopped(failure)) {
                             LOG.warn(

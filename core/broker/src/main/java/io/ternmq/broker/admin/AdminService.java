@@ -6,6 +6,7 @@ import io.ternmq.admin.common.Jobs;
 import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.SettingStore;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.message.RecordSink;
 import java.util.Map;
 import java.util.concurrent.locks.Lock;
@@ -28,10 +29,10 @@ public final class AdminService {
     record Shared(ShardAccess shard, ConsumerRules rules, Jobs jobs, Backlog backlog, Lock redriveLock) {}
 
     /** @param principal the caller's principal at the time of the request; every operation is authorized against it */
-    AdminService(Principal principal, Shared shared) {
+    AdminService(Principal principal, Owner owner, Shared shared) {
 
         this.shared = shared;
-        this.shard = shared.shard.of(principal);
+        this.shard = shared.shard.of(principal, owner);
     }
 
     /** Checks that the caller has the reader role, and returns the {@code ShardAccess}. */
@@ -67,7 +68,7 @@ public final class AdminService {
     /** Checks that the caller may see the metrics, and returns a service that can collect them. */
     public AdminService forMonitoring() {
         shard.principal().requireMonitor();
-        return new AdminService(Principal.OWNER, shared);
+        return new AdminService(Principal.OWNER, Owner.SERVER, shared);
     }
 
     public Topics topics() {

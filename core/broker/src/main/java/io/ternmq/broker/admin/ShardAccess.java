@@ -6,6 +6,7 @@ import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -42,6 +43,7 @@ public final class ShardAccess {
     private final String brokerName;
     private final @Nullable InternalProducer producer;
     private final Principal principal;
+    private final Owner owner;
     private final ThreadLocal<ReadScratch> scratch;
 
     /** Creates an instance with all permissions, for the server's own tasks. */
@@ -50,7 +52,7 @@ public final class ShardAccess {
     }
 
     ShardAccess(Broker broker, String brokerName, @Nullable InternalProducer producer) {
-        this(broker, brokerName, producer, Principal.OWNER, ThreadLocal.withInitial(ReadScratch::new));
+        this(broker, brokerName, producer, Principal.OWNER, Owner.SERVER, ThreadLocal.withInitial(ReadScratch::new));
     }
 
     private ShardAccess(
@@ -58,16 +60,18 @@ public final class ShardAccess {
             String brokerName,
             @Nullable InternalProducer producer,
             Principal principal,
+            Owner owner,
             ThreadLocal<ReadScratch> scratch) {
         this.producer = producer;
         this.brokerName = brokerName;
         this.broker = broker;
         this.principal = principal;
+        this.owner = owner;
         this.scratch = scratch;
     }
 
-    ShardAccess of(Principal caller) {
-        return caller == principal ? this : new ShardAccess(broker, brokerName, producer, caller, scratch);
+    ShardAccess of(Principal caller, Owner memoryOwner) {
+        return new ShardAccess(broker, brokerName, producer, caller, memoryOwner, scratch);
     }
 
     InternalProducer producer() {
@@ -266,7 +270,7 @@ public final class ShardAccess {
         if (!isPermitted && command.isChange()) {
             principal.requireOperator();
         }
-        submit(command);
+        submit(command.ownedBy(owner));
         return command.isChange() ? awaitChange(future) : await(future);
     }
 

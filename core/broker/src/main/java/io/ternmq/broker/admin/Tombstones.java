@@ -3,6 +3,7 @@ package io.ternmq.broker.admin;
 import io.ternmq.broker.core.PeerShard;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.shard.catalog.Catalog;
@@ -50,7 +51,7 @@ public final class Tombstones {
         } else {
             shard.principal().requireDeleteGroup(name);
         }
-        ShardAccess owner = shard.of(Principal.OWNER);
+        ShardAccess owner = shard.of(Principal.OWNER, Owner.SERVER);
         new Tombstones(owner).keepVersionsIncreasing();
         return owner.execute(outcome -> StateCommand.write(outcome, decision -> decideDelete(decision, kind, name)));
     }

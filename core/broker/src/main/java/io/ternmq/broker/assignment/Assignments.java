@@ -121,7 +121,7 @@ public final class Assignments {
         if (broker.catalog().topic(topic) == null) {
             throw RejectedException.unknownTopic(topic);
         }
-        if (rules.find(group) == null) {
+        if (rules.find(client::owner, group) == null) {
             throw RejectedException.unknownGroup(group);
         }
         boolean byLease = mode.equals(RequestMode.POP);

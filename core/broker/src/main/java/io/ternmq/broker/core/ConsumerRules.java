@@ -3,6 +3,7 @@ package io.ternmq.broker.core;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.protocol.legacy.LegacyNames;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.member.ConsumerKind;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -16,6 +17,7 @@ import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.state.GroupRows;
 import io.ternmq.shard.state.HeapBytes;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Checks, for all protocols, which groups may consume which topics. Thread-safe. */
@@ -40,10 +42,10 @@ public final class ConsumerRules {
      *
      * @throws RejectedException if the group may not consume
      */
-    public GroupConfig group(String name) {
-        GroupConfig group = find(name);
-        if (group == null && creation.groups(name) && !hasMemoryFor(name)) {
-            throw RejectedException.overBudget(broker.memory(), MemoryUse.METADATA);
+    public GroupConfig group(Supplier<Owner> owner, String name) {
+        GroupConfig group = find(owner, name);
+        if (group == null && creation.groups(name) && !hasMemoryFor(owner.get(), name)) {
+            throw RejectedException.overBudget(broker.memory(), MemoryUse.METADATA, owner.get());
         }
         if (group == null) {
             throw RejectedException.unknownGroup(name);
@@ -89,18 +91,19 @@ public final class ConsumerRules {
      *
      * @throws RejectedException if the name needs a higher feature level
      */
-    public @Nullable GroupConfig find(String name) {
+    public @Nullable GroupConfig find(Supplier<Owner> owner, String name) {
         if (!isCoordinator) {
             exemptFromExpiry(name);
         }
         GroupConfig known = broker.shard().catalog().group(name);
-        if (known != null || !creation.groups(name) || !hasMemoryFor(name)) {
+        if (known != null || !creation.groups(name) || !hasMemoryFor(owner.get(), name)) {
             return known;
         }
         try {
             GroupConfig created = GroupConfig.of(name);
             LegacyNames.requireGroup(name, broker.catalog().featureLevel());
-            broker.submitQuietly(StateCommands.putGroupIfAbsent(created, Outcome.ignored()));
+            broker.submitQuietly(
+                    StateCommands.putGroupIfAbsent(created, Outcome.ignored()).ownedBy(owner.get()));
             return created;
         } catch (IllegalArgumentException e) {
             return null;
@@ -111,9 +114,9 @@ public final class ConsumerRules {
      * Returns whether the memory budget has room for a new group. Returns true for an invalid name, so that the
      * request is rejected for its name rather than for lack of memory.
      */
-    private boolean hasMemoryFor(String group) {
+    private boolean hasMemoryFor(Owner owner, String group) {
         try {
-            return broker.memory().hasCapacity(MemoryUse.METADATA, HeapBytes.of(GroupConfig.of(group)));
+            return broker.memory().admits(MemoryUse.METADATA, owner, HeapBytes.of(GroupConfig.of(group)));
         } catch (IllegalArgumentException invalidName) {
             return true;
         }

@@ -3,6 +3,7 @@ package io.ternmq.broker.core;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.Shard;
@@ -40,11 +41,11 @@ public final class GroupAutoCreator {
      *
      * @param loop the caller's event loop, where {@code next} runs once every creation has succeeded or failed
      */
-    public void createMissing(LoopReplies loop, Collection<String> groups, Completion next) {
+    public void createMissing(Owner owner, LoopReplies loop, Collection<String> groups, Completion next) {
         PendingCreations pending = new PendingCreations(loop, next);
         List<Command> commands = new ArrayList<>(0);
         for (String group : groups) {
-            plan(group, pending, commands);
+            plan(owner, group, pending, commands);
         }
         if (commands.isEmpty()) {
             next.finish();
@@ -52,13 +53,13 @@ public final class GroupAutoCreator {
         }
         pending.remaining.set(commands.size());
         for (Command command : commands) {
-            if (!shard.submit(command)) {
+            if (!shard.submit(command.ownedBy(owner))) {
                 pending.notSubmitted();
             }
         }
     }
 
-    private void plan(String name, PendingCreations pending, List<Command> commands) {
+    private void plan(Owner owner, String name, PendingCreations pending, List<Command> commands) {
         Catalog catalog = shard.catalog();
         GroupConfig group = catalog.group(name);
         if (group == null && !creation.groups(name)) {
@@ -66,8 +67,8 @@ public final class GroupAutoCreator {
         }
         try {
             GroupConfig wanted = group == null ? GroupConfig.of(name) : group;
-            if (group == null && !shard.memory().hasCapacity(MemoryUse.METADATA, HeapBytes.of(wanted))) {
-                shard.memory().reportRejection(MemoryUse.METADATA);
+            if (group == null && !shard.memory().admits(MemoryUse.METADATA, owner, HeapBytes.of(wanted))) {
+                shard.memory().reportRejection(MemoryUse.METADATA, owner.name());
                 return;
             }
             if (group == null) {

@@ -5,6 +5,9 @@ import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
+import io.ternmq.protocol.limit.Owners;
+import io.ternmq.protocol.limit.SharedLimit;
 import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.member.ConsumerKind;
 import io.ternmq.protocol.member.Member;
@@ -50,6 +53,7 @@ public final class Membership {
     private final List<Consumer<String>> producerListeners = new CopyOnWriteArrayList<>();
     private final QueueLocks locks;
     private final Pollers pollers;
+    private final Owners owners = new Owners();
     private final MemberMemory memory;
     private final NanoClock clock;
     private long heldBytes;
@@ -77,7 +81,10 @@ public final class Membership {
         synchronized (lock) {
             account = newAccount;
         }
-        newAccount.limits().get(LimitKind.MEMBER_BYTES).measure(() -> new Limit.Use(heldBytes, memory.allBytesMax()));
+        newAccount
+                .limits()
+                .get(LimitKind.MEMBER_BYTES)
+                .measure(() -> new Limit.Use(heldBytes, memory.allBytesMax(), owners.largest()));
         newAccount.limits().get(LimitKind.PARTITION_LOCKS).measure(locks::use);
     }
 
@@ -113,6 +120,7 @@ public final class Membership {
      * @return the reason for rejection, or null if the client may join
      */
     public @Nullable String checkJoinLimits(
+            Owner owner,
             Connection connection,
             String clientId,
             Map<String, List<TopicSubscription>> consumers,
@@ -144,10 +152,11 @@ public final class Membership {
                 return "groups and subscriptions: " + (known.heldBytes() + newBytes)
                         + " bytes for one connection (expected: at most " + memory.connectionBytesMax() + ")";
             }
-            if (account != null && !account.hasCapacity(MemoryUse.SUBSCRIPTIONS, newBytes)) {
-                return account.reportRejection(MemoryUse.SUBSCRIPTIONS, clientId);
+            if (account != null && !account.admits(MemoryUse.SUBSCRIPTIONS, owner, newBytes)) {
+                return account.reportRejection(MemoryUse.SUBSCRIPTIONS, owner.name());
             }
-            if (newBytes > 0 && heldBytes + newBytes > memory.allBytesMax()) {
+            long allBytesMax = memory.allBytesMax();
+            if (!owners.admits(owner, newBytes, heldBytes, allBytesMax, SharedLimit.reserveOf(allBytesMax))) {
                 hit(LimitKind.MEMBER_BYTES, clientId);
                 return "too much memory for the groups and subscriptions of all clients (expected: at most "
                         + memory.allBytesMax() + " bytes)";

@@ -9,6 +9,7 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.RecordSink;
@@ -77,7 +78,7 @@ public final class ConsumeService {
         ReadJob job;
         try {
             client.principal().requireReceive(request.topic(), request.group());
-            GroupConfig group = rules.group(request.group());
+            GroupConfig group = rules.group(client::owner, request.group());
             Topic topic = rules.queue(request.topic(), request.queueId());
             Connection member = client.member();
             QueueClaim claim = member == null
@@ -119,7 +120,7 @@ public final class ConsumeService {
         ReceiveJob job;
         try {
             client.principal().requireReceive(request.topic(), request.group());
-            GroupConfig group = rules.group(request.group());
+            GroupConfig group = rules.group(client::owner, request.group());
             Topic unused = topic(request.topic(), request.queueId());
             job = new ReceiveJob(
                     this,
@@ -275,7 +276,7 @@ public final class ConsumeService {
      */
     public Topic check(Client client, String group, String topic, int queueId) {
         client.principal().requireReceive(topic, group);
-        GroupConfig unused = rules.group(group);
+        GroupConfig unused = rules.group(client::owner, group);
         return topic(topic, queueId);
     }
 
@@ -309,11 +310,12 @@ public final class ConsumeService {
      */
     boolean delay(Client client, long delayMs, int subscriptionBytes, Completion step) {
         long bytes = (long) DELAYED_REQUEST_BYTES + subscriptionBytes;
-        if (!broker.memory().tryCharge(MemoryUse.WAITING, bytes)) {
+        Owner owner = client.owner();
+        if (!broker.memory().tryCharge(MemoryUse.WAITING, owner, bytes)) {
             return false;
         }
         client.later(delayMs, () -> {
-            broker.memory().release(MemoryUse.WAITING, bytes);
+            broker.memory().release(MemoryUse.WAITING, owner, bytes);
             step.finish();
         });
         return true;
@@ -323,19 +325,21 @@ public final class ConsumeService {
      * Reads on a reader thread. Returns false if the readers' task queue is full, in which case the request has been
      * rejected.
      *
+     * @param wantedBytes the size for which the client must still have memory when the read begins
      * @param readBytes the size of what was read, which is charged to the client until its event loop takes over
      * @param withoutMemory runs instead of the read if the reads queued before it have used up the memory
      */
     boolean readOnReaderThread(
             Client client,
             Function<ReadScratch, Completion> reading,
+            long wantedBytes,
             LongSupplier readBytes,
             Completion withoutMemory,
             Completion failed,
             Callback<?> callback) {
         MemoryLimit.Share memory = client.memory();
         Function<ReadScratch, Completion> charged = scratch -> {
-            if (memory.isExhausted()) {
+            if (!memory.fits(wantedBytes)) {
                 return withoutMemory;
             }
             Completion next = reading.apply(scratch);

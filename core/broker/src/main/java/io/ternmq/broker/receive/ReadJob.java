@@ -77,6 +77,10 @@ final class ReadJob implements LongPoll.Requester<Boolean> {
     private long offset;
     private int bytesExpected;
     private long readBytes;
+
+    /** The size of the next record, if it was too large for the free memory. */
+    private int refusedBytes;
+
     private boolean waited;
     private long deadlineMs;
 
@@ -255,13 +259,19 @@ final class ReadJob implements LongPoll.Requester<Boolean> {
      */
     private boolean checkMemory() {
         long availableBytes = client.memory().availableBytes();
-        if (availableBytes == 0) {
-            broker().memory().limits().hit(LimitKind.RESPONSE_MEMORY, client.name());
-            retryLater(ConsumeService.MEMORY_RETRY_MS, OffsetReadResult.Kind.PASSED_OVER);
-        } else if (availableBytes < request.bytesMax()) {
+        if (availableBytes == 0 || (refusedBytes > 0 && !client.memory().fits(refusedBytes))) {
+            waitForMemory();
+            return false;
+        }
+        if (availableBytes < request.bytesMax()) {
             limits = new ReadLimits(request.countMax(), (int) availableBytes, SCAN_COUNT_MAX);
         }
-        return availableBytes > 0;
+        return true;
+    }
+
+    private void waitForMemory() {
+        broker().memory().limits().hit(LimitKind.RESPONSE_MEMORY, client.name());
+        retryLater(ConsumeService.MEMORY_RETRY_MS, OffsetReadResult.Kind.PASSED_OVER);
     }
 
     /** Delays the read if the group is over its rate limit. Returns whether it may proceed now. */
@@ -292,7 +302,7 @@ final class ReadJob implements LongPoll.Requester<Boolean> {
             end(kind, offset);
         } else if (client.beginWaiting()) {
             if (!consumeService.delay(client, Math.min(delayMs, leftMs), subscriptionBytes(), this::onDelayElapsed)) {
-                onPollRejected(RejectedException.overBudget(broker().memory(), MemoryUse.WAITING));
+                onPollRejected(RejectedException.overBudget(broker().memory(), MemoryUse.WAITING, client.owner()));
             }
         } else {
             response.onRejected(RejectedException.busy());
@@ -318,7 +328,13 @@ final class ReadJob implements LongPoll.Requester<Boolean> {
 
     private void readOnReaderThread() {
         boolean unused = consumeService.readOnReaderThread(
-                client, scratch -> read(scratch, false), () -> readBytes, this::start, this::failed, response);
+                client,
+                scratch -> read(scratch, false),
+                limits.bytesMax(),
+                () -> readBytes,
+                this::start,
+                this::failed,
+                response);
     }
 
     /**
@@ -363,9 +379,13 @@ final class ReadJob implements LongPoll.Requester<Boolean> {
         }
         boolean completed = false;
         try {
-            FirstStoreTimeSink oldest = new FirstStoreTimeSink(response.begin(bytesExpected, onEventLoop));
+            var oldest = new FirstRecordSink(response.begin(bytesExpected, onEventLoop), client.memory());
             ReadResult result = read(restriction == null ? oldest : restriction.sink(oldest), scratch);
             readBytes = result.bytes();
+            refusedBytes = oldest.refusedBytes();
+            if (refusedBytes > 0 && markers.isEmpty()) {
+                return this::waitForMemory;
+            }
             completed = true;
             return response.needsReaderThread() ? this::readOnReaderThread : () -> onRead(result, oldest.storedMs());
         } finally {

@@ -58,6 +58,10 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
     private int tries;
     private long heldUntilMs;
     private long oldestMs;
+
+    /** The size of the messages that this request has had to give back for lack of memory. */
+    private long refusedBytes;
+
     private BooleanSupplier areFiltersCurrent = () -> false;
 
     ReceiveJob(
@@ -110,7 +114,7 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
         if (holdMs > 0) {
             broker().memory().limits().hit(LimitKind.GROUP_RATE, request.group());
             hold(nowMs, holdMs);
-        } else if (availableBytes == 0) {
+        } else if (availableBytes == 0 || (refusedBytes > 0 && !client.memory().fits(refusedBytes))) {
             broker().memory().limits().hit(LimitKind.RESPONSE_MEMORY, client.name());
             hold(nowMs, ConsumeService.MEMORY_RETRY_MS);
         } else if (client.beginWaiting()) {
@@ -136,7 +140,7 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
         } else if (client.beginWaiting()) {
             if (!consumeService.delay(
                     client, Math.min(holdMs, heldUntilMs - nowMs), subscriptionBytes(), this::onDelayElapsed)) {
-                onPollRejected(RejectedException.overBudget(broker().memory(), MemoryUse.WAITING));
+                onPollRejected(RejectedException.overBudget(broker().memory(), MemoryUse.WAITING, client.owner()));
             }
         } else {
             end(ReceiveOutcome.Kind.TOO_MANY_WAIT);
@@ -163,7 +167,9 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
             end(poll.result());
         } else if (!isAwaited()) {
             returned(poll).releaseAll(0);
-        } else if (!client.isReady() || !client.memory().hasCapacity()) {
+        } else if (!client.isReady()
+                || !client.memory().hasCapacity()
+                || !client.memory().fits(poll.leasedBytes())) {
             releaseAndRetry(poll);
         } else if (isReadable(poll)) {
             read(poll);
@@ -172,6 +178,7 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
 
     /** This client cannot take the messages now, so other clients may lease them. */
     private void releaseAndRetry(AcquireLeases poll) {
+        refusedBytes = poll.leasedBytes();
         returned(poll).releaseAll(0);
         start();
     }
@@ -217,6 +224,7 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
         if (!consumeService.readOnReaderThread(
                 client,
                 scratch -> read(poll, scratch, false),
+                poll.leasedBytes(),
                 response::bytes,
                 () -> releaseAndRetry(poll),
                 () -> onPollFailed(poll),

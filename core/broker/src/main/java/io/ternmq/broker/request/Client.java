@@ -3,6 +3,7 @@ package io.ternmq.broker.request;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.ClientThrottles;
 import io.ternmq.protocol.limit.MemoryLimit;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.receive.ResponseMemory;
@@ -35,6 +36,11 @@ public interface Client {
     /** Returns the name under which a limit reports this client. Callable from any thread. */
     default String name() {
         return address().nameOf(id());
+    }
+
+    /** Returns the owner of the memory that the current request takes. */
+    default Owner owner() {
+        return new Owner(principal().name(), address(), id());
     }
 
     /** Returns the connection that identifies the client as a group member; null if it is not a member. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.TurnedClock;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.member.ConsumerKind;
 import io.ternmq.protocol.member.Member;
@@ -207,7 +208,7 @@ class MembershipTest {
     private boolean mayJoin(Fake client, List<String> consumerGroups, List<String> producerGroups) {
         Map<String, List<TopicSubscription>> consumers =
                 consumerGroups.stream().collect(Collectors.toMap(group -> group, group -> List.of()));
-        return membership.checkJoinLimits(client, client.clientId, consumers, producerGroups) == null;
+        return membership.checkJoinLimits(Owner.SERVER, client, client.clientId, consumers, producerGroups) == null;
     }
 
     @Test
@@ -217,16 +218,21 @@ class MembershipTest {
 
         for (int i = 0; i < 4; i++) {
             Fake client = new Fake("c" + i);
-            assertThat(small.checkJoinLimits(client, client.clientId, Map.of("g" + i, List.of(large)), List.of()))
+            assertThat(small.checkJoinLimits(
+                            Owner.SERVER, client, client.clientId, Map.of("g" + i, List.of(large)), List.of()))
                     .isNull();
             assertThat(small.checkJoinLimits(
-                            client, client.clientId, Map.of("g", List.of(large, large, large)), List.of()))
+                            Owner.SERVER,
+                            client,
+                            client.clientId,
+                            Map.of("g", List.of(large, large, large)),
+                            List.of()))
                     .contains("for one connection (expected: at most 20000)");
             small.joinConsumers(
                     client.member(), new ConsumerJoin("g" + i, ConsumerKind.DEFAULT, List.of(large), false, 0, true));
         }
         Fake late = new Fake("late");
-        assertThat(small.checkJoinLimits(late, "late", Map.of("g", List.of(large, large)), List.of()))
+        assertThat(small.checkJoinLimits(Owner.SERVER, late, "late", Map.of("g", List.of(large, large)), List.of()))
                 .contains("of all clients (expected: at most 50000");
     }
 

@@ -12,9 +12,9 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.ImmediateEventExecutor;
-import io.ternmq.protocol.limit.OutboundMemory;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.protocol.net.ProxyProtocol;
+import io.ternmq.protocol.net.UnreadResponses;
 import io.ternmq.protocol.net.WriteProgress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -53,7 +53,7 @@ public final class LeaderProxy implements AutoCloseable {
     private final Supplier<@Nullable ServingNode> leader;
     private final BooleanSupplier expectsLeader;
     private final EventLoops loops;
-    private final OutboundMemory memory;
+    private final UnreadResponses.Settings readers;
     private final Admission admission;
     private final ConnectListener listener;
     private final List<Socket> reserved = new ArrayList<>();
@@ -106,7 +106,7 @@ public final class LeaderProxy implements AutoCloseable {
      */
     public LeaderProxy(
             EventLoops loops,
-            OutboundMemory memory,
+            UnreadResponses.Settings readers,
             Admission admission,
             ConnectListener listener,
             String host,
@@ -114,7 +114,7 @@ public final class LeaderProxy implements AutoCloseable {
             Supplier<@Nullable ServingNode> leader,
             BooleanSupplier expectsLeader) {
         this.loops = loops;
-        this.memory = memory;
+        this.readers = readers;
         this.admission = admission;
         this.listener = listener;
         this.host = host;
@@ -293,7 +293,9 @@ public final class LeaderProxy implements AutoCloseable {
                 .channel(client.getClass())
                 .option(ChannelOption.AUTO_READ, false)
                 .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.RECVBUF_ALLOCATOR, new WindowedReads(memory))
+                .option(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new WindowedReads(readers.memory().budget().outbound()))
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MS_MAX)
                 .handler(new ChannelInboundHandlerAdapter())
                 .connect(node.host(), port)
@@ -326,7 +328,7 @@ public final class LeaderProxy implements AutoCloseable {
             var unused = server.close();
             return;
         }
-        var pair = new ProxyConnection(client, server, node.relayKey(), memory);
+        var pair = new ProxyConnection(client, server, node.relayKey(), readers);
         proxied.put(pair, node);
         server.closeFuture().addListener(closed -> proxied.remove(pair));
         // Check the leader after registering the connection, so that any later leader change closes the connection.

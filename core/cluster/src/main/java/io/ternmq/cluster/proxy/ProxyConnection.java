@@ -3,10 +3,12 @@ package io.ternmq.cluster.proxy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.ternmq.protocol.limit.OutboundMemory;
+import io.ternmq.protocol.net.UnreadResponses;
 
 /**
  * Proxies a client connection to the leader, with back-pressure in both directions. Closing one side closes the other.
@@ -15,7 +17,9 @@ import io.ternmq.protocol.limit.OutboundMemory;
 final class ProxyConnection {
     private final Channel client;
     private final Channel server;
+    private final UnreadResponses.Settings readers;
     private final OutboundMemory memory;
+    private boolean isWatched;
     /** The client has sent data and no response has arrived since. */
     private boolean isAwaitingResponse;
 
@@ -24,8 +28,9 @@ final class ProxyConnection {
     /** The key for the {@link RelayHeader}; 0 once that is written, or if the leader takes none. */
     private long relayKey;
 
-    ProxyConnection(Channel client, Channel server, long relayKey, OutboundMemory memory) {
-        this.memory = memory;
+    ProxyConnection(Channel client, Channel server, long relayKey, UnreadResponses.Settings readers) {
+        this.readers = readers;
+        this.memory = readers.memory().budget().outbound();
         this.relayKey = relayKey;
         this.client = client;
         this.server = server;
@@ -90,7 +95,12 @@ final class ProxyConnection {
             }
             int heldBytes = isFromClient ? 0 : ((ByteBuf) bytes).capacity();
             memory.add(heldBytes);
-            other.writeAndFlush(bytes).addListener((ChannelFutureListener) written -> {
+            ChannelFuture write = other.writeAndFlush(bytes);
+            if (!isFromClient && !write.isDone() && !isWatched) { // not before, to keep idle connections small
+                isWatched = true;
+                var unused = UnreadResponses.watch(client, readers);
+            }
+            write.addListener((ChannelFutureListener) written -> {
                 memory.add(-heldBytes);
                 if (written.isSuccess()) {
                     context.channel().read();

@@ -14,8 +14,9 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.ternmq.cluster.proxy.LeaderProxy.Mode;
 import io.ternmq.cluster.proxy.LeaderProxy.ServingNode;
 import io.ternmq.fixtures.FreePorts;
-import io.ternmq.protocol.limit.OutboundMemory;
+import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.net.EventLoops;
+import io.ternmq.protocol.net.UnreadResponses;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -42,6 +43,9 @@ class LeaderProxyTest {
     private final AtomicBoolean expectsLeader = new AtomicBoolean(true);
     private final AtomicBoolean admits = new AtomicBoolean(true);
     private int port;
+    private static final UnreadResponses.Settings READERS =
+            new UnreadResponses.Settings(MemoryBudget.ofHeap().open(() -> 0), () -> 30_000);
+
     private ServerSocket serving;
     private LeaderProxy leaderProxy;
 
@@ -51,7 +55,7 @@ class LeaderProxyTest {
         port = FreePorts.take();
         leaderProxy = new LeaderProxy(
                 LOOPS,
-                new OutboundMemory(1 << 20),
+                READERS,
                 (client, index) -> admits.get(),
                 new LeaderProxy.ConnectListener() {},
                 HOST,
@@ -248,7 +252,7 @@ class LeaderProxyTest {
         assertThatThrownBy(() -> new Socket(HOST, port)).isInstanceOf(ConnectException.class);
         try (var other = new LeaderProxy(
                 LOOPS,
-                new OutboundMemory(1 << 20),
+                READERS,
                 (client, index) -> admits.get(),
                 new LeaderProxy.ConnectListener() {},
                 HOST,

@@ -19,6 +19,8 @@ import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.node.admin.local.LocalAdmin;
 import io.ternmq.node.admin.local.NodeProblems;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.Owner;
+import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
 import java.util.Collections;
@@ -122,17 +124,18 @@ final class AdminDispatcher implements AutoCloseable {
         }
 
         @Nullable
-        Object invoke(Principal principal, AdminCall call, long fencingToken) {
+        Object invoke(Principal principal, HostAddress from, AdminCall call, long fencingToken) {
             authorize(principal, call.operation());
             return ChangeOrder.covers(call)
-                    ? order.run(call, fencingToken, () -> execute(principal, call))
-                    : execute(principal, call);
+                    ? order.run(call, fencingToken, () -> execute(principal, from, call))
+                    : execute(principal, from, call);
         }
 
-        private @Nullable Object execute(Principal principal, AdminCall call) {
+        private @Nullable Object execute(Principal principal, HostAddress from, AdminCall call) {
             return shard.adminExecutor()
                     .<@Nullable Object>callAs(
                             principal,
+                            new Owner(principal.name(), from, ""),
                             service -> call.applyTo(
                                     new LocalAdmin(shard, service, settings, services, history, problems, process)));
         }
@@ -236,7 +239,7 @@ final class AdminDispatcher implements AutoCloseable {
     private @Nullable Object invokeLocal(ShardHandle shard, LocalShard local, AdminCaller caller, AdminCall call) {
         try {
             unreachable.remove(shard.number());
-            return server(local).invoke(caller.principal(), call, ChangeOrder.NO_TOKEN);
+            return server(local).invoke(caller.principal(), caller.address(), call, ChangeOrder.NO_TOKEN);
         } catch (RuntimeException failure) {
             if (shard.local() != local && call.operation().isRead()) { // leadership moved during the call
                 return start(shard, caller, call).get();

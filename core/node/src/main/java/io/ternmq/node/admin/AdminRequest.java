@@ -81,7 +81,8 @@ record AdminRequest(String operation, List<byte[]> arguments, long fencingToken)
         leader.serve(client, callback, server -> {
             try {
                 return new Response(
-                        RecordCodec.encode(server.invoke(principal, decode(RecordCodec::decode), fencingToken)),
+                        RecordCodec.encode(
+                                server.invoke(principal, client.address(), decode(RecordCodec::decode), fencingToken)),
                         null,
                         "",
                         "");

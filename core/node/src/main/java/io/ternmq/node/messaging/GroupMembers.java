@@ -14,6 +14,7 @@ import io.ternmq.broker.member.QueueLocks;
 import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.node.LocalShard;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.member.ConsumerKind;
 import io.ternmq.protocol.member.Member;
@@ -54,8 +55,8 @@ public final class GroupMembers {
     }
 
     /** Auto-creates the missing groups with their retry topics, then runs {@code next}. Call on the loop. */
-    public void createGroups(CallerLoop loop, Collection<String> groups, Runnable next) {
-        creator.createMissing(loop.commands(shard).replies(), groups, next::run);
+    public void createGroups(Owner owner, CallerLoop loop, Collection<String> groups, Runnable next) {
+        creator.createMissing(owner, loop.commands(shard).replies(), groups, next::run);
     }
 
     /** Returns the group's settings, or the defaults if it does not exist. */
@@ -74,11 +75,12 @@ public final class GroupMembers {
      * rejection.
      */
     public @Nullable String checkJoinLimits(
+            Owner owner,
             Connection connection,
             String clientId,
             Map<String, List<TopicSubscription>> consumerGroups,
             Collection<String> producerGroups) {
-        return membership.checkJoinLimits(connection, clientId, consumerGroups, producerGroups);
+        return membership.checkJoinLimits(owner, connection, clientId, consumerGroups, producerGroups);
     }
 
     /**
@@ -241,7 +243,7 @@ public final class GroupMembers {
             List<TopicPartition> wanted,
             Callback<List<TopicPartition>> callback) {
         caller.principal().requireReceive(group);
-        if (rules.find(group) == null) {
+        if (rules.find(caller::owner, group) == null) {
             throw RejectedException.unknownGroup(group);
         }
         broker.locking().lock(shard.client(caller), group, clientId, existing(wanted), callback.after(locked -> {

@@ -628,7 +628,7 @@ public final class Messaging {
     /** Throws unless the caller may be a member of the group and the group may consume. */
     public void checkGroup(Caller caller, LocalShard shard, String group) {
         caller.principal().requireReceive(group);
-        GroupConfig unused = BrokerServices.of(shard).rules.group(group);
+        GroupConfig unused = BrokerServices.of(shard).rules.group(caller::owner, group);
     }
 
     /** Removes the caller from the group and from the group's canary lanes. */

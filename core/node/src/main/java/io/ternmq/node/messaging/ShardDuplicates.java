@@ -8,6 +8,7 @@ import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
@@ -60,7 +61,8 @@ final class ShardDuplicates implements DuplicateLookup {
 
     private record QueueKey(LoopReplies loop, String topic) {}
 
-    private record Write(List<MessageId> ids, long bytes, Callback<Map<MessageId, OtherShardOriginal>> callback) {}
+    private record Write(
+            Owner owner, List<MessageId> ids, long bytes, Callback<Map<MessageId, OtherShardOriginal>> callback) {}
 
     ShardDuplicates(LocalShard shard) {
         this.shard = shard;
@@ -89,11 +91,12 @@ final class ShardDuplicates implements DuplicateLookup {
             long heldBytes,
             Callback<Map<MessageId, OtherShardOriginal>> callback) {
         long bytes = heldBytes + (ids.size() + 1L) * ENTRY_BYTES;
-        if (node.memory().tryCharge(MemoryUse.REQUESTS, bytes)) {
+        Owner owner = client.owner();
+        if (node.memory().tryCharge(MemoryUse.REQUESTS, owner, bytes)) {
             queues.computeIfAbsent(new QueueKey(client.replies(), topic), LookupQueue::new)
-                    .add(new Write(ids, bytes, callback));
+                    .add(new Write(owner, ids, bytes, callback));
         } else {
-            callback.onRejected(RejectedException.overBudget(node.memory(), MemoryUse.REQUESTS));
+            callback.onRejected(RejectedException.overBudget(node.memory(), MemoryUse.REQUESTS, owner));
         }
     }
 
@@ -198,7 +201,7 @@ final class ShardDuplicates implements DuplicateLookup {
                 round.forEach(write -> completion.accept(write.callback));
             } finally {
                 release();
-                round.forEach(write -> node.memory().release(MemoryUse.REQUESTS, write.bytes));
+                round.forEach(write -> node.memory().release(MemoryUse.REQUESTS, write.owner, write.bytes));
                 round.clear();
                 nextRound();
             }

@@ -16,7 +16,8 @@ record StartShareGroup(String group, String topic) implements ShardRequest<Integ
     public void execute(LocalShard shard, Client client, Callback<Integer> callback) {
         BrokerServices services = BrokerServices.of(shard);
         var unused = services.consume.check(client, group, topic, Receive.ANY_QUEUE);
-        Map<String, String> attributes = services.rules.group(group).attributes();
+        Map<String, String> attributes =
+                services.rules.group(client::owner, group).attributes();
         int leaseMs = ShareGroupAttributes.leaseMs(attributes);
         if (ShareGroupAttributes.startsAtEnd(attributes)) {
             services.consume

@@ -76,8 +76,8 @@ final class TopicCreations {
     private WaitingSend retain(Client client, ProduceRequest request, ProduceCallback callback) {
         client.principal().requireSend(request.topic());
         long bytes = request.contentBytes() + SEND_BYTES;
-        if (!node.memory().tryCharge(MemoryUse.REQUESTS, bytes)) {
-            throw RejectedException.overBudget(node.memory(), MemoryUse.REQUESTS);
+        if (!node.memory().tryCharge(MemoryUse.REQUESTS, client.owner(), bytes)) {
+            throw RejectedException.overBudget(node.memory(), MemoryUse.REQUESTS, client.owner());
         }
         return new WaitingSend(client, request.retain(), callback, bytes);
     }
@@ -123,7 +123,7 @@ final class TopicCreations {
     private void end(Key key, @Nullable RejectedException rejection) {
         key.loop.run(() -> {
             for (WaitingSend send : Objects.requireNonNull(waiting.remove(key))) {
-                node.memory().release(MemoryUse.REQUESTS, send.bytes);
+                node.memory().release(MemoryUse.REQUESTS, send.client.owner(), send.bytes);
                 try {
                     if (rejection == null) {
                         produce.send(send.client, send.request, send.callback);

@@ -119,10 +119,10 @@ final class RpcSession implements FrameStream.Listener {
         }
         Principal principal = frame.login().resolve(node.authentication());
         int bytes = frame.request().length + CALL_OVERHEAD_BYTES;
-        if (!node.memory().tryCharge(MemoryUse.REQUESTS, bytes)) {
-            throw RejectedException.overBudget(node.memory(), MemoryUse.REQUESTS);
-        }
         var call = new ForwardedCall<>(frame, principal, shard, request, bytes);
+        if (!node.memory().tryCharge(MemoryUse.REQUESTS, call.owner(), bytes)) {
+            throw RejectedException.overBudget(node.memory(), MemoryUse.REQUESTS, call.owner());
+        }
         calls.put(frame.id(), call);
         call.attempt = shard.attempt(call, request, call);
     }
@@ -242,7 +242,7 @@ final class RpcSession implements FrameStream.Listener {
             if (calls.remove(callId, this)) {
                 unconfirmed = null;
                 memory.close();
-                node.memory().release(MemoryUse.REQUESTS, requestBytes);
+                node.memory().release(MemoryUse.REQUESTS, owner(), requestBytes);
             }
         }
 

@@ -406,7 +406,9 @@ class NodeAdminTest {
         owner().groups().put("billing", new GroupAdmin.Change(null, null, null, null, null, null));
 
         for (Function<AdminAreas, ?> change : changes) {
-            assertRejected(() -> leader.invoke(Principal.OWNER, AdminCall.of(change), delayed), ChangeOrder.FENCED);
+            assertRejected(
+                    () -> leader.invoke(Principal.OWNER, AdminCaller.OWNER.address(), AdminCall.of(change), delayed),
+                    ChangeOrder.FENCED);
         }
     }
 
@@ -418,11 +420,14 @@ class NodeAdminTest {
         AdminCall purge = AdminCall.of(areas -> areas.topics().purge("orders"));
         long delayed = leader.issueToken();
         long repeated = leader.issueToken();
-        assertThat(leader.invoke(Principal.OWNER, purge, repeated)).isEqualTo(1L);
+        assertThat(leader.invoke(Principal.OWNER, AdminCaller.OWNER.address(), purge, repeated))
+                .isEqualTo(1L);
         resendSeed("orders", 2, new byte[1], Map.of());
 
         for (long token : new long[] {delayed, repeated, 1, Long.MAX_VALUE}) {
-            assertRejected(() -> leader.invoke(Principal.OWNER, purge, token), ChangeOrder.FENCED);
+            assertRejected(
+                    () -> leader.invoke(Principal.OWNER, AdminCaller.OWNER.address(), purge, token),
+                    ChangeOrder.FENCED);
         }
 
         assertThat(owner().topics().get("orders").messages()).isEqualTo(2);

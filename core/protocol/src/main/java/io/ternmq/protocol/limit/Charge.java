@@ -1,7 +1,7 @@
 package io.ternmq.protocol.limit;
 
 /**
- * The bytes that one owner, such as a connection, has charged to one category of the memory budget. Not thread-safe.
+ * The bytes that one holder, such as a connection, has charged to one category of the memory budget. Not thread-safe.
  */
 public final class Charge {
     private final MemoryAccount account;
@@ -19,7 +19,12 @@ public final class Charge {
 
     /** Charges the bytes if they fit, and returns whether they did. */
     public boolean tryAdd(long moreBytes) {
-        boolean fits = account.tryCharge(use, moreBytes);
+        return tryAdd(Owner.SERVER, moreBytes);
+    }
+
+    /** Charges the bytes if the budget {@linkplain MemoryAccount#admits admits} them, and returns whether it did. */
+    public boolean tryAdd(Owner owner, long moreBytes) {
+        boolean fits = account.tryCharge(use, owner, moreBytes);
         if (fits) {
             bytes += moreBytes;
         }

@@ -3,6 +3,7 @@ package io.ternmq.protocol.limit;
 import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.Limits;
+import java.net.SocketAddress;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ public final class MemoryAccount implements AutoCloseable {
     private volatile int createdPartitionCount;
     private final EpochClock clock;
     private final Limits limits;
+    private final RateLimitedLog warnings;
     private final AtomicLongArray charged = new AtomicLongArray(MemoryUse.values().length);
     private final AtomicLongArray nextLogMs = new AtomicLongArray(MemoryUse.values().length);
 
@@ -37,6 +39,7 @@ public final class MemoryAccount implements AutoCloseable {
         this.budget = budget;
         this.clock = clock;
         this.limits = new Limits(clock::time);
+        this.warnings = new RateLimitedLog(LOG, clock);
         for (MemoryUse use : MemoryUse.values()) {
             if (use != MemoryUse.BORROWED) {
                 limits.get(use.limit()).measure(() -> budget.use(use));
@@ -94,14 +97,37 @@ public final class MemoryAccount implements AutoCloseable {
         return Math.max(0, budget.balance(use, true));
     }
 
-    /** Charges the bytes if they fit, and returns whether they did. The caller must then {@link #release} them. */
-    public boolean tryCharge(MemoryUse use, long bytes) {
-        charge(use, bytes); // charge before checking, so that two threads cannot both take the last bytes
-        if (bytes <= 0 || budget.fits(use, 0, false)) {
+    /**
+     * Like {@link #hasCapacity}, but a full category still admits {@linkplain Owners small owners}. It counts the bytes
+     * as the owner's, and leaves the charge to the caller.
+     */
+    public boolean admits(MemoryUse use, Owner owner, long bytes) {
+        return bytes <= 0 || budget.admits(use, owner, bytes, 0, false);
+    }
+
+    /** Like {@link #hasHeadroom}, but the largest owners of a full category are rejected. */
+    public boolean admitsToHeadroom(MemoryUse use, Owner owner, long bytes) {
+        return bytes <= 0 || budget.admits(use, owner, bytes, 0, true);
+    }
+
+    /** Records that the owner no longer has bytes that were admitted. It does not change the charge. */
+    public void disown(MemoryUse use, Owner owner, long bytes) {
+        budget.owners(use).release(owner, bytes);
+    }
+
+    /** Charges the bytes if the budget {@link #admits} them, and returns whether it did. */
+    public boolean tryCharge(MemoryUse use, Owner owner, long bytes) {
+        charge(use, bytes);
+        if (bytes <= 0 || budget.admits(use, owner, bytes, bytes, false)) {
             return true;
         }
         release(use, bytes);
         return false;
+    }
+
+    public void release(MemoryUse use, Owner owner, long bytes) {
+        release(use, bytes);
+        disown(use, owner, bytes);
     }
 
     /** Unconditionally charges memory that is already in use. */
@@ -182,12 +208,20 @@ public final class MemoryAccount implements AutoCloseable {
                 + "; the limit follows the direct memory, TERN_DIRECT)";
     }
 
-    /** Charges a connection's bytes. Returns null if they fit, or else the reason to reject the connection. */
-    public @Nullable String chargeConnection(int bytes) {
-        return tryCharge(MemoryUse.CONNECTIONS, bytes) ? null : reportRejection(MemoryUse.CONNECTIONS);
+    /** Charges a connection's bytes. Returns null if they are admitted, or else the reason to reject it. */
+    public @Nullable String chargeConnection(Owner owner, int bytes) {
+        return tryCharge(MemoryUse.CONNECTIONS, owner.party(), bytes)
+                ? null
+                : reportRejection(MemoryUse.CONNECTIONS, owner.name());
     }
 
-    public void releaseConnection(int bytes) {
-        release(MemoryUse.CONNECTIONS, bytes);
+    public void releaseConnection(Owner owner, int bytes) {
+        release(MemoryUse.CONNECTIONS, owner.party(), bytes);
+    }
+
+    /** Counts that a connection was closed because its client had stopped, and logs it at a limited rate. */
+    public void reportStall(String client, @Nullable SocketAddress address, String reason) {
+        limits.hit(LimitKind.CONNECTION_STALL, client);
+        warnings.warn("stalled", "Closed connection from " + address + ": " + reason);
     }
 }

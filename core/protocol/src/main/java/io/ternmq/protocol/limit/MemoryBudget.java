@@ -1,7 +1,10 @@
 package io.ternmq.protocol.limit;
 
 import io.ternmq.admin.problem.Limit;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *   | reserved, a part for each {@link MemoryUse}: 60 % | shared, first come first served: 35 % | headroom: 5 % |
  * </pre>
  *
- * The headroom is only for serving existing clients, for example to store the first offset of an existing group.
+ * The headroom serves existing clients, for example with the first offset of an existing group. Part of it is also the
+ * reserve for the {@linkplain Owners small owners} of a full category.
  *
  * <p>A fleet of devices needs most of the budget for connections, so {@link MemoryUse#BORROWED} may take up to 40 % of
  * the budget from what the other uses leave unused. While memory is borrowed, all uses together are limited to the
@@ -29,6 +33,10 @@ public final class MemoryBudget {
     private static final int PERCENT = 100;
     private static final int SHARED_PERCENT = 35;
     private static final int HEADROOM_PERCENT = 5;
+
+    /** The part of the headroom that {@linkplain Owners small owners} may use for new things too. */
+    private static final int OWNERS_RESERVE_PERCENT = 3;
+
     private static final int BORROWED_PERCENT = 40;
 
     /**
@@ -51,6 +59,7 @@ public final class MemoryBudget {
     private final long sizeBytes;
     private final OutboundMemory outbound;
     private final long directBytes;
+    private final Map<MemoryUse, Owners> owners = new EnumMap<>(MemoryUse.class);
     private final List<MemoryAccount> accounts = new CopyOnWriteArrayList<>();
     private volatile @Nullable MemoryAccount nodeAccount;
 
@@ -66,6 +75,9 @@ public final class MemoryBudget {
             throw new IllegalArgumentException("sizeBytes: " + sizeBytes + " (expected: at least " + PERCENT + ")");
         }
         this.sizeBytes = sizeBytes;
+        for (MemoryUse use : USES) {
+            owners.put(use, new Owners());
+        }
     }
 
     /** Returns a budget of the default size for this JVM's maximum heap. */
@@ -148,7 +160,27 @@ public final class MemoryBudget {
                 freeBytes = Math.max(freeBytes, balance(MemoryUse.BORROWED, false));
             }
         }
-        return new Limit.Use(usedBytes, usedBytes + freeBytes);
+        return new Limit.Use(usedBytes, usedBytes + freeBytes, owners(use).largest());
+    }
+
+    Owners owners(MemoryUse use) {
+        return Objects.requireNonNull(owners.get(use));
+    }
+
+    /** @param uncountedBytes the part of the category's use that is the caller's own, tentative charge */
+    boolean admits(MemoryUse use, Owner owner, long bytes, long uncountedBytes, boolean withHeadroom) {
+        long usedBytes = usedBytes(use) - uncountedBytes;
+        long guaranteedBytes = guaranteedBytes(use);
+        if (usedBytes + bytes <= guaranteedBytes / 2) { // the usual case, which needs no look at the other categories
+            owners(use).stopCounting();
+            return true;
+        }
+        long freeBytes = Math.max(guaranteedBytes - usedBytes, balance(use, false) + uncountedBytes);
+        long reserveBytes = sizeBytes / PERCENT * (withHeadroom ? HEADROOM_PERCENT : OWNERS_RESERVE_PERCENT);
+        long spareBytes = balance(use, true) + uncountedBytes - sizeBytes / PERCENT * HEADROOM_PERCENT + reserveBytes;
+        return (withHeadroom && owner.equals(Owner.SERVER))
+                ? bytes <= Math.max(freeBytes, spareBytes)
+                : owners(use).admits(owner, bytes, usedBytes, freeBytes, spareBytes, reserveBytes);
     }
 
     /** Returns the bytes reserved exclusively for this memory category. */

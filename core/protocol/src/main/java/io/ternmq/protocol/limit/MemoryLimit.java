@@ -18,8 +18,13 @@ public final class MemoryLimit {
     /** Memory counts as scarce when the free memory is less than the total divided by this number. */
     private static final int TIGHT_REST = 4;
 
-    /** How long a client may stall while memory is scarce. */
-    private static final long STALL_TIMEOUT_MS = 3_000;
+    /** Large responses leave this part of the total to small ones, which may also overdraw the total by as much. */
+    private static final int SMALL_RESPONSES_PART = 8;
+
+    /** A client can have a response of this size while stopped clients hold all memory. */
+    public static final int SMALL_RESPONSE_BYTES = 16 * 1024;
+
+    private static final int SMALL_RESPONSES_MIN = 1_024;
 
     /**
      * What a listener may hold even if the others have exhausted the {@link OutboundMemory}. A gateway depends on it to
@@ -32,6 +37,7 @@ public final class MemoryLimit {
     private final @Nullable MemoryAccount account;
     private final @Nullable OutboundMemory outbound;
     private final AtomicLong heldBytes = new AtomicLong();
+    private final AtomicLong deferrals = new AtomicLong();
 
     /** @param shareMax the limit per client; at most {@code bytesMax} */
     public MemoryLimit(long bytesMax, long shareMax) {
@@ -93,14 +99,6 @@ public final class MemoryLimit {
         return heldBytes.get();
     }
 
-    /** Says which limit made {@link Share#hasStalled} true. */
-    public static String stallReason(long unreadMs, long stalledMs, long timeoutMs) {
-        return "responses unread after " + unreadMs + " ms"
-                + (stalledMs >= timeoutMs
-                        ? " (see connection.stall-timeout)"
-                        : ", while memory for responses is scarce");
-    }
-
     /** The memory held for one client. Thread-safe. */
     public final class Share implements AutoCloseable {
         private long held;
@@ -121,29 +119,45 @@ public final class MemoryLimit {
             return held >= shareMax || (heldBytes.get() > 0 && remainingBytes() <= 0);
         }
 
-        /**
-         * Returns how long the client may leave responses unread: the usual timeout, or less while memory is scarce.
-         */
-        public long stallTimeoutMs(long usualMs) {
+        /** Returns whether less than a quarter of the memory of all clients is free. */
+        public boolean isScarce() {
             long remaining = remainingBytes();
-            boolean isScarce = remaining < (heldBytes.get() + remaining) / TIGHT_REST;
-            return isScarce ? Math.min(STALL_TIMEOUT_MS, usualMs) : usualMs;
+            return remaining < (heldBytes.get() + remaining) / TIGHT_REST;
         }
 
-        /**
-         * Returns whether to disconnect the client. Reading slowly is enough only while memory is scarce.
-         *
-         * @param unreadMs for how long responses have been waiting
-         * @param stalledMs for how much of that time the client has read nothing
-         */
-        public boolean hasStalled(long unreadMs, long stalledMs, long timeoutMs) {
-            return stalledMs >= timeoutMs || unreadMs >= stallTimeoutMs(Long.MAX_VALUE);
+        /** Returns how often a response did not {@linkplain #fits fit}, although its client held nothing. */
+        public long deferrals() {
+            return deferrals.get();
         }
 
         /** Returns the additional bytes that may be held; 0 if the share or the total is exhausted. */
         public synchronized long availableBytes() {
             long remaining = remainingBytes();
-            return remaining <= 0 ? 0 : Math.max(0, Math.min(shareMax, remaining / SHARE_OF_REST + 1) - held);
+            long allowed = remaining <= 0 ? 0 : Math.min(shareMax, remaining / SHARE_OF_REST + 1);
+            long small = Math.min(SMALL_RESPONSE_BYTES, Math.min(shareMax, bytesMax / SMALL_RESPONSES_MIN));
+            if (allowed < small
+                    && remaining > -bytesMax / SMALL_RESPONSES_PART
+                    && (account == null || account.hasHeadroom(MemoryUse.DELIVERIES, small))) {
+                allowed = small;
+            }
+            return Math.max(0, allowed - held);
+        }
+
+        /**
+         * Returns whether a response of this size may be read now. It may exceed {@link #availableBytes}, because a
+         * message cannot be split, but only if that leaves memory for the clients with small responses.
+         */
+        public synchronized boolean fits(long bytes) {
+            if (bytes <= availableBytes()) {
+                return true;
+            }
+            long remaining = remainingBytes();
+            long forSmall = (heldBytes.get() + remaining) / SMALL_RESPONSES_PART;
+            boolean fits = !isExhausted() && (bytes <= remaining - forSmall || heldBytes.get() <= forSmall);
+            if (!fits && held == 0) {
+                deferrals.incrementAndGet();
+            }
+            return fits;
         }
 
         /**
@@ -153,7 +167,7 @@ public final class MemoryLimit {
          * @return false if nothing was reserved; the request should then be rejected as busy
          */
         public synchronized boolean tryHold(long bytes) {
-            if (closed || remainingOutboundBytes() <= 0 || (held > 0 && held + bytes > shareMax)) {
+            if (closed || remainingOutboundBytes() <= 0 || !fits(bytes) || (held > 0 && held + bytes > shareMax)) {
                 return false;
             }
             if (account != null && !account.hasHeadroom(MemoryUse.DELIVERIES, bytes)) {

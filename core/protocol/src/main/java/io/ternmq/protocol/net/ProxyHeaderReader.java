@@ -113,6 +113,9 @@ final class ProxyHeaderReader extends ByteToMessageDecoder {
                 var client = new InetSocketAddress(ip, header.sourcePort());
                 context.channel().attr(ProxyProtocol.CLIENT).set(client);
                 context.fireUserEventTriggered(new ProxyProtocol.ClientReported(client));
+                if (!ConnectionLimit.readmit(context.channel())) {
+                    return "too many connections (see connection.count-max and memory.budget-size)";
+                }
             }
             decoder = null;
             if (!isRelayed) {

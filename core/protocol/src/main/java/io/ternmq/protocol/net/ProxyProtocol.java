@@ -3,6 +3,8 @@ package io.ternmq.protocol.net;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.AttributeKey;
+import io.ternmq.protocol.limit.Owner;
+import io.ternmq.protocol.message.HostAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.UUID;
@@ -68,6 +70,13 @@ public final class ProxyProtocol {
     public static SocketAddress client(Channel connection) {
         InetSocketAddress reported = reportedClient(connection);
         return reported == null ? connection.remoteAddress() : reported;
+    }
+
+    /** Returns the {@link #client} as the owner of what its connection takes. */
+    public static Owner owner(Channel connection) {
+        return client(connection) instanceof InetSocketAddress address
+                ? Owner.of(HostAddress.of(address))
+                : Owner.SERVER;
     }
 
     /** Returns the IP address of the {@link #client}, for an operator; empty if the connection has none. */

@@ -19,6 +19,8 @@ public final class WriteProgress {
     private int firstMessage;
     private long firstWrittenBytes;
 
+    WriteProgress() {}
+
     /** Makes a proxy take bytes from its server at the pace of this client, so that the server sees the progress. */
     public static void expose(Channel client) {
         if (isEpoll(client)) {
@@ -37,7 +39,7 @@ public final class WriteProgress {
      * Returns whether the peer has taken bytes since the previous call, which was {@code passedMs} ago. May write
      * flushed bytes, and so change the channel's writability.
      */
-    public boolean hasAdvanced(Channel channel, long passedMs) {
+    boolean hasAdvanced(Channel channel, long passedMs) {
         if (channel.isActive() && channel.unsafe() instanceof AbstractNioChannel.NioUnsafe socket) {
             socket.forceFlush();
         }

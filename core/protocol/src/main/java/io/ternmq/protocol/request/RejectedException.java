@@ -3,6 +3,7 @@ package io.ternmq.protocol.request;
 import io.ternmq.admin.AdminException;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
 import java.util.Locale;
 
 /** Signals a rejected request. This is an expected result rather than a bug, so it has no stack trace. */
@@ -39,6 +40,11 @@ public final class RejectedException extends RuntimeException {
     /** Logs and returns the rejection of a request that exceeds the memory budget. */
     public static RejectedException overBudget(MemoryAccount memory, MemoryUse use) {
         return new RejectedException(ErrorCode.BUSY, memory.reportRejection(use));
+    }
+
+    /** Like {@link #overBudget(MemoryAccount, MemoryUse)}, and names the rejected client to the operator. */
+    public static RejectedException overBudget(MemoryAccount memory, MemoryUse use, Owner owner) {
+        return new RejectedException(ErrorCode.BUSY, memory.reportRejection(use, owner.name()));
     }
 
     /** Like {@link #overBudget}, and names the topic or group that wanted more, to the client and to the operator. */

@@ -19,15 +19,16 @@ class MemoryBudgetTest {
     @ParameterizedTest
     @EnumSource(value = MemoryUse.class, names = "BORROWED", mode = EnumSource.Mode.EXCLUDE)
     void oneUseCannotTakeWhatIsReservedForTheOthers(MemoryUse greedy) {
-        assertThat(account.tryCharge(greedy, account.availableBytes(greedy))).isTrue();
+        assertThat(account.tryCharge(greedy, Owner.SERVER, account.availableBytes(greedy)))
+                .isTrue();
 
-        assertThat(account.tryCharge(greedy, 1)).isFalse();
+        assertThat(account.tryCharge(greedy, Owner.SERVER, 1)).isFalse();
         assertThat(account.hasHeadroom(greedy, 1)).isTrue();
         for (MemoryUse other : MemoryUse.values()) {
             if (other != greedy && other != MemoryUse.BORROWED) {
-                assertThat(account.tryCharge(other, budget.reservedBytes(other)))
+                assertThat(account.tryCharge(other, Owner.SERVER, budget.reservedBytes(other)))
                         .isTrue();
-                assertThat(account.tryCharge(other, 1)).isFalse();
+                assertThat(account.tryCharge(other, Owner.SERVER, 1)).isFalse();
             }
         }
     }
@@ -68,9 +69,9 @@ class MemoryBudgetTest {
 
         account.charge(MemoryUse.BORROWED, 35_000);
 
-        assertThat(account.tryCharge(MemoryUse.REQUESTS, 7_000)).isTrue();
-        assertThat(account.tryCharge(MemoryUse.REQUESTS, 1)).isFalse();
-        assertThat(account.tryCharge(MemoryUse.DELIVERIES, 5_000)).isTrue();
+        assertThat(account.tryCharge(MemoryUse.REQUESTS, Owner.SERVER, 7_000)).isTrue();
+        assertThat(account.tryCharge(MemoryUse.REQUESTS, Owner.SERVER, 1)).isFalse();
+        assertThat(account.tryCharge(MemoryUse.DELIVERIES, Owner.SERVER, 5_000)).isTrue();
         assertThat(account.reportRejection(MemoryUse.CONNECTIONS)).contains("76 KiB of memory for connections");
     }
 

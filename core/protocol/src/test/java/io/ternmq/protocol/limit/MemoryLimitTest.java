@@ -52,7 +52,7 @@ class MemoryLimitTest {
         }
 
         assertThat(all.newShare().availableBytes()).isGreaterThan(1 << 10);
-        assertThat(all.heldBytes()).isLessThan(24 << 20);
+        assertThat(all.heldBytes()).as("with the overdraft for small responses").isLessThan(27 << 20);
     }
 
     @Test
@@ -84,12 +84,28 @@ class MemoryLimitTest {
     }
 
     @Test
-    void stallTimeoutShrinksWhenMemoryIsScarce() {
+    void memoryIsScarceFromThreeQuarters() {
         MemoryLimit.Share share = limit.newShare();
+        assertThat(share.isScarce()).isFalse();
 
-        assertThat(share.stallTimeoutMs(30_000)).isEqualTo(30_000);
         limit.newShare().hold(80);
-        assertThat(share.stallTimeoutMs(30_000)).isEqualTo(3_000);
-        assertThat(share.stallTimeoutMs(1_000)).isEqualTo(1_000);
+
+        assertThat(share.isScarce()).isTrue();
+    }
+
+    @Test
+    void largeResponsesLeaveRoomForSmallOnes() {
+        MemoryLimit all = new MemoryLimit(24 << 20, 6 << 20);
+        MemoryLimit.Share large = all.newShare();
+        for (; large.fits(4 << 20); large = all.newShare()) {
+            large.hold(4 << 20);
+        }
+
+        assertThat(all.heldBytes()).isEqualTo(20 << 20);
+        assertThat(large.deferrals()).isOne();
+        assertThat(all.newShare().fits(100 << 10)).isTrue();
+
+        large.hold(6 << 20); // reads that began together may overdraw the memory
+        assertThat(all.newShare().availableBytes()).isEqualTo(MemoryLimit.SMALL_RESPONSE_BYTES);
     }
 }

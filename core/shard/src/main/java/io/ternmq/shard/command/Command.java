@@ -1,5 +1,6 @@
 package io.ternmq.shard.command;
 
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,19 @@ public abstract class Command {
     private @Nullable ErrorCode errorCode;
     private String errorDetail = "";
     private boolean outcomeUnknown;
+    private Owner owner = Owner.SERVER;
+
+    /** Returns the client on whose behalf this command takes memory. */
+    public final Owner owner() {
+        return owner;
+    }
+
+    /** Sets the owner, unless the command has one. Call before submitting it. */
+    @SuppressWarnings("ReferenceEquality") // the constant marks a command without an owner
+    public final Command ownedBy(Owner client) {
+        owner = owner == Owner.SERVER ? client : owner;
+        return this;
+    }
 
     /**
      * Reads state and appends the resulting changes to the decision, on the shard thread. If this throws, only this

@@ -7,6 +7,7 @@ import io.ternmq.protocol.batch.BatchSummary;
 import io.ternmq.protocol.limit.FairShare;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -92,10 +93,13 @@ public interface Decision {
     /** Returns the shard's memory account. State added by a command is charged when the command ends. */
     MemoryAccount memory();
 
+    /** Returns the owner of the command that is being decided. */
+    Owner owner();
+
     /** @throws RejectedException if that many more bytes would exceed the memory budget */
     default void requireMemory(MemoryUse use, long bytes) {
-        if (!memory().hasCapacity(use, bytes)) {
-            throw RejectedException.overBudget(memory(), use);
+        if (!memory().admits(use, owner(), bytes)) {
+            throw RejectedException.overBudget(memory(), use, owner());
         }
     }
 
@@ -117,8 +121,8 @@ public interface Decision {
      * @throws RejectedException if the headroom is exhausted too
      */
     default void requireHeadroom(MemoryUse use, long bytes) {
-        if (!memory().hasHeadroom(use, bytes)) {
-            throw RejectedException.overBudget(memory(), use);
+        if (!memory().admitsToHeadroom(use, owner(), bytes)) {
+            throw RejectedException.overBudget(memory(), use, owner());
         }
     }
 

@@ -2,6 +2,8 @@ package io.ternmq.shard.delivery;
 
 import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.AwaitMessages;
 import io.ternmq.shard.command.Command;
@@ -24,11 +26,13 @@ public final class Waiters {
     private final Deadlines deadlines = new Deadlines();
     private final List<Command> ready = new ArrayList<>();
     private final Limit limit;
+    private final MemoryAccount memory;
     private int count;
     private long heapBytes;
 
-    public Waiters(Limit limit) {
-        this.limit = limit;
+    public Waiters(MemoryAccount memory) {
+        this.memory = memory;
+        this.limit = memory.limits().get(LimitKind.LONG_POLLS);
         limit.measure("reads by offset", () -> new Limit.Use(count, COUNT_MAX));
     }
 
@@ -69,7 +73,7 @@ public final class Waiters {
     /** Adds a waiter. If the waiter is rejected, it completes without waiting. */
     public void add(AwaitMessages command) {
         if (count >= COUNT_MAX) {
-            limit.hit("");
+            limit.hit(command.owner().name());
             command.reject(ErrorCode.BUSY, "waiting consumers: " + COUNT_MAX + ", which is the limit; retry later");
             ready.add(command);
             return;
@@ -181,6 +185,7 @@ public final class Waiters {
         } while (entry != waiter);
         count--;
         heapBytes -= waiter.command.heapBytes();
+        memory.disown(MemoryUse.WAITING, waiter.command.owner(), waiter.command.heapBytes());
         ready.add(waiter.command);
     }
 

@@ -141,6 +141,10 @@ public abstract class LeasePoll extends Command implements Deadlines.Timed {
         return membership;
     }
 
+    final boolean hasExpired() {
+        return expired;
+    }
+
     final boolean hasWaited() {
         return hasWaited;
     }

@@ -133,6 +133,9 @@ final class LeasePolls {
 
     /** Serves a request or parks it. */
     void decide(LeasePoll wait, Decision decision) {
+        if (wait.isWaiting() || wait.hasExpired()) {
+            decision.memory().disown(MemoryUse.WAITING, wait.owner(), wait.heapBytes());
+        }
         if (wait.isWaiting()) {
             wait.endWaiting(decision.nowMs(), deadlines);
             waitingCount--;
@@ -173,8 +176,12 @@ final class LeasePolls {
             wait.end(ReceiveOutcome.Kind.TOO_MANY_WAIT);
             return;
         }
-        if (!wait.hasWaited() && !decision.memory().hasCapacity(MemoryUse.WAITING, wait.heapBytes())) {
-            wait.reject(ErrorCode.BUSY, decision.memory().reportRejection(MemoryUse.WAITING, topic.group()));
+        // A request that has waited before keeps its place, and is only counted for its owner again.
+        if (!decision.memory().admits(MemoryUse.WAITING, wait.owner(), wait.heapBytes()) && !wait.hasWaited()) {
+            wait.reject(
+                    ErrorCode.BUSY,
+                    decision.memory()
+                            .reportRejection(MemoryUse.WAITING, wait.owner().name()));
             return;
         }
         waitingCount++;

@@ -3,6 +3,8 @@ package io.ternmq.shard.state;
 import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.Limits;
+import io.ternmq.protocol.limit.Owner;
+import io.ternmq.protocol.limit.Owners;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.state.StateId;
 import io.ternmq.protocol.state.StateTable;
@@ -47,6 +49,8 @@ public final class Settings {
     private final NavigableSet<String> movedTimerKeys = new TreeSet<>();
 
     private final StateTable table = new StateTable();
+    private final Owners entryOwners = new Owners();
+    private final Owners byteOwners = new Owners();
     private int rowCount;
     private long heapBytes;
     private long storedBytes;
@@ -57,8 +61,10 @@ public final class Settings {
     /** Call when the node begins to lead the shard. */
     public void reportTo(Limits ofShard) {
         limits = ofShard;
-        ofShard.get(LimitKind.TABLE_ENTRIES).measure(() -> new Limit.Use(count(), forClients(COUNT_MAX)));
-        ofShard.get(LimitKind.TABLE_BYTES).measure(() -> new Limit.Use(storedBytes, forClients(BYTES_MAX)));
+        ofShard.get(LimitKind.TABLE_ENTRIES)
+                .measure(() -> new Limit.Use(count(), forClients(COUNT_MAX), entryOwners.largest()));
+        ofShard.get(LimitKind.TABLE_BYTES)
+                .measure(() -> new Limit.Use(storedBytes, forClients(BYTES_MAX), byteOwners.largest()));
     }
 
     private int count() {
@@ -108,6 +114,14 @@ public final class Settings {
         return isRejected
                 ? "settings: full (expected: at most " + countMax + ", of " + bytesMax + " bytes together)"
                 : null;
+    }
+
+    /** Returns whether a client may add a row. Small owners may use half of what other clients may not. */
+    boolean admitsRow(Owner owner, long bytes) {
+        long countMax = forClients(COUNT_MAX);
+        long bytesMax = forClients(BYTES_MAX);
+        return entryOwners.admits(owner, 1, count(), countMax, (COUNT_MAX - countMax) / 2)
+                && byteOwners.admits(owner, bytes, storedBytes, bytesMax, (BYTES_MAX - bytesMax) / 2);
     }
 
     /** Returns the heap growth from storing the value; negative if it shrinks. */

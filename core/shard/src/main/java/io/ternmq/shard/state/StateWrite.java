@@ -1,5 +1,6 @@
 package io.ternmq.shard.state;
 
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateId;
@@ -56,6 +57,13 @@ public final class StateWrite {
         String problem = problem(isForClient);
         if (problem != null) {
             throw new RejectedException(ErrorCode.BUSY, problem);
+        }
+    }
+
+    /** Like {@code requireCapacity(true)}, but a full table still takes the new rows of small owners. */
+    public void requireCapacity(Owner owner) {
+        if (before != null || !settings.admitsRow(owner, storedBytes())) {
+            requireCapacity(true);
         }
     }
 

@@ -3,8 +3,7 @@ package io.ternmq.shard.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.ternmq.admin.problem.LimitKind;
-import io.ternmq.admin.problem.Limits;
+import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.AwaitMessages;
 import io.ternmq.shard.command.Command;
@@ -19,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class WaitersTest {
     private static final long START_MS = 1_000_000;
-    private final Waiters waiters = new Waiters(new Limits(() -> 0).get(LimitKind.LONG_POLLS));
+    private final Waiters waiters = new Waiters(MemoryBudget.ofHeap().open(() -> 0));
 
     @Test
     void messageWakesTheWaitersOfItsQueueOnce() {

@@ -1,16 +1,19 @@
 package io.ternmq.grpc.call;
 
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
+import io.ternmq.protocol.limit.SharedLimit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the in-flight calls over all connections, including long polls. Each call takes memory, and the
@@ -26,19 +29,20 @@ public final class CallLimiter extends ServerStreamTracer.Factory implements Ser
     /** A flag in {@link #shortCount}, so that no call can start between the check for idleness and the closing. */
     private static final int CLOSED = Integer.MIN_VALUE;
 
-    private final AtomicInteger count = new AtomicInteger();
+    private static final Context.Key<CallTracer> TRACER = Context.key("tern-call");
+
+    private final SharedLimit count;
     private final AtomicInteger shortCount = new AtomicInteger();
-    private final int countMax;
     private final MemoryAccount memory;
 
     public CallLimiter(int countMax, MemoryAccount memory) {
         this.memory = memory;
-        this.countMax = countMax;
+        this.count = new SharedLimit(memory.limits().get(LimitKind.GRPC_CALLS), () -> countMax);
     }
 
     /** Reports the number of calls, under the name of their port. */
     public void measure(String place) {
-        memory.limits().get(LimitKind.GRPC_CALLS).measure(place, () -> new Limit.Use(count.get(), countMax));
+        count.measure(place);
     }
 
     /**
@@ -61,20 +65,55 @@ public final class CallLimiter extends ServerStreamTracer.Factory implements Ser
 
     @Override
     public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
-        count.incrementAndGet();
-        MemoryUse use = useOf(fullMethodName);
-        int shortCalls = use == MemoryUse.REQUESTS ? 1 : 0;
-        shortCount.addAndGet(shortCalls);
-        long bytes = heapBytes(headers);
-        memory.charge(use, bytes);
-        return new ServerStreamTracer() {
-            @Override
-            public void streamClosed(Status status) {
-                count.decrementAndGet();
-                shortCount.addAndGet(-shortCalls);
-                memory.release(use, bytes);
+        return new CallTracer(useOf(fullMethodName), heapBytes(headers));
+    }
+
+    /** Holds the place and the memory of one call until it ends. Confined to the call's event loop. */
+    private final class CallTracer extends ServerStreamTracer {
+        private final MemoryUse use;
+        private final long bytes;
+        private final int shortCalls;
+
+        /** Null until the call is admitted. */
+        private @Nullable Owner admitted;
+
+        private boolean hasEnded;
+
+        CallTracer(MemoryUse use, long bytes) {
+            this.use = use;
+            this.bytes = bytes;
+            this.shortCalls = use == MemoryUse.REQUESTS ? 1 : 0;
+            shortCount.addAndGet(shortCalls);
+        }
+
+        @Override
+        public Context filterContext(Context context) {
+            return context.withValue(TRACER, this);
+        }
+
+        /** Returns null, or the reason to reject the call. */
+        @Nullable
+        String admit(Owner owner) {
+            if (hasEnded || !count.tryAdd(owner, 1)) {
+                return "too many calls";
             }
-        };
+            if (!memory.tryCharge(use, owner, bytes)) {
+                count.remove(owner, 1);
+                return memory.reportRejection(use, owner.name());
+            }
+            admitted = owner;
+            return null;
+        }
+
+        @Override
+        public void streamClosed(Status status) {
+            hasEnded = true;
+            shortCount.addAndGet(-shortCalls);
+            if (admitted != null) {
+                count.remove(admitted, 1);
+                memory.release(use, admitted, bytes);
+            }
+        }
     }
 
     /**
@@ -107,13 +146,9 @@ public final class CallLimiter extends ServerStreamTracer.Factory implements Ser
             call.close(Status.UNAVAILABLE.withDescription("this node is no longer the leader; retry"), new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        MemoryUse use = useOf(call.getMethodDescriptor().getFullMethodName());
-        boolean isTooMany = count.get() > countMax;
-        if (isTooMany) {
-            memory.limits().hit(LimitKind.GRPC_CALLS, "");
-        }
-        if (isTooMany || !memory.hasCapacity(use, 1)) {
-            String reason = isTooMany ? "too many calls" : memory.reportRejection(use);
+        GrpcConnection connection = call.getAttributes().get(GrpcConnection.KEY);
+        String reason = TRACER.get().admit(connection == null ? Owner.SERVER : connection.owner());
+        if (reason != null) {
             call.close(Status.RESOURCE_EXHAUSTED.withDescription(reason), new Metadata());
             return new ServerCall.Listener<>() {};
         }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One gRPC call and its response of one or more messages. Confined to the event loop; other threads submit tasks to
- * that loop through {@link CallLoop#callerLoop}.
+ * that loop through {@link #callerLoop}.
  */
 public final class GrpcCall<R> implements Caller {
     private final ServerCall<?, R> call;
@@ -34,7 +34,7 @@ public final class GrpcCall<R> implements Caller {
     private final @Nullable Deadline deadline = Context.current().getDeadline();
     private @Nullable Runnable whenReady;
     private @Nullable Runnable whenCancelled;
-    private @Nullable UnreadResponse share;
+    private long unreadBytes;
     private @Nullable DuplexConnection member;
     private Principal principal = Principal.UNAUTHENTICATED;
     private boolean headersSent;
@@ -67,7 +67,7 @@ public final class GrpcCall<R> implements Caller {
 
     @Override
     public CallerLoop callerLoop() {
-        return connection.loop().callerLoop();
+        return connection.loop();
     }
 
     @Override
@@ -214,8 +214,9 @@ public final class GrpcCall<R> implements Caller {
 
     /** Charges the response's bytes to the connection until the client has read them. */
     public void chargeResponse(long bytes) {
-        if (isOpen() && share == null) {
-            share = new UnreadResponse(connection, bytes);
+        if (isOpen() && unreadBytes == 0) {
+            unreadBytes = Math.max(1, bytes);
+            connection.hold(unreadBytes);
         }
     }
 
@@ -239,9 +240,9 @@ public final class GrpcCall<R> implements Caller {
     void onEnded() {
         completed = true;
         whenReady = null;
-        if (share != null) {
-            share.release();
-            share = null;
+        if (unreadBytes > 0) {
+            connection.release(unreadBytes);
+            unreadBytes = 0;
         }
     }
 }

@@ -2,20 +2,19 @@ package io.ternmq.grpc.call;
 
 import io.grpc.Attributes;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
-import io.netty.channel.ChannelPromise;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.Limits;
+import io.ternmq.node.CallerLoop;
 import io.ternmq.node.gateway.ShardDialer;
 import io.ternmq.protocol.access.Authenticator;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.ClientThrottles;
 import io.ternmq.protocol.limit.MemoryLimit;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.net.ProxyProtocol;
-import io.ternmq.protocol.net.WriteProgress;
+import io.ternmq.protocol.net.UnreadResponses;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 
@@ -27,23 +26,26 @@ public final class GrpcConnection {
     private static final HostAddress UNKNOWN_PEER = HostAddress.of(new byte[4], 0);
 
     private final Channel channel;
-    private final CallLoop loop;
+    private final CallerLoop loop;
     private final ClientThrottles throttles;
     private final HostAddress socketPeer;
-    private final WriteProgress progress = new WriteProgress();
-    private boolean hasWritten;
+    private final UnreadResponses unread;
     private final MemoryLimit.Share memory;
     private final Authenticator authentication;
     private final Limits limits;
 
     public GrpcConnection(
             Channel channel,
-            CallLoop loop,
+            CallerLoop loop,
             ClientThrottles throttles,
             MemoryLimit.Share memory,
             Authenticator authentication,
-            Limits limits) {
-        this.limits = limits;
+            UnreadResponses.Settings readers) {
+        this.limits = readers.memory().limits();
+        this.unread = UnreadResponses.watch(channel, readers);
+        if (ShardDialer.Origin.of(channel) != null) {
+            unread.markAsTunnel();
+        }
         this.authentication = authentication;
         this.memory = memory;
         this.channel = channel;
@@ -53,22 +55,18 @@ public final class GrpcConnection {
                 channel.remoteAddress() instanceof InetSocketAddress address ? HostAddress.of(address) : UNKNOWN_PEER;
     }
 
-    /** Returns a handler for the start of the pipeline, which notices when flow control lets more bytes through. */
-    public ChannelHandler newWriteObserver() {
-        return new ChannelOutboundHandlerAdapter() {
-            @Override
-            public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-                hasWritten = true;
-                var unused = context.write(message, promise);
-            }
-        };
+    /** Charges a response until the client has read it. */
+    public void hold(long bytes) {
+        unread.hold(memory, bytes);
     }
 
-    /** Returns whether the client has taken bytes since the previous call. A tunnel's gateway watches the client itself. */
-    boolean hasAdvanced(long passedMs) {
-        boolean hasAdvanced = progress.hasAdvanced(channel, passedMs) || (hasWritten && channel.isWritable());
-        hasWritten = false;
-        return hasAdvanced || ShardDialer.Origin.of(channel) != null;
+    public void release(long bytes) {
+        unread.release(memory, bytes);
+    }
+
+    /** Returns the owner of the connection's calls and bytes, which are counted before their user is known. */
+    public Owner owner() {
+        return Owner.of(peer());
     }
 
     /** @param clientId empty if not known */
@@ -80,7 +78,7 @@ public final class GrpcConnection {
         return channel;
     }
 
-    public CallLoop loop() {
+    public CallerLoop loop() {
         return loop;
     }
 

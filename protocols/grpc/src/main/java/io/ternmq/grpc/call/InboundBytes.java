@@ -7,7 +7,8 @@ import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
-import java.util.concurrent.atomic.AtomicLong;
+import io.ternmq.protocol.limit.Owner;
+import io.ternmq.protocol.limit.SharedLimit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,8 +19,7 @@ public final class InboundBytes extends ServerStreamTracer.Factory {
     /** When the memory budget is exhausted, only requests larger than this get their connection closed. */
     private static final int SMALL_REQUEST_BYTES = 4 * 1024;
 
-    private final AtomicLong bytes = new AtomicLong();
-    private final long bytesMax;
+    private final SharedLimit bytes;
     private final long busyBytesMax;
     private final MemoryAccount memory;
 
@@ -30,23 +30,24 @@ public final class InboundBytes extends ServerStreamTracer.Factory {
      */
     public InboundBytes(long bytesMax, long busyBytesMax, MemoryAccount memory) {
         this.memory = memory;
-        this.bytesMax = bytesMax;
+        this.bytes = new SharedLimit(memory.limits().get(LimitKind.UNPARSED_BYTES), () -> bytesMax);
         this.busyBytesMax = busyBytesMax;
     }
 
     /** Reports the bytes in flight, under the name of their port. */
     public void measure(String place) {
-        memory.limits().get(LimitKind.IN_FLIGHT_BYTES).measure(place, () -> new Limit.Use(bytes.get(), busyBytesMax));
+        memory.limits().get(LimitKind.IN_FLIGHT_BYTES).measure(place, () -> new Limit.Use(bytes.used(), busyBytesMax));
     }
 
-    /** Returns whether new work should be rejected. */
-    public boolean isBusy() {
-        if (!memory.hasCapacity(MemoryUse.REQUESTS, 1)) {
-            String unused = memory.reportRejection(MemoryUse.REQUESTS);
+    /** Returns whether new work of this connection should be rejected. */
+    public boolean isBusy(GrpcConnection connection) {
+        Owner owner = connection.owner();
+        if (!memory.admits(MemoryUse.REQUESTS, owner, 1)) {
+            String unused = memory.reportRejection(MemoryUse.REQUESTS, owner.name());
             return true;
         }
-        if (bytes.get() > busyBytesMax) {
-            memory.limits().hit(LimitKind.IN_FLIGHT_BYTES, "");
+        if (bytes.used() > busyBytesMax && !bytes.isSmall(owner)) {
+            memory.limits().hit(LimitKind.IN_FLIGHT_BYTES, owner.name());
             return true;
         }
         return false;
@@ -61,27 +62,27 @@ public final class InboundBytes extends ServerStreamTracer.Factory {
     private final class CallTracer extends ServerStreamTracer {
         private @Nullable GrpcConnection connection;
         private boolean isStream;
+        private Owner owner = Owner.SERVER;
         private long held;
 
         @Override
         public void serverCallStarted(ServerCallInfo<?, ?> callInfo) {
             connection = callInfo.getAttributes().get(GrpcConnection.KEY);
+            owner = connection == null ? owner : connection.owner();
             isStream = !callInfo.getMethodDescriptor().getType().clientSendsOneMessage();
         }
 
         @Override
         public void inboundWireSize(long size) {
-            held += size;
-            boolean fits = held <= SMALL_REQUEST_BYTES || memory.hasHeadroom(MemoryUse.REQUESTS, size);
-            memory.charge(MemoryUse.REQUESTS, size);
+            boolean fits =
+                    memory.admitsToHeadroom(MemoryUse.REQUESTS, owner, size) || held + size <= SMALL_REQUEST_BYTES;
             if (!fits) {
-                String unused = memory.reportRejection(MemoryUse.REQUESTS);
+                String unused = memory.reportRejection(MemoryUse.REQUESTS, owner.name());
             }
-            boolean isOverLimit = bytes.addAndGet(size) > bytesMax;
-            if ((isOverLimit || !fits) && connection != null) {
-                if (isOverLimit) {
-                    connection.hit(LimitKind.UNPARSED_BYTES, "");
-                }
+            if (fits && bytes.tryAdd(owner, size)) {
+                held += size;
+                memory.charge(MemoryUse.REQUESTS, size);
+            } else if (connection != null) {
                 connection.close();
             }
         }
@@ -108,8 +109,8 @@ public final class InboundBytes extends ServerStreamTracer.Factory {
         }
 
         private void release() {
-            bytes.addAndGet(-held);
-            memory.release(MemoryUse.REQUESTS, held);
+            bytes.remove(owner, held);
+            memory.release(MemoryUse.REQUESTS, owner, held);
             held = 0;
         }
     }

@@ -227,7 +227,6 @@ public final class ClientSession implements DuplexConnection {
                 open.write(commandFactory.apply(nonce).build());
                 open.connection()
                         .loop()
-                        .callerLoop()
                         .later(
                                 PendingTelemetryCommands.RESPONSE_TIMEOUT_MS,
                                 () -> pendingCommands.complete(nonce, null));
@@ -244,6 +243,6 @@ public final class ClientSession implements DuplexConnection {
     }
 
     private void inLoop(Consumer<TelemetryStream> work) {
-        stream.connection().loop().callerLoop().execute(() -> work.accept(stream));
+        stream.connection().loop().execute(() -> work.accept(stream));
     }
 }

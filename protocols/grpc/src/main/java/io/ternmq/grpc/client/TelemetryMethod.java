@@ -16,6 +16,7 @@ import io.ternmq.node.messaging.Messaging;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.request.RejectedException;
 import java.util.List;
 import java.util.Objects;
@@ -133,16 +134,17 @@ public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand
                 return;
             }
             long knownBytes = session == null ? 0 : session.role().heapBytesWithMemberships();
-            if (!shard.memory().hasCapacity(MemoryUse.SUBSCRIPTIONS, role.heapBytesWithMemberships() - knownBytes)) {
+            var owner = new Owner(principal.name(), stream.connection().peer(), headers.clientId());
+            if (!shard.memory().admits(MemoryUse.SUBSCRIPTIONS, owner, role.heapBytesWithMemberships() - knownBytes)) {
                 stream.end(Status.RESOURCE_EXHAUSTED.withDescription(
-                        shard.memory().reportRejection(MemoryUse.SUBSCRIPTIONS, headers.clientId())));
+                        shard.memory().reportRejection(MemoryUse.SUBSCRIPTIONS, owner.name())));
                 return;
             }
             List<String> groups = role.group().stream().toList();
             groups.forEach(principal::requireReceive);
             messaging
                     .members(shard)
-                    .createGroups(stream.connection().loop().callerLoop(), groups, () -> begin(role, settings));
+                    .createGroups(owner, stream.connection().loop(), groups, () -> begin(role, settings));
         }
 
         private void begin(ClientRole role, Settings settings) {

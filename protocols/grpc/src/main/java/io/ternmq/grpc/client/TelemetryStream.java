@@ -5,14 +5,12 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.ternmq.grpc.call.GrpcConnection;
-import io.ternmq.grpc.call.UnreadResponse;
-import org.jspecify.annotations.Nullable;
 
 /** The outbound side of a client's telemetry stream. Confined to the event loop, except for {@link #isOpen}. */
 final class TelemetryStream {
     private final ServerCall<TelemetryCommand, TelemetryCommand> call;
     private final GrpcConnection connection;
-    private @Nullable UnreadResponse unread;
+    private long unreadBytes;
     private boolean wantsNext;
     private volatile boolean hasEnded;
 
@@ -60,8 +58,9 @@ final class TelemetryStream {
     void write(TelemetryCommand command) {
         if (isOpen()) {
             call.sendMessage(command);
-            if (!call.isReady() && unread == null) {
-                unread = new UnreadResponse(connection, command.getSerializedSize());
+            if (!call.isReady() && unreadBytes == 0) {
+                unreadBytes = Math.max(1, command.getSerializedSize());
+                connection.hold(unreadBytes);
             }
         }
     }
@@ -79,9 +78,9 @@ final class TelemetryStream {
     }
 
     private void release() {
-        if (unread != null) {
-            unread.release();
-            unread = null;
+        if (unreadBytes > 0) {
+            connection.release(unreadBytes);
+            unreadBytes = 0;
         }
     }
 }

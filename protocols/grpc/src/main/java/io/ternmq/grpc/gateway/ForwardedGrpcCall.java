@@ -6,6 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.ternmq.grpc.call.GrpcCall;
+import io.ternmq.grpc.call.GrpcConnection;
 import io.ternmq.node.gateway.ShardDialer;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,10 @@ final class ForwardedGrpcCall<Q, R extends Message> {
         this.method = method;
         this.call = call;
         this.headers = headers;
+    }
+
+    GrpcConnection connection() {
+        return call.connection();
     }
 
     void to(int shard, Q request) {

@@ -54,7 +54,7 @@ final class ForwardedTelemetry extends ServerCall.Listener<TelemetryCommand> {
 
     /** Opens a stream to each shard that is added, because clients repeat their settings only after minutes. */
     private void followShards(int knownCount) {
-        connection.loop().callerLoop().later(RECONNECT_MS, () -> {
+        connection.loop().later(RECONNECT_MS, () -> {
             if (!hasEnded) {
                 int count = dialer.shardCount();
                 IntStream.range(knownCount, count).forEach(this::open);
@@ -236,7 +236,7 @@ final class ForwardedTelemetry extends ServerCall.Listener<TelemetryCommand> {
             streams.remove(shard);
             onSettled(shard);
             onReady();
-            connection.loop().callerLoop().later(RECONNECT_MS, () -> open(shard));
+            connection.loop().later(RECONNECT_MS, () -> open(shard));
         }
     }
 }

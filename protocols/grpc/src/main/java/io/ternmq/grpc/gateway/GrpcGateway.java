@@ -121,7 +121,7 @@ public final class GrpcGateway {
      * key, the message id selects the shard, so that a retry reaches the same shard and is deduplicated.
      */
     private void send(ForwardedGrpcCall<SendMessageRequest, SendMessageResponse> call, SendMessageRequest request) {
-        if (inbound.isBusy()) {
+        if (inbound.isBusy(call.connection())) {
             throw new CallRejectedException(Code.TOO_MANY_REQUESTS, Statuses.BUSY);
         }
         if (request.getMessagesCount() == 0) {

@@ -15,6 +15,7 @@ import io.ternmq.grpc.call.GrpcConnection;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.node.gateway.ShardDialer;
 import io.ternmq.protocol.limit.MemoryLimit;
+import io.ternmq.protocol.net.ProxyProtocol;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.stream.IntStream;
@@ -74,8 +75,9 @@ final class ShardChannels {
     }
 
     private ManagedChannel open(int shard) {
-        String rejectionReason =
-                client.isActive() ? dialer.memory().chargeConnection(CHANNEL_BYTES) : "the client has disconnected";
+        String rejectionReason = client.isActive()
+                ? dialer.memory().chargeConnection(ProxyProtocol.owner(client), CHANNEL_BYTES)
+                : "the client has disconnected";
         if (rejectionReason != null) {
             throw new CallRejectedException(Code.TOO_MANY_REQUESTS, rejectionReason);
         }
@@ -95,7 +97,7 @@ final class ShardChannels {
         if (channel != null) {
             channels[shard] = null;
             channel.shutdownNow();
-            dialer.memory().releaseConnection(CHANNEL_BYTES);
+            dialer.memory().releaseConnection(ProxyProtocol.owner(client), CHANNEL_BYTES);
         }
     }
 }

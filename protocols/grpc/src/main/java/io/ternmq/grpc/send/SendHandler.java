@@ -49,7 +49,7 @@ public final class SendHandler {
     }
 
     public void send(GrpcCall<SendMessageResponse> grpcCall, SendMessageRequest request) {
-        if (inbound.isBusy()) {
+        if (inbound.isBusy(grpcCall.connection())) {
             throw new CallRejectedException(Code.TOO_MANY_REQUESTS, Statuses.BUSY);
         }
         rateLimiter.check(grpcCall);

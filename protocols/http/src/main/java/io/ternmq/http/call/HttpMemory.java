@@ -4,6 +4,7 @@ import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.request.RejectedException;
 
@@ -48,11 +49,11 @@ public final class HttpMemory {
     }
 
     /** Returns an empty reservation, which the caller must close. */
-    public Reservation newReservation() {
-        return new Reservation();
+    public Reservation newReservation(Owner owner) {
+        return new Reservation(owner);
     }
 
-    private synchronized boolean resize(long fromBytes, long toBytes) {
+    private synchronized boolean resize(Owner owner, long fromBytes, long toBytes) {
         long otherSmall = smallBytes - (fromBytes <= SMALL_BYTES_MAX ? fromBytes : 0);
         long otherLarge = largeBytes - (fromBytes <= SMALL_BYTES_MAX ? 0 : fromBytes);
         boolean isSmall = toBytes <= SMALL_BYTES_MAX;
@@ -60,9 +61,11 @@ public final class HttpMemory {
                 ? otherSmall + toBytes <= SMALL_OVERDRAFT_BYTES
                 : otherLarge == 0 && toBytes <= LARGEST_MESSAGE_BYTES;
         long marginBytes = fromBytes == 0 && !isSmall && otherLarge > 0 ? parsingMarginBytes : 0;
-        if (toBytes > fromBytes
-                && !mayOverdraw
-                && !account.hasCapacity(MemoryUse.REQUESTS, toBytes - fromBytes + marginBytes)) {
+        if (toBytes <= fromBytes) {
+            account.disown(MemoryUse.REQUESTS, owner, fromBytes - toBytes);
+        } else if (account.admits(MemoryUse.REQUESTS, owner, toBytes - fromBytes + marginBytes)) {
+            account.disown(MemoryUse.REQUESTS, owner, marginBytes);
+        } else if (!mayOverdraw) {
             return false;
         }
         account.charge(MemoryUse.REQUESTS, toBytes - fromBytes);
@@ -73,10 +76,13 @@ public final class HttpMemory {
 
     /** The memory of one request. Not thread-safe. */
     public final class Reservation implements AutoCloseable {
+        private final Owner owner;
         private long heldBytes;
         private boolean isClosed;
 
-        private Reservation() {}
+        private Reservation(Owner owner) {
+            this.owner = owner;
+        }
 
         /**
          * @return false if the budget is exhausted or this reservation is closed
@@ -88,7 +94,7 @@ public final class HttpMemory {
                         "body: needs more than " + requestBytesMax + " bytes of memory (expected: fewer or smaller"
                                 + " values, or a larger " + MemoryBudget.SETTING + ")");
             }
-            if (isClosed || !resize(heldBytes, heldBytes + bytes)) {
+            if (isClosed || !resize(owner, heldBytes, heldBytes + bytes)) {
                 return false;
             }
             heldBytes += bytes;
@@ -110,13 +116,13 @@ public final class HttpMemory {
 
         /** Logs the rejection for lack of memory and returns the problem to respond with. */
         public Problem reject() {
-            return Problem.of(RejectedException.overBudget(account, MemoryUse.REQUESTS));
+            return Problem.of(RejectedException.overBudget(account, MemoryUse.REQUESTS, owner));
         }
 
         @Override
         public void close() {
             isClosed = true;
-            boolean unused = resize(heldBytes, 0);
+            boolean unused = resize(owner, heldBytes, 0);
             heldBytes = 0;
         }
     }

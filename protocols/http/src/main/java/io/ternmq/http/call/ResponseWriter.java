@@ -1,9 +1,8 @@
 package io.ternmq.http.call;
 
-import io.netty.channel.Channel;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.limit.MemoryLimit;
-import io.ternmq.protocol.net.WriteProgress;
+import io.ternmq.protocol.net.UnreadResponses;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -21,14 +20,10 @@ final class ResponseWriter {
     /** Bodies up to this size are not charged to the client's memory, because they fit into the socket's buffer. */
     private static final int UNCHARGED_BYTES_MAX = 16 * 1024;
 
-    /** How long a client may read nothing of a body before it is disconnected. While memory is scarce, reading slowly does not help. */
-    private static final long FLUSH_MS_MAX = 120_000;
-
-    private static final long CHECK_MS = 10_000;
-
     private final RoutingContext context;
     private final MemoryLimit.Share memory;
     private final Consumer<LimitKind> onLimit;
+    private @Nullable UnreadResponses unread;
     private int flushing;
     private boolean hasEnded;
 
@@ -90,9 +85,16 @@ final class ResponseWriter {
         if (bytes == 0) {
             return true;
         }
+        if (unread == null) {
+            var connection = (HttpServerConnection) context.request().connection();
+            unread = UnreadResponses.of(connection.channelHandlerContext().channel());
+        }
+        if (unread == null) {
+            return true; // the connection is closed, so the write holds nothing
+        }
         if (isForced) {
-            memory.hold(bytes);
-        } else if (!memory.tryHold(bytes)) {
+            unread.hold(memory, bytes);
+        } else if (!unread.tryHold(memory, bytes)) {
             onLimit.accept(LimitKind.RESPONSE_MEMORY);
             return false;
         }
@@ -101,27 +103,12 @@ final class ResponseWriter {
     }
 
     private void releaseAfter(Future<Void> flushed, int bytes) {
-        if (bytes == 0) {
+        UnreadResponses holder = unread;
+        if (bytes == 0 || holder == null) {
             return;
         }
-        HttpServerConnection connection =
-                (HttpServerConnection) context.request().connection();
-        Channel channel = connection.channelHandlerContext().channel();
-        var progress = new WriteProgress();
-        long[] stalledMs = {0};
-        long timer = context.vertx().setPeriodic(CHECK_MS, fired -> {
-            boolean mayGoOn =
-                    progress.hasAdvanced(channel, CHECK_MS) && memory.stallTimeoutMs(FLUSH_MS_MAX) == FLUSH_MS_MAX;
-            stalledMs[0] = mayGoOn ? 0 : stalledMs[0] + CHECK_MS;
-            // Closes the Netty channel directly, because HttpConnection.close would wait for the flush.
-            if (stalledMs[0] >= FLUSH_MS_MAX && channel.isOpen()) {
-                onLimit.accept(LimitKind.CONNECTION_STALL);
-                var unused = channel.pipeline().firstContext().close();
-            }
-        });
         flushed.onComplete(done -> {
-            boolean unused = context.vertx().cancelTimer(timer);
-            memory.release(bytes);
+            holder.release(memory, bytes);
             flushing--;
             closeIfDone();
         });

@@ -18,6 +18,7 @@ import io.ternmq.http.call.HttpMemory;
 import io.ternmq.node.Caller;
 import io.ternmq.node.messaging.DirectSender;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.Owner;
 import java.util.ArrayDeque;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -138,7 +139,7 @@ public final class FastPathHandler extends ChannelDuplexHandler {
         if (contentBytes <= UNCHARGED_BYTES_MAX) {
             return true;
         }
-        memory = fastPath.memory().newReservation();
+        memory = fastPath.memory().newReservation(client == null ? Owner.SERVER : Owner.of(client.address()));
         return memory.tryAdd(contentBytes);
     }
 

@@ -7,7 +7,6 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateHandler;
-import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.http.auth.CrossSiteFilter;
 import io.ternmq.http.auth.TrustedProxies;
 import io.ternmq.http.call.Json;
@@ -36,7 +35,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
@@ -61,21 +59,15 @@ public final class MqttWebSockets {
     private final CrossSiteFilter crossSite;
     private final TrustedProxies proxies;
     private final Set<String> origins;
-    private final LongSupplier stalledMs;
     private final RateLimitedLog warnings;
     private final Map<EventLoop, CallerLoop> loops = new ConcurrentHashMap<>();
 
-    /**
-     * @param origins the trusted origins besides the server's own, in lower case; {@code *} for all
-     * @param stalledMs how long a client may leave data unread
-     */
-    public MqttWebSockets(
-            Node node, Set<String> hostNames, TrustedProxies proxies, Set<String> origins, LongSupplier stalledMs) {
+    /** @param origins the trusted origins besides the server's own, in lower case; {@code *} for all */
+    public MqttWebSockets(Node node, Set<String> hostNames, TrustedProxies proxies, Set<String> origins) {
         this.node = node;
         this.crossSite = new CrossSiteFilter(hostNames);
         this.proxies = proxies;
         this.origins = Set.copyOf(origins);
-        this.stalledMs = stalledMs;
         this.warnings = new RateLimitedLog(LOG, node::timeMs);
     }
 
@@ -188,14 +180,7 @@ public final class MqttWebSockets {
                     .filter(type -> pipeline.get(type) != null)
                     .forEach(pipeline::remove);
             channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
-            var connection = new WebSocketConnection(
-                    channel,
-                    tunnel,
-                    stalledMs.getAsLong(),
-                    problem -> warn("Closed", from, problem),
-                    () -> node.memory()
-                            .limits()
-                            .hit(LimitKind.CONNECTION_STALL, from.address().nameOf("")));
+            var connection = new WebSocketConnection(channel, tunnel, problem -> warn("Closed", from, problem));
             pipeline.addBefore(vertx.name(), "webSocket", connection);
             tunnel.start(connection);
         });

@@ -9,8 +9,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.ReferenceCountUtil;
 import io.ternmq.node.gateway.Tunnel;
-import io.ternmq.protocol.net.WriteProgress;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Connects an open WebSocket to its tunnel. Confined to the connection's event loop. */
@@ -19,26 +17,17 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter
         implements WebSocketDecoder.Listener, Tunnel.Socket {
     private static final int TRY_AGAIN_LATER = 1013;
     private static final int HEADER_BYTES_MAX = 10;
-    private static final long CHECK_MS = 1_000;
 
     private final Channel channel;
     private final Tunnel tunnel;
-    private final long stalledMs;
     private final Consumer<String> problems;
-    private final Runnable onStall;
     private final WebSocketDecoder decoder = new WebSocketDecoder(this);
     private boolean isClosing;
     private boolean isPongUnsent;
-    private final WriteProgress progress = new WriteProgress();
-    private boolean isWatching;
-    private int unsentFrames;
 
-    /** @param stalledMs how long the client may read nothing of a waiting frame */
-    WebSocketConnection(Channel channel, Tunnel tunnel, long stalledMs, Consumer<String> problems, Runnable onStall) {
-        this.onStall = onStall;
+    WebSocketConnection(Channel channel, Tunnel tunnel, Consumer<String> problems) {
         this.channel = channel;
         this.tunnel = tunnel;
-        this.stalledMs = stalledMs;
         this.problems = problems;
     }
 
@@ -110,33 +99,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter
         } else {
             header.writeByte(WebSocketDecoder.SHORT_LENGTH_MAX + 2).writeLong(payload.length);
         }
-        ChannelFuture written = channel.writeAndFlush(Unpooled.wrappedBuffer(header, Unpooled.wrappedBuffer(payload)));
-        if (!written.isDone()) {
-            unsentFrames++;
-            written.addListener(done -> unsentFrames--);
-            if (!isWatching) {
-                checkLater(0);
-            }
-        }
-        return written;
-    }
-
-    private void checkLater(long unreadMs) {
-        isWatching = true;
-        channel.eventLoop().schedule(() -> check(unreadMs + CHECK_MS), CHECK_MS, TimeUnit.MILLISECONDS);
-    }
-
-    private void check(long unreadMs) {
-        boolean hasAdvanced = progress.hasAdvanced(channel, CHECK_MS);
-        if (unsentFrames == 0) {
-            isWatching = false;
-        } else if (hasAdvanced || unreadMs < stalledMs) {
-            checkLater(hasAdvanced ? 0 : unreadMs);
-        } else {
-            onStall.run();
-            problems.accept("data: unread after " + stalledMs + " ms (see connection.stall-timeout)");
-            channel.close();
-        }
+        return channel.writeAndFlush(Unpooled.wrappedBuffer(header, Unpooled.wrappedBuffer(payload)));
     }
 
     @Override

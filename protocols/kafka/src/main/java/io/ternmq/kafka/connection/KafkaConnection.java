@@ -16,7 +16,7 @@ import io.ternmq.protocol.limit.ClientThrottles;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.net.ProxyProtocol;
-import io.ternmq.protocol.net.WriteProgress;
+import io.ternmq.protocol.net.UnreadResponses;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.tls.PeerCertificate;
 import java.io.IOException;
@@ -54,7 +54,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private final MemoryLimit.Share outbound;
     private final ClientThrottles throttles;
     private final ShardBindings bindings = new ShardBindings();
-    private final WriteProgress progress = new WriteProgress();
+    private final UnreadResponses unread;
     private final Map<Class<?>, Object> attachments = new HashMap<>();
     private final List<Runnable> closeActions = new ArrayList<>();
 
@@ -76,8 +76,6 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private boolean isJavaClient;
     private long idleMs;
     private long incompleteMs;
-    private long unreadMs;
-    private long stalledMs;
 
     /** @param isExternal whether the client has connected through the external address */
     public KafkaConnection(Channel channel, ListenerContext context, CallerLoop loop, boolean isExternal) {
@@ -88,6 +86,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         this.address = HostAddress.of((InetSocketAddress) channel.remoteAddress());
         this.outbound = context.outbound.newShare();
         this.throttles = new ClientThrottles(context.limits().sends(), 0);
+        this.unread = UnreadResponses.watch(channel, context.readers, this::name);
         this.pipeline = new RequestPipeline(this, channel, context);
     }
 
@@ -338,10 +337,8 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         }
     }
 
-    /** Called when the socket has taken the whole of a response. */
-    void onWritten() {
-        unreadMs = 0;
-        stalledMs = 0;
+    UnreadResponses unread() {
+        return unread;
     }
 
     @Override
@@ -380,16 +377,10 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     }
 
     private void sweep() {
-        boolean isBlocked = !isDisconnected && pipeline.hasUnwrittenResponses();
-        idleMs = pipeline.isBusy() ? 0 : idleMs + SWEEP_MS;
+        idleMs = pipeline.isBusy() || unread.isReadingSlowly() ? 0 : idleMs + SWEEP_MS;
         incompleteMs = pipeline.hasIncompleteRequest() ? incompleteMs + SWEEP_MS : 0;
-        unreadMs = isBlocked ? unreadMs + SWEEP_MS : 0;
-        stalledMs = isBlocked && !progress.hasAdvanced(channel, SWEEP_MS) ? stalledMs + SWEEP_MS : 0;
         long stallMs = context.limits().stallMs();
-        if (outbound.hasStalled(unreadMs, stalledMs, stallMs)) {
-            hit(LimitKind.CONNECTION_STALL);
-            close(MemoryLimit.stallReason(unreadMs, stalledMs, stallMs));
-        } else if (incompleteMs > stallMs) {
+        if (incompleteMs > stallMs) {
             hit(LimitKind.CONNECTION_STALL);
             close("request incomplete after " + incompleteMs + " ms (see connection.stall-timeout)");
         } else if (idleMs >= KafkaLimits.IDLE_MS || !context.isAvailable.getAsBoolean()) {

@@ -1,16 +1,13 @@
 package io.ternmq.kafka.connection;
 
-import io.netty.channel.Channel;
-import io.ternmq.admin.problem.Limit;
-import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.protocol.access.Authenticator;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.limit.RateLimitedLog;
+import io.ternmq.protocol.net.ConnectionLimit;
 import io.ternmq.protocol.net.EventLoops;
-import io.ternmq.protocol.net.ProxyProtocol;
-import java.util.concurrent.atomic.AtomicInteger;
+import io.ternmq.protocol.net.UnreadResponses;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.EpochClock;
 import org.slf4j.Logger;
@@ -35,7 +32,8 @@ public final class ListenerContext {
     final BlockPool blocks;
     final BooleanSupplier isAvailable;
     final RateLimitedLog warnings;
-    private final AtomicInteger connections = new AtomicInteger();
+    final UnreadResponses.Settings readers;
+    private final ConnectionLimit connections;
     private volatile KafkaLimits limits;
 
     /** @param isAvailable whether this node can serve clients; if not, they are disconnected and try another node */
@@ -59,9 +57,9 @@ public final class ListenerContext {
         this.limits = limits;
         this.isAvailable = isAvailable;
         this.warnings = new RateLimitedLog(LOG, clock);
-        memory.limits()
-                .get(LimitKind.CONNECTIONS)
-                .measure("Kafka", () -> new Limit.Use(connections.get(), limits().connectionsMax()));
+        this.readers = new UnreadResponses.Settings(memory, () -> limits().stallMs());
+        this.connections = new ConnectionLimit(memory, () -> limits().connectionsMax(), CONNECTION_BYTES);
+        connections.measure("Kafka");
     }
 
     KafkaLimits limits() {
@@ -77,26 +75,8 @@ public final class ListenerContext {
         warnings.warn(category, message);
     }
 
-    /** Counts the connection until it closes. Returns false if a limit forbids it. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the listener cannot fail
-    public boolean admit(Channel channel) {
-        int count = connections.incrementAndGet();
-        channel.closeFuture().addListener(closed -> connections.decrementAndGet());
-        if (count > limits.connectionsMax()) {
-            memory.limits().hit(LimitKind.CONNECTIONS, ProxyProtocol.clientName(channel));
-            return false;
-        }
-        return charge(channel, CONNECTION_BYTES);
-    }
-
-    /** Charges the bytes until the connection closes. Returns false if the budget has no room. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the listener cannot fail
-    public boolean charge(Channel channel, int bytes) {
-        if (memory.chargeConnection(bytes) != null) {
-            return false;
-        }
-        channel.closeFuture().addListener(closed -> memory.releaseConnection(bytes));
-        return true;
+    public ConnectionLimit connections() {
+        return connections;
     }
 
     /** Frees the memory that is kept for responses. */

@@ -11,6 +11,7 @@ import io.ternmq.kafka.codec.Struct;
 import io.ternmq.kafka.codec.WireInput;
 import io.ternmq.kafka.codec.WireOutput;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -62,7 +63,12 @@ final class RequestPipeline {
         this.connection = connection;
         this.channel = channel;
         this.context = context;
-        this.reader = new RequestReader(context.memory, () -> connection.hit(LimitKind.REQUEST_SIZE));
+        this.reader = new RequestReader(context.memory, this::owner, () -> connection.hit(LimitKind.REQUEST_SIZE));
+    }
+
+    /** Requests are charged before they are parsed, so they belong to the connection rather than to its client id. */
+    private Owner owner() {
+        return Owner.of(connection.address());
     }
 
     void onBytes(ByteBuf bytes) {
@@ -106,11 +112,6 @@ final class RequestPipeline {
 
     boolean isBusy() {
         return !started.isEmpty();
-    }
-
-    /** Unlike the channel's writability, this includes a small rest, which keeps the memory of its whole response. */
-    boolean hasUnwrittenResponses() {
-        return unwrittenBytes > 0;
     }
 
     boolean hasIncompleteRequest() {
@@ -249,7 +250,7 @@ final class RequestPipeline {
         long decodedBytes = (long) in.elements() * ELEMENT_BYTES;
         if (in.elements() <= UNCHECKED_ELEMENTS_MAX
                 || decodedBytes <= bytes / 2
-                || context.memory.hasHeadroom(MemoryUse.REQUESTS, decodedBytes)) {
+                || context.memory.admitsToHeadroom(MemoryUse.REQUESTS, owner(), decodedBytes)) {
             context.memory.charge(MemoryUse.REQUESTS, decodedBytes);
             KafkaExchange<R> exchange =
                     start(version, entry.mode(), bytes + decodedBytes, encoder(api, version, correlationId));
@@ -294,7 +295,7 @@ final class RequestPipeline {
             }
             KafkaExchange<?> exchange = started.remove();
             startedBytes -= exchange.heldBytes;
-            context.memory.release(MemoryUse.REQUESTS, exchange.heldBytes);
+            context.memory.release(MemoryUse.REQUESTS, owner(), exchange.heldBytes);
             List<ByteBuffer> response = exchange.response();
             if (response == null || connection.isDisconnected()) {
                 exchange.setMemory(null);
@@ -317,17 +318,16 @@ final class RequestPipeline {
 
     private void write(ResponseFrame frame, Runnable afterWrite) {
         long bytes = frame.heldBytes();
-        connection.memory().hold(bytes);
+        connection.unread().hold(connection.memory(), bytes);
         unwrittenBytes += bytes;
         ByteBuf piece = frame.next();
         for (; frame.hasNext(); piece = frame.next()) {
             channel.writeAndFlush(piece);
         }
         channel.write(piece).addListener(written -> {
-            connection.memory().release(bytes);
+            connection.unread().release(connection.memory(), bytes);
             unwrittenBytes -= bytes;
             if (written.isSuccess()) {
-                connection.onWritten();
                 connection.guard(afterWrite);
             }
         });
@@ -342,7 +342,7 @@ final class RequestPipeline {
 
     private void dropNext() {
         if (next != null) {
-            context.memory.release(MemoryUse.REQUESTS, next.length);
+            context.memory.release(MemoryUse.REQUESTS, owner(), next.length);
             next = null;
         }
     }
@@ -351,7 +351,7 @@ final class RequestPipeline {
         reader.close();
         dropNext();
         for (KafkaExchange<?> exchange = started.poll(); exchange != null; exchange = started.poll()) {
-            context.memory.release(MemoryUse.REQUESTS, exchange.heldBytes);
+            context.memory.release(MemoryUse.REQUESTS, owner(), exchange.heldBytes);
             exchange.cancel();
         }
     }

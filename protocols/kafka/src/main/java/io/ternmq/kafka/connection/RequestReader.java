@@ -6,10 +6,12 @@ import io.ternmq.kafka.codec.MalformedRequestException;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,7 @@ final class RequestReader {
     private static final int SPARE_BYTES_MAX = 8 << 20;
 
     private final MemoryAccount memory;
+    private final Supplier<Owner> owner;
     private final Runnable onTooLarge;
 
     /** The bytes that arrived while no request could be started. They are on the heap, and charged. */
@@ -38,7 +41,8 @@ final class RequestReader {
 
     private record Chunk(ByteBuf bytes, MemoryUse use) {}
 
-    RequestReader(MemoryAccount memory, Runnable onTooLarge) {
+    RequestReader(MemoryAccount memory, Supplier<Owner> owner, Runnable onTooLarge) {
+        this.owner = owner;
         this.onTooLarge = onTooLarge;
         this.memory = memory;
     }
@@ -56,9 +60,9 @@ final class RequestReader {
             return true;
         }
         MemoryUse use = MemoryUse.REQUESTS;
-        if (!memory.tryCharge(use, rest.readableBytes())) {
+        if (!memory.tryCharge(use, owner.get(), rest.readableBytes())) {
             use = MemoryUse.CONNECTIONS; // so that a connection can wait while other requests fill their budget
-            if (!memory.tryCharge(use, rest.readableBytes())) {
+            if (!memory.tryCharge(use, owner.get(), rest.readableBytes())) {
                 return false;
             }
         }
@@ -118,8 +122,13 @@ final class RequestReader {
                             + BUDGET_PERCENT_MAX + " % of " + MemoryBudget.SETTING + "; raise the heap, TERN_HEAP)");
         }
         // Requests that filled the budget would leave no room to execute any of them.
-        return memory.hasCapacity(MemoryUse.REQUESTS, (long) size + Math.min(size, SPARE_BYTES_MAX))
-                && memory.tryCharge(MemoryUse.REQUESTS, size);
+        long spareBytes = Math.min(size, SPARE_BYTES_MAX);
+        Owner client = owner.get();
+        boolean isAdmitted = memory.tryCharge(MemoryUse.REQUESTS, client, size + spareBytes);
+        if (isAdmitted) {
+            memory.release(MemoryUse.REQUESTS, client, spareBytes);
+        }
+        return isAdmitted;
     }
 
     private @Nullable ByteBuf input() {
@@ -131,7 +140,7 @@ final class RequestReader {
     }
 
     private void release(Chunk chunk) {
-        memory.release(chunk.use, chunk.bytes.capacity());
+        memory.release(chunk.use, owner.get(), chunk.bytes.capacity());
     }
 
     boolean hasUnreadBytes() {
@@ -148,7 +157,7 @@ final class RequestReader {
         backlog.clear();
         arrived = null;
         if (request != null) {
-            memory.release(MemoryUse.REQUESTS, size);
+            memory.release(MemoryUse.REQUESTS, owner.get(), size);
             request = null;
         }
     }

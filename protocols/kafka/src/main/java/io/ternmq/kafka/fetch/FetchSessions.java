@@ -74,7 +74,7 @@ final class FetchSessions {
             }
             boolean fits = (usedBytes.addAndGet(growth) <= bytesMax || growth < 0)
                     && bytes <= bytesMax / SESSION_DIVISOR
-                    && charge.tryAdd(growth);
+                    && charge.tryAdd(connection.owner(), growth);
             if (!fits) {
                 usedBytes.addAndGet(-growth);
                 connection.hit(LimitKind.KAFKA_FETCH_SESSIONS);
@@ -85,6 +85,7 @@ final class FetchSessions {
         void close() {
             session = null;
             usedBytes.addAndGet(-charge.bytes());
+            memory.disown(MemoryUse.SUBSCRIPTIONS, connection.owner(), charge.bytes());
             charge.resize(0);
         }
     }

@@ -10,6 +10,7 @@ import io.ternmq.protocol.batch.InvalidBatchException;
 import io.ternmq.protocol.batch.ProducedBatch;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -54,6 +55,7 @@ final class BatchAppender {
     /** Makes one attempt. */
     void append(KafkaConnection client, ArrivedBatch pending, ProducedBatch batch, Callback<Appended> callback) {
         long bytes = heapBytes(batch);
+        Owner owner = Owner.of(client.address());
         if (bytes > batchHeapBytesMax) {
             client.hit(LimitKind.MESSAGE_SIZE);
             callback.onRejected(new RejectedException(
@@ -63,8 +65,8 @@ final class BatchAppender {
                     isDeleted(pending.topic())
                             ? RejectedException.unknownTopic(batch.topic())
                             : new RejectedException(ErrorCode.BUSY, "the partition is still being created"));
-        } else if (!tryCharge(bytes)) {
-            callback.onRejected(RejectedException.overBudget(memory, MemoryUse.REQUESTS));
+        } else if (!tryCharge(owner, bytes)) {
+            callback.onRejected(RejectedException.overBudget(memory, MemoryUse.REQUESTS, client.owner()));
         } else {
             messaging.append(
                     client,
@@ -72,11 +74,11 @@ final class BatchAppender {
                     batch,
                     Callback.of(
                             appended -> {
-                                release(bytes);
+                                release(owner, bytes);
                                 callback.onSuccess(appended);
                             },
                             failure -> {
-                                release(bytes);
+                                release(owner, bytes);
                                 callback.onRejected(failure);
                             }));
         }
@@ -106,18 +108,18 @@ final class BatchAppender {
     }
 
     /** A single batch may exceed the budget, because the requests that have filled it may all be waiting for memory. */
-    private boolean tryCharge(long bytes) {
+    private boolean tryCharge(Owner owner, long bytes) {
         if (inFlightCount.getAndIncrement() == 0 && bytes <= memory.budget().sizeBytes() / 4) {
             memory.charge(MemoryUse.REQUESTS, bytes);
-        } else if (!memory.tryCharge(MemoryUse.REQUESTS, bytes)) {
+        } else if (!memory.tryCharge(MemoryUse.REQUESTS, owner, bytes)) {
             inFlightCount.decrementAndGet();
             return false;
         }
         return true;
     }
 
-    private void release(long bytes) {
-        memory.release(MemoryUse.REQUESTS, bytes);
+    private void release(Owner owner, long bytes) {
+        memory.release(MemoryUse.REQUESTS, owner, bytes);
         inFlightCount.decrementAndGet();
     }
 }

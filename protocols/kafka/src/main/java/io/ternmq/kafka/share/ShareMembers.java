@@ -70,9 +70,12 @@ public final class ShareMembers {
         ShareMember before = byConnection.get(client);
         if (before != null && before.bytes() >= member.bytes()) {
             node.memory().charge(MemoryUse.SUBSCRIPTIONS, member.bytes());
-        } else if (!node.memory().tryCharge(MemoryUse.SUBSCRIPTIONS, member.bytes())) {
+        } else if (!node.memory().tryCharge(MemoryUse.SUBSCRIPTIONS, client.owner(), member.bytes())) {
             throw new ShareException(
-                    KafkaError.COORDINATOR_LOAD_IN_PROGRESS, node.memory().reportRejection(MemoryUse.SUBSCRIPTIONS));
+                    KafkaError.COORDINATOR_LOAD_IN_PROGRESS,
+                    node.memory()
+                            .reportRejection(
+                                    MemoryUse.SUBSCRIPTIONS, client.owner().name()));
         }
         remove(client);
         byConnection.put(client, member);

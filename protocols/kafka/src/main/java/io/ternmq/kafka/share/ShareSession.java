@@ -142,7 +142,8 @@ final class ShareSession {
     }
 
     private void chargePartition() {
-        if (partitions.size() <= PARTITIONS_MAX && memory.tryCharge(MemoryUse.SUBSCRIPTIONS, ENTRY_BYTES)) {
+        if (partitions.size() <= PARTITIONS_MAX
+                && memory.tryCharge(MemoryUse.SUBSCRIPTIONS, client.owner(), ENTRY_BYTES)) {
             chargedBytes += ENTRY_BYTES;
             return;
         }
@@ -151,7 +152,7 @@ final class ShareSession {
         }
         String problem = partitions.size() > PARTITIONS_MAX
                 ? "partitions: " + partitions.size() + " (expected: at most " + PARTITIONS_MAX + " in a session)"
-                : memory.reportRejection(MemoryUse.SUBSCRIPTIONS, client.id());
+                : memory.reportRejection(MemoryUse.SUBSCRIPTIONS, client.owner().name());
         close();
         throw new ShareException(KafkaError.SHARE_SESSION_LIMIT_REACHED, problem);
     }

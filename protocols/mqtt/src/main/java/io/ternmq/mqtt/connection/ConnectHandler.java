@@ -35,7 +35,7 @@ final class ConnectHandler implements Callback<MqttSessions.ConnectResult> {
         connections.admit(client);
         MemoryAccount memory = connections.pubSub().memory();
         if (!client.charge(clientId.length(), false)) {
-            onRejected(RejectedException.overBudget(memory, MemoryUse.CONNECTIONS));
+            onRejected(RejectedException.overBudget(memory, MemoryUse.CONNECTIONS, client.owner()));
             return;
         }
         checkClientId();

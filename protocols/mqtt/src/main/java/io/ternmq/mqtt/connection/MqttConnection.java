@@ -13,8 +13,9 @@ import io.ternmq.node.gateway.Tunnels;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.protocol.net.WriteProgress;
+import io.ternmq.protocol.net.UnreadResponses;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.tls.PeerCertificate;
@@ -37,8 +38,6 @@ final class MqttConnection implements SessionConnection {
     /** A client may be silent for one and a half times its Keep Alive. */
     private static final long TIMEOUT_MS_PER_KEEP_ALIVE_S = 1_500;
 
-    private static final long SWEEP_MS = 1_000;
-
     private final Channel channel;
     private final MqttConnections connections;
 
@@ -57,9 +56,13 @@ final class MqttConnection implements SessionConnection {
     private boolean isEnded;
     private int keepAliveS;
     private long lastPacketMs;
-    private long unreadSinceMs = Long.MAX_VALUE;
-    private long progressMs;
-    private @Nullable WriteProgress progress;
+
+    /** Null until the client first falls behind, to keep idle connections small. */
+    private @Nullable UnreadResponses unread;
+
+    /** Whose memory {@link #ownBytes} are. The address may change after they are charged. */
+    private Owner chargedOwner = Owner.SERVER;
+
     private boolean isSuspended;
     private long heldBytes;
     private boolean isThrottled;
@@ -92,6 +95,11 @@ final class MqttConnection implements SessionConnection {
     @Override
     public Principal principal() {
         return connections.pubSub().access().refresh(login);
+    }
+
+    @Override
+    public Owner owner() {
+        return new Owner(login.name(), address, id);
     }
 
     /** Sets the address that a proxy has reported, which precedes the first packet. */
@@ -135,10 +143,12 @@ final class MqttConnection implements SessionConnection {
                 + (hasTls ? TLS_HEAP_BYTES : 0);
         // TLS connections never borrow from other memory reserves, because their heap size is too uncertain.
         isBorrowing = !hasTls && memory.lendsToConnection(ownBytes);
+        chargedOwner = withHeadroom ? Owner.SERVER : Owner.of(address).party();
         boolean fits = isBorrowing
                 || (withHeadroom
                         ? memory.hasHeadroom(MemoryUse.CONNECTIONS, ownBytes)
-                        : memory.hasCapacity(MemoryUse.CONNECTIONS, ownBytes));
+                        : memory.admits(MemoryUse.CONNECTIONS, chargedOwner, ownBytes));
+        chargedOwner = fits ? chargedOwner : Owner.SERVER;
         memory.charge(ownUse(), ownBytes);
         return fits;
     }
@@ -148,13 +158,13 @@ final class MqttConnection implements SessionConnection {
     }
 
     private void releaseOwnBytes() {
-        connections.pubSub().memory().release(ownUse(), ownBytes);
+        connections.pubSub().memory().release(ownUse(), chargedOwner, ownBytes);
         ownBytes = 0;
     }
 
     TopicAliases aliases() {
         if (aliases == null) {
-            aliases = new TopicAliases(connections.pubSub().memory());
+            aliases = new TopicAliases(connections.pubSub().memory(), owner());
         }
         return aliases;
     }
@@ -250,8 +260,8 @@ final class MqttConnection implements SessionConnection {
 
     /** Called when the client acknowledges a delivery, which shows that it is still reading. */
     void markProgress() {
-        if (unreadSinceMs != Long.MAX_VALUE) {
-            progressMs = connections.pubSub().nowMs();
+        if (unread != null) {
+            unread.markProgress();
         }
     }
 
@@ -419,7 +429,6 @@ final class MqttConnection implements SessionConnection {
 
     void writabilityChanged() {
         if (channel.isWritable()) {
-            unreadSinceMs = Long.MAX_VALUE;
             writer.resume();
             if (session == null) {
                 writer.flush();
@@ -430,31 +439,27 @@ final class MqttConnection implements SessionConnection {
                 later(0, reader::resume); // Deferred, to avoid running inside a flush.
             }
 
-        } else {
-            unreadSinceMs = connections.pubSub().nowMs();
+        } else if (unread == null && channel.isActive()) {
+            unread = UnreadResponses.watch(channel, connections.readers(), this::name);
         }
+    }
+
+    private long unreadMs() {
+        return unread == null ? 0 : unread.unreadMs();
     }
 
     // Closing
 
-    /** Closes the connection if the client has timed out or stopped reading. */
+    /** Closes the connection if the client has timed out, or lags while memory is short. */
     void sweep(boolean renewsMembership, boolean requestsWait) {
         long nowMs = connections.pubSub().nowMs();
-        if (unreadSinceMs == Long.MAX_VALUE) {
-            progress = null;
-        } else {
-            progress = progress == null ? new WriteProgress() : progress;
-            if (progress.hasAdvanced(channel, SWEEP_MS)) {
-                progressMs = nowMs;
-            }
-        }
         if (isEnded) {
             return;
         }
         if (writer.hasTooManyUnreadReplies()) {
             hit(LimitKind.RESPONSE_MEMORY);
         }
-        if (reader.isPaused() && (channel.isWritable() || progressMs == nowMs)) {
+        if (reader.isPaused() && (channel.isWritable() || (unread != null && unread.isReadingSlowly()))) {
             // Reading is paused, so the client's pings go unseen. Restart the keep-alive timeout.
             lastPacketMs = nowMs;
         }
@@ -471,9 +476,8 @@ final class MqttConnection implements SessionConnection {
             reject(
                     ReasonCode.KEEP_ALIVE_TIMEOUT,
                     "keep-alive timeout; send a packet at least every " + keepAliveS + " s" + see);
-        } else if (nowMs - Math.max(unreadSinceMs, progressMs) > limits.stalledMs()) {
-            hit(LimitKind.CONNECTION_STALL);
-            timedOut("connection.stall-timeout", "data: unread", limits.stalledMs());
+        } else if (unread != null && unread.hasTimedOut()) {
+            close(); // its remaining packets may be waiting for it to read their responses
         } else if (session != null && !principal().isAuthenticated()) {
             // Authentication has since been enabled, or the user was deleted.
             end(ReasonCode.NOT_AUTHORIZED, "not authenticated");
@@ -489,8 +493,8 @@ final class MqttConnection implements SessionConnection {
     }
 
     /** Call while memory is tight. A client that has stopped reading then gets no QoS 0 messages until it reads. */
-    void dropIfStopped(long nowMs) {
-        if (session != null && nowMs - Math.max(unreadSinceMs, progressMs) >= DeliveryMemory.STOPPED_MS_MIN) {
+    void dropIfStopped() {
+        if (session != null && unread != null && unread.stoppedMs() >= DeliveryMemory.STOPPED_MS_MIN) {
             long bytesBefore = session.deliveryBytes();
             session.dropUntilRead();
             reportShed(session, bytesBefore);
@@ -526,7 +530,8 @@ final class MqttConnection implements SessionConnection {
             return false;
         }
         long bytesBefore = session.deliveryBytes();
-        boolean isBehind = session.shed(beforeMs) || unreadSinceMs < beforeMs || writer.isWritingSince(beforeMs);
+        boolean isBehind =
+                session.shed(beforeMs) || unreadMs() >= DeliveryMemory.LAG_MS_MAX || writer.isWritingSince(beforeMs);
         reportShed(session, bytesBefore);
         return isBehind && unreadBytes + session.deliveryBytes() > shareBytes;
     }

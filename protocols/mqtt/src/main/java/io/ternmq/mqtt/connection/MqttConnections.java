@@ -8,7 +8,10 @@ import io.ternmq.mqtt.session.SubscriptionService;
 import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.limit.RateLimitedLog;
+import io.ternmq.protocol.limit.SharedLimit;
+import io.ternmq.protocol.net.UnreadResponses;
 import io.ternmq.pubsub.PubSub;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -49,7 +52,8 @@ public final class MqttConnections {
     private final Wills wills;
     private final PasswordQueue<MqttConnection> passwords;
     private volatile MqttConnectionLimits limits;
-    private int admittedCount;
+    private final SharedLimit admitted;
+    private final UnreadResponses.Settings readers;
     private boolean requestsWait;
     private int listedSubscribers;
     private boolean isFull;
@@ -69,12 +73,16 @@ public final class MqttConnections {
         this.sys = new SysTopics(this, pubSub, traffic);
         this.wills = new Wills(this, pubSub);
         wills.restore(limits.willGraceMs());
-        memory.limits()
-                .get(LimitKind.CONNECTIONS)
-                .measure("MQTT", () -> new Limit.Use(admittedCount, limits().connectionsMax()));
+        this.admitted = new SharedLimit(memory.limits().get(LimitKind.CONNECTIONS), () -> limits().connectionsMax());
+        admitted.measure("MQTT");
+        this.readers = new UnreadResponses.Settings(memory, () -> limits().stalledMs());
         memory.limits()
                 .get(LimitKind.MQTT_WILLS)
                 .measure(() -> new Limit.Use(wills.storedBytes(), limits().willsBytesMax()));
+    }
+
+    UnreadResponses.Settings readers() {
+        return readers;
     }
 
     PubSub pubSub() {
@@ -167,15 +175,13 @@ public final class MqttConnections {
      * @throws PacketRejection if the limit is reached
      */
     void admit(MqttConnection connection) {
-        if (admittedCount >= limits.connectionsMax()) {
-            connection.hit(LimitKind.CONNECTIONS);
-            throw new PacketRejection(ReasonCode.QUOTA_EXCEEDED, tooMany(admittedCount));
+        if (!admitted.tryAdd(Owner.of(connection.address()).party(), 1)) {
+            throw new PacketRejection(ReasonCode.QUOTA_EXCEEDED, tooMany(admitted.used()));
         }
-        admittedCount++;
         connection.markAdmitted();
     }
 
-    private String tooMany(int count) {
+    private String tooMany(long count) {
         return "connections: " + (count + 1) + " (expected: at most " + limits.connectionsMax()
                 + "; see connection.count-max)";
     }
@@ -183,7 +189,8 @@ public final class MqttConnections {
     /** Registers a new socket. Returns false if it must be closed at once, without waiting for its CONNECT. */
     boolean opened(MqttConnection connection) {
         traffic.sockets++;
-        if (open.size() >= limits.connectionsMax() + SURPLUS_SOCKETS_MAX) {
+        if (open.size()
+                >= limits.connectionsMax() + SharedLimit.reserveOf(limits.connectionsMax()) + SURPLUS_SOCKETS_MAX) {
             connection.hit(LimitKind.CONNECTIONS);
             return false;
         }
@@ -199,7 +206,7 @@ public final class MqttConnections {
     void closed(MqttConnection connection) {
         if (open.remove(connection)) {
             passwords.remove(connection);
-            admittedCount -= connection.isAdmitted() ? 1 : 0;
+            admitted.remove(Owner.of(connection.address()).party(), connection.isAdmitted() ? 1 : 0);
             traffic.clients -= connection.isAccepted() ? 1 : 0;
             sys.update(connection, List.of());
         }
@@ -250,7 +257,7 @@ public final class MqttConnections {
         for (MqttConnection connection : List.copyOf(open)) {
             connection.sweep(renewsMembership, requestsWait);
             if (isTight) {
-                connection.dropIfStopped(pubSub.nowMs());
+                connection.dropIfStopped();
             }
         }
         requestsWait = false;

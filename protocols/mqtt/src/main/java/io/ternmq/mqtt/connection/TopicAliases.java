@@ -3,6 +3,7 @@ package io.ternmq.mqtt.connection;
 import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -15,11 +16,13 @@ final class TopicAliases {
     private static final int GROWTH_BYTES_MAX = PublishEncoder.ALIAS_BYTES + 2;
 
     private final MemoryAccount memory;
+    private final Owner owner;
     private final Charge charge;
     private final Map<Integer, String> inbound = new HashMap<>();
     private final Map<String, Integer> outbound = new HashMap<>();
 
-    TopicAliases(MemoryAccount memory) {
+    TopicAliases(MemoryAccount memory, Owner owner) {
+        this.owner = owner;
         this.memory = memory;
         this.charge = memory.newCharge(MemoryUse.SUBSCRIPTIONS);
     }
@@ -43,8 +46,9 @@ final class TopicAliases {
             }
             return known;
         }
-        if (!charge.tryAdd(heapBytes(topic) - heapBytes(known))) {
-            throw new PacketRejection(ReasonCode.QUOTA_EXCEEDED, memory.reportRejection(MemoryUse.SUBSCRIPTIONS));
+        if (!charge.tryAdd(owner, heapBytes(topic) - heapBytes(known))) {
+            throw new PacketRejection(
+                    ReasonCode.QUOTA_EXCEEDED, memory.reportRejection(MemoryUse.SUBSCRIPTIONS, owner.name()));
         }
         inbound.put(alias, topic);
         return topic;

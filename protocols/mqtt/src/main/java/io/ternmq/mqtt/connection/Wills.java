@@ -7,7 +7,10 @@ import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.mqtt.session.PublishService;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.Charge;
+import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
+import io.ternmq.protocol.limit.Owners;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.protocol.request.Callback;
@@ -71,6 +74,7 @@ public final class Wills {
     /** The ids of the clients whose stored will message is out of date. */
     private final Set<String> unsaved = new LinkedHashSet<>();
 
+    private final Owners owners = new Owners();
     private long storedBytes;
     private boolean isClosed;
 
@@ -138,7 +142,7 @@ public final class Wills {
             pubSub.memory().limits().hit(LimitKind.MQTT_WILLS, clientId);
             throw new PacketRejection(ReasonCode.QUOTA_EXCEEDED, problem);
         }
-        if (!will.charge.tryAdd(will.heapBytes())) {
+        if (!will.charge.tryAdd(new Owner(login.name(), address, clientId), will.heapBytes())) {
             throw new PacketRejection(
                     ReasonCode.QUOTA_EXCEEDED, pubSub.memory().reportRejection(MemoryUse.SUBSCRIPTIONS, clientId));
         }
@@ -153,7 +157,18 @@ public final class Wills {
         return storedBytes;
     }
 
+    /** Wills leave half of their category's reserve to the sessions, except for those of small parties. */
+    private boolean mayStore(LastWill will, long bytes, long rowBytes) {
+        MemoryAccount memory = pubSub.memory();
+        long sessionsBytes = memory.budget().reservedBytes(MemoryUse.METADATA) / 2;
+        long freeBytes = Math.max(0, memory.availableBytes(MemoryUse.METADATA) - sessionsBytes) * bytes / rowBytes;
+        Owner owner = new Owner("", will.address, will.clientId);
+        return owners.admits(owner.party(), bytes, storedBytes, storedBytes + freeBytes, SMALL_BYTES_MAX * 4L)
+                && memory.admits(MemoryUse.METADATA, owner, rowBytes);
+    }
+
     private void setStoredBytes(LastWill will, long bytes) {
+        owners.release(Owner.of(will.address).party(), will.storedBytes - bytes);
         storedBytes += bytes - will.storedBytes;
         will.storedBytes = bytes;
     }
@@ -230,11 +245,10 @@ public final class Wills {
             next.run();
         };
         String tooLarge = sizeProblem(bytes, 0);
-        long sessionsBytes = pubSub.memory().budget().reservedBytes(MemoryUse.METADATA) / 2;
         if (tooLarge != null) {
             pubSub.memory().limits().hit(LimitKind.MQTT_WILLS, will.clientId);
             done.accept(tooLarge);
-        } else if (pubSub.memory().hasCapacity(MemoryUse.METADATA, rowBytes + sessionsBytes)) {
+        } else if (mayStore(will, bytes, rowBytes)) {
             reserved.add(rowBytes);
             will.isStored = true;
             setStoredBytes(will, bytes);

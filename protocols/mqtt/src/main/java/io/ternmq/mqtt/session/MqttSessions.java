@@ -10,7 +10,10 @@ import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
+import io.ternmq.protocol.limit.Owners;
 import io.ternmq.protocol.limit.RateLimitedLog;
+import io.ternmq.protocol.limit.SharedLimit;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -68,6 +71,8 @@ public final class MqttSessions {
     private final ParkedSessions parked;
     private final SessionParking parking;
     private final QueueRetention retention;
+    private final Owners sessionOwners = new Owners();
+    private final Owners retainedOwners = new Owners();
     private final Charge persistentCharge;
     private final Charge trackedByPersistent;
     private final Charge trackedByOthers;
@@ -249,8 +254,9 @@ public final class MqttSessions {
         Charge reserved = context.account().newCharge(MemoryUse.METADATA);
         if (session == null && expiryS > 0) {
             long rowBytes = QUEUE_HEAP_BYTES + 2 * MqttSessionStore.heapBytesMax(request.clientId());
-            RejectedException error =
-                    replacesPersistent ? null : reserve(reserved, rowBytes + heapBytes(request.clientId()));
+            RejectedException error = replacesPersistent
+                    ? null
+                    : reserve(request.peer().owner(), reserved, rowBytes + heapBytes(request.clientId()));
             if (error != null) {
                 callback.onRejected(error);
                 return;
@@ -341,11 +347,15 @@ public final class MqttSessions {
     }
 
     /** Reserves memory for a new persistent session. Returns null on success, or else the rejection. */
-    private @Nullable RejectedException reserve(Charge reserved, long bytes) {
-        if (persistentCount + parked.count() >= limits.sessionsMax()) {
-            return context.limitReached(LimitKind.MQTT_SESSIONS, "", "persistent sessions", limits.sessionsMax());
+    private @Nullable RejectedException reserve(Owner owner, Charge reserved, long bytes) {
+        int max = limits.sessionsMax();
+        long count = persistentCount + parked.count();
+        if (!sessionOwners.admits(owner.party(), 1, count, max, SharedLimit.reserveOf(max))) {
+            return context.limitReached(LimitKind.MQTT_SESSIONS, owner.party().name(), "persistent sessions", max);
         }
-        return reserved.tryAdd(bytes) ? null : RejectedException.overBudget(context.account(), MemoryUse.METADATA);
+        return reserved.tryAdd(owner, bytes)
+                ? null
+                : RejectedException.overBudget(context.account(), MemoryUse.METADATA, owner);
     }
 
     /**
@@ -564,17 +574,19 @@ public final class MqttSessions {
 
     /** Reserves capacity for the topic's retained message. Returns null on success, or else the rejection. */
     @Nullable
-    RejectedException reserveRetained(String topic, Charge reserved) {
+    RejectedException reserveRetained(Owner owner, String topic, Charge reserved) {
         RetainedRef row = retained.index().row(topic);
         if (row != null && !row.isTombstone()) {
             return null;
         }
-        if (retained.index().count() >= limits.retainedMax() && retained.index().get(topic) == null) {
-            return context.limitReached(LimitKind.MQTT_RETAINED, topic, "retained messages", limits.retainedMax());
+        int max = limits.retainedMax();
+        if (!retainedOwners.admits(owner.party(), 1, retained.index().count(), max, SharedLimit.reserveOf(max))
+                && retained.index().get(topic) == null) {
+            return context.limitReached(LimitKind.MQTT_RETAINED, owner.party().name(), "retained messages", max);
         }
-        return reserved.tryAdd(RetainedIndex.heapBytes(topic) + MqttSessionStore.heapBytesMax(topic))
+        return reserved.tryAdd(owner, RetainedIndex.heapBytes(topic) + MqttSessionStore.heapBytesMax(topic))
                 ? null
-                : RejectedException.overBudget(context.account(), MemoryUse.METADATA);
+                : RejectedException.overBudget(context.account(), MemoryUse.METADATA, owner);
     }
 
     public SessionCounts counts() {

@@ -5,6 +5,7 @@ import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.mqtt.TopicName;
@@ -91,7 +92,8 @@ public final class PublishService {
         }
         Charge reserved = pubSub.memory().newCharge(MemoryUse.METADATA);
         if (error == null && content.isRetained() && content.payload().length > 0) {
-            error = sessions.reserveRetained(content.topic(), reserved);
+            error = sessions.reserveRetained(
+                    new Owner(from.user().name(), from.address(), from.clientId()), content.topic(), reserved);
         }
         if (error == null) {
             store(from, content, packetId, content.isRetained(), new ReservationCallback<>(reserved, callback));

@@ -2,6 +2,7 @@ package io.ternmq.mqtt.session;
 
 import io.ternmq.mqtt.message.ApplicationMessage;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.Owner;
 
 /** A client's connection as its session sees it. Confined to the MQTT event loop. */
 public interface SessionConnection {
@@ -11,6 +12,9 @@ public interface SessionConnection {
     String id();
 
     String remoteAddress();
+
+    /** Returns the owner of the memory that this client's requests take. */
+    Owner owner();
 
     /** Returns whether the client has closed the connection but its earlier packets are still being processed. */
     boolean isDraining();

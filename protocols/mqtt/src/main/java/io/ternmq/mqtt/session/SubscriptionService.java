@@ -5,6 +5,7 @@ import io.ternmq.mqtt.topic.SharedFilter;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
@@ -194,13 +195,14 @@ public final class SubscriptionService {
             long storedBytes = (session.isPersistent() ? MqttSessionStore.heapBytesMax(filter) : 0)
                     + (subscriber.isShared() ? groupBytes(subscriber) : 0);
             MemoryUse use = Subscriptions.useOf(session);
-            if (!context.account()
-                    .hasCapacity(
-                            use, Subscriptions.heapBytesMax(subscriber) + (session.isPersistent() ? storedBytes : 0))) {
-                throw RejectedException.overBudget(context.account(), use);
+            SessionConnection connection = session.connection();
+            Owner owner = connection == null ? Owner.SERVER : connection.owner();
+            long bytes = Subscriptions.heapBytesMax(subscriber) + (session.isPersistent() ? storedBytes : 0);
+            if (!context.account().admits(use, owner, bytes)) {
+                throw RejectedException.overBudget(context.account(), use, owner);
             }
-            if (!rowReserve.tryAdd(storedBytes)) {
-                throw RejectedException.overBudget(context.account(), MemoryUse.METADATA);
+            if (!rowReserve.tryAdd(owner, storedBytes)) {
+                throw RejectedException.overBudget(context.account(), MemoryUse.METADATA, owner);
             }
         }
 

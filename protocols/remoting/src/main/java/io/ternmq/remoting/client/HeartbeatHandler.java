@@ -35,12 +35,14 @@ public final class HeartbeatHandler implements RemotingHandler {
         heartbeat.consumers().forEach(consumer -> consumers.put(consumer.group(), consumer.subscriptions()));
         consumers.keySet().forEach(group -> members.requireJoin(exchange.connection(), group));
         if (mayJoin(exchange, consumers, heartbeat)) {
-            members.createGroups(exchange.connection().callerLoop(), consumers.keySet(), () -> {
-                // Check again: later heartbeats may have overtaken this one while its groups were being created.
-                if (mayJoin(exchange, consumers, heartbeat)) {
-                    join(exchange, heartbeat, member);
-                }
-            });
+            members.createGroups(
+                    exchange.connection().owner(), exchange.connection().callerLoop(), consumers.keySet(), () -> {
+                        // Check again: later heartbeats may have overtaken this one while its groups were being
+                        // created.
+                        if (mayJoin(exchange, consumers, heartbeat)) {
+                            join(exchange, heartbeat, member);
+                        }
+                    });
         }
     }
 
@@ -59,7 +61,11 @@ public final class HeartbeatHandler implements RemotingHandler {
     private boolean mayJoin(
             Exchange exchange, Map<String, List<TopicSubscription>> consumers, HeartbeatRequestBody heartbeat) {
         String rejectionReason = members.checkJoinLimits(
-                exchange.connection().member(), heartbeat.clientId(), consumers, heartbeat.producerGroups());
+                exchange.connection().owner(),
+                exchange.connection().member(),
+                heartbeat.clientId(),
+                consumers,
+                heartbeat.producerGroups());
         if (rejectionReason != null) {
             exchange.respond(ResponseCode.SYSTEM_ERROR, "heartbeat: " + rejectionReason);
         }

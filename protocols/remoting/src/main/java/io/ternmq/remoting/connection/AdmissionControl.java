@@ -1,15 +1,15 @@
 package io.ternmq.remoting.connection;
 
 import io.netty.channel.Channel;
-import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.Limits;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryLimit;
-import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.limit.Owner;
+import io.ternmq.protocol.limit.SharedLimit;
+import io.ternmq.protocol.net.ConnectionLimit;
+import io.ternmq.protocol.net.UnreadResponses;
 import io.ternmq.tls.TlsDetector;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** Enforces the limits on resources held by all connections together. Thread-safe. */
 public final class AdmissionControl {
@@ -19,9 +19,10 @@ public final class AdmissionControl {
     /** The heap estimate of an idle connection without TLS. */
     private static final int CONNECTION_BYTES = 6 * 1024;
 
-    private final AtomicInteger connections = new AtomicInteger();
-    private final AtomicLong bytesInFlight = new AtomicLong();
-    private final AtomicLong unparsedBytes = new AtomicLong();
+    private final ConnectionLimit connections;
+    private final SharedLimit bytesInFlight;
+    private final SharedLimit unparsedBytes;
+    private final UnreadResponses.Settings readers;
     private final MemoryLimit outbound;
     private volatile RemotingLimits limits;
     private final MemoryAccount memory;
@@ -29,18 +30,24 @@ public final class AdmissionControl {
     public AdmissionControl(RemotingLimits limits, MemoryAccount memory) {
         this.memory = memory;
         this.limits = limits;
+        Limits all = memory.limits();
+        this.connections = new ConnectionLimit(memory, () -> limits().connectionsMax(), CONNECTION_BYTES);
+        this.bytesInFlight = new SharedLimit(all.get(LimitKind.IN_FLIGHT_BYTES), () -> limits().bytesInFlightMax());
+        this.unparsedBytes = new SharedLimit(all.get(LimitKind.UNPARSED_BYTES), () -> limits().unparsedBytesMax());
+        this.readers = new UnreadResponses.Settings(memory, () -> limits().stalledMs());
         this.outbound = new MemoryLimit(limits.outboundBytesMax(), Math.max(1, limits.outboundBytesMax() / SHARES))
                 .within(memory.budget().outbound());
     }
 
     /** Reports the use of these limits, under a name such as "port 10911". */
     public void measure(String place) {
-        Limits all = memory.limits();
-        all.get(LimitKind.CONNECTIONS).measure(place, () -> new Limit.Use(connections.get(), limits.connectionsMax()));
-        all.get(LimitKind.IN_FLIGHT_BYTES)
-                .measure(place, () -> new Limit.Use(bytesInFlight.get(), limits.bytesInFlightMax()));
-        all.get(LimitKind.UNPARSED_BYTES)
-                .measure(place, () -> new Limit.Use(unparsedBytes.get(), limits.unparsedBytesMax()));
+        connections.measure(place);
+        bytesInFlight.measure(place);
+        unparsedBytes.measure(place);
+    }
+
+    public UnreadResponses.Settings readers() {
+        return readers;
     }
 
     /** Reports that a limit has rejected or paused a client. */
@@ -57,48 +64,31 @@ public final class AdmissionControl {
         limits = newLimits;
     }
 
-    /** Returns whether a connection is admitted. If so, it counts until released. */
-    public boolean admitConnection(HostAddress peer) {
-        if (connections.incrementAndGet() > limits.connectionsMax()) {
-            hit(LimitKind.CONNECTIONS, peer.nameOf(""));
-        } else if (memory.chargeConnection(CONNECTION_BYTES) == null) {
-            return true;
-        }
-        connections.decrementAndGet();
-        return false;
+    /** Returns whether a connection is admitted. If so, it counts until it closes. */
+    public boolean admitConnection(Channel connection) {
+        return connections.admit(connection);
     }
 
     /** Charges the extra memory of TLS until the connection closes, and returns whether it fits the budget. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the listener cannot fail
     public boolean admitTls(Channel connection) {
-        if (memory.chargeConnection(TlsDetector.CONNECTION_BYTES) != null) {
-            return false;
-        }
-        connection.closeFuture().addListener(closed -> memory.releaseConnection(TlsDetector.CONNECTION_BYTES));
-        return true;
-    }
-
-    public void releaseConnection() {
-        memory.releaseConnection(CONNECTION_BYTES);
-        connections.decrementAndGet();
+        return connections.charge(connection, TlsDetector.CONNECTION_BYTES);
     }
 
     /** Returns whether a request of this size is admitted. If so, its bytes count until released. */
-    public boolean admitRequest(long bytes) {
-        if (bytesInFlight.addAndGet(bytes) > limits.bytesInFlightMax()) {
-            bytesInFlight.addAndGet(-bytes);
-            return false;
+    public boolean admitRequest(Owner owner, long bytes) {
+        return bytesInFlight.tryAdd(owner, bytes);
+    }
+
+    public void releaseRequest(Owner owner, long bytes) {
+        bytesInFlight.remove(owner, bytes);
+    }
+
+    /** Changes the size of a connection's incomplete frame. Returns false if the growth is rejected. */
+    public boolean resizeUnparsed(Owner owner, long fromBytes, long toBytes) {
+        if (toBytes < fromBytes) {
+            unparsedBytes.remove(owner, fromBytes - toBytes);
         }
-        return true;
-    }
-
-    public void releaseRequest(long bytes) {
-        bytesInFlight.addAndGet(-bytes);
-    }
-
-    /** Records a change in size of a connection's incomplete frame. Returns whether the total is within the limit. */
-    public boolean unparsedChanged(long byBytes) {
-        return unparsedBytes.addAndGet(byBytes) <= limits.unparsedBytesMax();
+        return toBytes <= fromBytes || unparsedBytes.tryAdd(owner, toBytes - fromBytes);
     }
 
     /** Returns the memory limit for fetched records that clients have not read yet. */
@@ -107,10 +97,10 @@ public final class AdmissionControl {
     }
 
     public int connections() {
-        return connections.get();
+        return (int) connections.count();
     }
 
     public long bytesInFlight() {
-        return bytesInFlight.get();
+        return bytesInFlight.used();
     }
 }

@@ -13,8 +13,9 @@ import io.ternmq.node.gateway.ShardDialer;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.ClientThrottles;
 import io.ternmq.protocol.limit.MemoryLimit;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.protocol.net.WriteProgress;
+import io.ternmq.protocol.net.UnreadResponses;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.remoting.HeaderFormat;
 import io.ternmq.protocol.remoting.RemotingFrame;
@@ -94,10 +95,8 @@ public final class RemotingConnection implements Caller {
     private boolean followsGoAway;
     private boolean active;
     private long idleMs;
-    private long unreadMs;
-    private int unwrittenBodies;
-    private long stalledMs;
-    private final WriteProgress progress = new WriteProgress();
+    private final UnreadResponses unread;
+    private Owner sender;
 
     RemotingConnection(
             Channel channel,
@@ -112,6 +111,12 @@ public final class RemotingConnection implements Caller {
         this.origin = ShardDialer.Origin.of(channel);
         this.throttles = new ClientThrottles(loop.admission().limits().sends(), 0);
         this.outbound = loop.admission().outbound().newShare();
+        this.sender = Owner.of(peer);
+        this.unread = UnreadResponses.watch(
+                channel, loop.admission().readers(), () -> address().nameOf(id));
+        if (origin != null) {
+            unread.markAsTunnel();
+        }
         this.member = new RemotingMember(this, loop.shard().identity().brokerName());
     }
 
@@ -123,7 +128,13 @@ public final class RemotingConnection implements Caller {
     /** Sets the address that a proxy has reported, which precedes the first request. */
     void setPeer(HostAddress client) {
         peer = client;
+        sender = Owner.of(client);
         remoteAddress = client.toString();
+    }
+
+    /** Returns the owner of the bytes that arrive, which are counted before their user is known. */
+    Owner sender() {
+        return sender;
     }
 
     public HostAddress peer() {
@@ -399,7 +410,7 @@ public final class RemotingConnection implements Caller {
         }
         if (!disconnected) {
             requestBytes -= heldBytes;
-            loop.admission().releaseRequest(heldBytes);
+            loop.admission().releaseRequest(sender, heldBytes);
         }
         requestsInFlight--;
         resumeReading();
@@ -482,8 +493,6 @@ public final class RemotingConnection implements Caller {
 
     void writabilityChanged() {
         if (channel.isWritable()) {
-            stalledMs = 0;
-            unreadMs = 0;
             while (channel.isWritable() && !awaitingWritable.isEmpty()) {
                 awaitingWritable.remove().run();
             }
@@ -495,25 +504,11 @@ public final class RemotingConnection implements Caller {
         }
     }
 
-    /** Closes the connection if the client is idle or has stopped reading responses. */
+    /** Closes the connection if the client is idle. */
     void sweep(long passedMs) {
-        // Many clients can hold all memory with one body each, while their channels stay writable.
-        boolean isBlocked = !channel.isWritable() || unwrittenBodies > 0;
-        // A tunnel waits for its gateway, which watches the client.
-        boolean isReadingSlowly = isBlocked && (origin != null || progress.hasAdvanced(channel, passedMs));
-        idleMs = active || isReadingSlowly || waitingPulls > 0 ? 0 : idleMs + passedMs;
+        idleMs = active || unread.isReadingSlowly() || waitingPulls > 0 ? 0 : idleMs + passedMs;
         active = false;
-        unreadMs = isBlocked ? unreadMs + passedMs : 0;
-        stalledMs = isBlocked && !isReadingSlowly ? stalledMs + passedMs : 0;
-        RemotingLimits limits = loop.admission().limits();
-        if (idleMs >= limits.idleMs() || outbound.hasStalled(unreadMs, stalledMs, limits.stalledMs())) {
-            if (unreadMs > 0) {
-                hit(LimitKind.CONNECTION_STALL);
-                warn(
-                        "stalled",
-                        "Closed connection from " + remoteAddress + ": "
-                                + MemoryLimit.stallReason(unreadMs, stalledMs, limits.stalledMs()));
-            }
+        if (idleMs >= loop.admission().limits().idleMs()) {
             channel.close();
         }
     }
@@ -524,7 +519,7 @@ public final class RemotingConnection implements Caller {
      */
     void closed() {
         disconnected = true;
-        loop.admission().releaseRequest(requestBytes);
+        loop.admission().releaseRequest(sender, requestBytes);
         outbound.close();
         endSendPause();
         deferredFrames.forEach(RemotingFrame::release);
@@ -579,16 +574,8 @@ public final class RemotingConnection implements Caller {
 
     private void writeCounted(ByteBuf body) {
         int bytes = body.readableBytes();
-        outbound.hold(bytes);
-        unwrittenBodies++;
-        channel.write(body).addListener(written -> {
-            outbound.release(bytes);
-            unwrittenBodies--;
-            if (channel.isWritable()) {
-                stalledMs = 0;
-                unreadMs = 0;
-            }
-        });
+        unread.hold(outbound, bytes);
+        channel.write(body).addListener(written -> unread.release(outbound, bytes));
     }
 
     private void writeBuffer() {

@@ -8,6 +8,7 @@ import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.net.ConnectionLimit;
 import io.ternmq.protocol.net.ProxyProtocol;
 import io.ternmq.protocol.remoting.MalformedFrameException;
 import io.ternmq.protocol.remoting.RemotingFrame;
@@ -45,7 +46,7 @@ public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapte
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         HostAddress peer = HostAddress.of((InetSocketAddress) ctx.channel().remoteAddress());
-        if (!loop.admission().admitConnection(peer)) {
+        if (!loop.admission().admitConnection(ctx.channel())) {
             ctx.close();
             return;
         }
@@ -61,8 +62,8 @@ public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapte
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         if (connection != null) {
-            loop.admission().unparsedChanged(-unparsedBytes);
-            loop.admission().releaseConnection();
+            boolean unused = loop.admission().resizeUnparsed(connection.sender(), unparsedBytes, 0);
+            ConnectionLimit.release(ctx.channel());
             loop.closed(connection);
             connection.closed();
             loop.messaging().members(loop.shard()).leaveAll(connection.member());
@@ -88,10 +89,9 @@ public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapte
         long unparsedNow = decoder.unparsedBytes();
         if (unparsedNow != unparsedBytes && connection != null) {
             connection.markActive();
-            boolean admitted = loop.admission().unparsedChanged(unparsedNow - unparsedBytes);
-            unparsedBytes = unparsedNow;
-            if (!admitted) {
-                connection.hit(LimitKind.UNPARSED_BYTES);
+            if (loop.admission().resizeUnparsed(connection.sender(), unparsedBytes, unparsedNow)) {
+                unparsedBytes = unparsedNow;
+            } else {
                 ctx.close();
             }
         }
@@ -152,17 +152,16 @@ public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapte
         }
         from.setFollowsGoAway(GoAwayHandler.isFollowedBy(frame));
         int bodyBytes = frame.body().readableBytes();
-        boolean admitted = loop.admission().admitRequest(bodyBytes);
-        int heldBytes = admitted ? bodyBytes : 0;
+        boolean fits = loop.admission().admitRequest(from.sender(), bodyBytes);
+        int heldBytes = fits ? bodyBytes : 0;
         Exchange exchange = new Exchange(from, frame, heldBytes);
         from.requestStarted(exchange, heldBytes);
         if (frame.skippedBytes() > 0) {
             from.hit(LimitKind.MESSAGE_SIZE);
             exchange.reject(tooLarge(frame));
-        } else if (admitted) {
+        } else if (fits) {
             loop.dispatcher().dispatch(exchange, frame);
         } else {
-            from.hit(LimitKind.IN_FLIGHT_BYTES);
             exchange.respond(ResponseCode.SYSTEM_BUSY, "too many requests in flight, try again later");
         }
     }

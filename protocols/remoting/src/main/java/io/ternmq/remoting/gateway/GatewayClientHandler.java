@@ -2,12 +2,9 @@ package io.ternmq.remoting.gateway;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.ternmq.admin.problem.LimitKind;
-import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RemotingFrameDecoder;
 import io.ternmq.remoting.connection.RemotingConnectionHandler;
-import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /** The last handler of a gateway client's pipeline: admits the connection and passes its events to its session. */
@@ -26,8 +23,7 @@ final class GatewayClientHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        if (port.admission().admitConnection(HostAddress.of((InetSocketAddress)
-                ctx.channel().remoteAddress()))) {
+        if (port.admission().admitConnection(ctx.channel())) {
             session = new GatewaySession(port, ctx.channel());
         } else {
 
@@ -38,8 +34,7 @@ final class GatewayClientHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         if (session != null) {
-            port.admission().unparsedChanged(-unparsedBytes);
-            port.admission().releaseConnection();
+            boolean unused = port.admission().resizeUnparsed(session.owner(), unparsedBytes, 0);
             session.onClosed();
             session = null;
         }
@@ -62,13 +57,12 @@ final class GatewayClientHandler extends ChannelInboundHandlerAdapter {
         if (session == null) {
             return;
         }
-        long change = decoder.unparsedBytes() - unparsedBytes;
-        unparsedBytes += change;
-        boolean isAdmitted = change == 0 || port.admission().unparsedChanged(change) || change < 0;
+        long unparsedNow = decoder.unparsedBytes();
+        boolean isAdmitted = port.admission().resizeUnparsed(session.owner(), unparsedBytes, unparsedNow);
+        unparsedBytes = isAdmitted ? unparsedNow : unparsedBytes;
         session.markActive();
         session.flush();
         if (!isAdmitted) {
-            session.hit(LimitKind.UNPARSED_BYTES);
             ctx.close();
         }
     }

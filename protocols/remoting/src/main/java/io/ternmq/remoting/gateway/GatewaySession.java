@@ -6,8 +6,9 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.limit.MemoryLimit;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.net.ProxyProtocol;
-import io.ternmq.protocol.net.WriteProgress;
+import io.ternmq.protocol.net.UnreadResponses;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.remoting.BadFieldException;
 import io.ternmq.protocol.remoting.HeaderFormat;
@@ -82,16 +83,13 @@ final class GatewaySession {
     private byte @Nullable [] heartbeat;
     private int heartbeatOpaque;
     private boolean isMerged;
-    private int unwrittenCount;
 
     /** The session's age, which advances with each sweep. */
     private long ageMs;
 
     private long heartbeatMs;
     private long activeMs;
-    private long writableMs;
-    private long progressMs;
-    private final WriteProgress progress = new WriteProgress();
+    private final UnreadResponses unread;
 
     /** A request that awaits responses. */
     private static final class Pending {
@@ -126,6 +124,7 @@ final class GatewaySession {
         this.tunnels = new ShardTunnel[port.dialer().shardCount()];
         this.beganWithOneShard = tunnels.length == 1;
         this.outbound = port.admission().outbound().newShare();
+        this.unread = UnreadResponses.watch(client, port.admission().readers());
         this.locatedPulls = new LocatedPulls(port.dialer(), client);
         this.sweeper =
                 client.eventLoop().scheduleWithFixedDelay(this::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
@@ -197,8 +196,7 @@ final class GatewaySession {
         // The tunnels share one copy of the frame, but each is charged in full, because any of them may be the last to
         // release it.
         int bytes = frame.bytes().readableBytes();
-        if (!port.admission().admitRequest((long) (bytes + REQUEST_BYTES) * (end - first))) {
-            hit(LimitKind.IN_FLIGHT_BYTES);
+        if (!port.admission().admitRequest(owner(), (long) (bytes + REQUEST_BYTES) * (end - first))) {
             if (!frame.isOneway()) {
                 remove(request.opaque);
             }
@@ -219,7 +217,7 @@ final class GatewaySession {
         }
         if (frame.code() == RequestCode.HEART_BEAT
                 && !frame.isOneway()
-                && port.dialer().memory().chargeConnection(bytes) == null) {
+                && port.dialer().memory().chargeConnection(owner(), bytes) == null) {
             heartbeat = ByteBufUtil.getBytes(frame.bytes());
             heartbeatOpaque = frame.opaque();
             heartbeatMs = ageMs;
@@ -243,7 +241,7 @@ final class GatewaySession {
         int shard = response.opaque() & ((1 << SHARD_BITS) - 1);
         ShardTunnel tunnel = shard < tunnels.length ? tunnels[shard] : null;
         int bytes = response.bytes().readableBytes() + REQUEST_BYTES;
-        if (tunnel != null && port.admission().admitRequest(bytes)) {
+        if (tunnel != null && port.admission().admitRequest(owner(), bytes)) {
             encoder.beginResponse(
                     response.format(), response.opaque() >>> SHARD_BITS, response.code(), response.remark());
             GatewayFrame.of(response).fields().forEach(encoder::field);
@@ -267,12 +265,16 @@ final class GatewaySession {
         return tunnel;
     }
 
+    Owner owner() {
+        return ProxyProtocol.owner(client);
+    }
+
     void hit(LimitKind limit) {
         port.admission().hit(limit, ProxyProtocol.clientName(client));
     }
 
     private void charge(int bytes) {
-        String rejectionReason = port.dialer().memory().chargeConnection(bytes);
+        String rejectionReason = port.dialer().memory().chargeConnection(owner(), bytes);
         if (rejectionReason != null) {
             throw new RejectedException(ErrorCode.BUSY, rejectionReason);
         }
@@ -280,13 +282,13 @@ final class GatewaySession {
 
     private void remove(int opaque) {
         if (pending.remove(opaque) != null) {
-            port.dialer().memory().releaseConnection(REQUEST_BYTES);
+            port.dialer().memory().releaseConnection(owner(), REQUEST_BYTES);
         }
     }
 
     private void forgetHeartbeat() {
         if (heartbeat != null) {
-            port.dialer().memory().releaseConnection(heartbeat.length);
+            port.dialer().memory().releaseConnection(owner(), heartbeat.length);
             heartbeat = null;
         }
     }
@@ -353,7 +355,7 @@ final class GatewaySession {
             return;
         }
         tunnels[shard] = null;
-        port.dialer().memory().releaseConnection(TUNNEL_BYTES);
+        port.dialer().memory().releaseConnection(owner(), TUNNEL_BYTES);
         List<Pending> affected = pending.values().stream()
                 .filter(request -> request.shards.get(shard))
                 .toList();
@@ -422,13 +424,10 @@ final class GatewaySession {
         ByteBuf header = client.alloc().directBuffer();
         encoder.end(header, frame.body().readableBytes());
         int bytes = header.readableBytes() + frame.body().readableBytes();
-        outbound.hold(bytes);
-        unwrittenCount++;
+        unread.hold(outbound, bytes);
         client.write(header);
         client.write(frame.body()).addListener(written -> {
-            outbound.release(bytes);
-            unwrittenCount--;
-            writableMs = ageMs;
+            unread.release(outbound, bytes);
             updateReading();
         });
     }
@@ -465,14 +464,9 @@ final class GatewaySession {
 
     private void sweep() {
         ageMs += SWEEP_MS;
-        activeMs = pending.isEmpty() ? activeMs : ageMs;
-        writableMs = unwrittenCount == 0 || (client.isWritable() && outbound.hasCapacity()) ? ageMs : writableMs;
+        activeMs = pending.isEmpty() && !unread.isReadingSlowly() ? activeMs : ageMs;
         if (!outbound.hasCapacity()) {
             hit(LimitKind.RESPONSE_MEMORY);
-        }
-        if (writableMs != ageMs && progress.hasAdvanced(client, SWEEP_MS)) {
-            progressMs = ageMs;
-            markActive();
         }
         if (ageMs - heartbeatMs > HEARTBEAT_REPEATED_MS_MAX) {
             forgetHeartbeat();
@@ -481,11 +475,7 @@ final class GatewaySession {
                 .filter(request -> ageMs - request.sinceMs > PENDING_MS_MAX)
                 .toList()
                 .forEach(request -> remove(request.opaque));
-        RemotingLimits limits = port.admission().limits();
-        if (outbound.hasStalled(ageMs - writableMs, ageMs - Math.max(writableMs, progressMs), limits.stalledMs())) {
-            hit(LimitKind.CONNECTION_STALL);
-            disconnect();
-        } else if (ageMs - activeMs >= limits.idleMs()) {
+        if (ageMs - activeMs >= port.admission().limits().idleMs()) {
             disconnect();
         }
         updateReading();
@@ -508,7 +498,7 @@ final class GatewaySession {
             ShardTunnel tunnel = tunnels[shard];
             if (tunnel != null) {
                 tunnels[shard] = null;
-                port.dialer().memory().releaseConnection(TUNNEL_BYTES);
+                port.dialer().memory().releaseConnection(owner(), TUNNEL_BYTES);
                 tunnel.close();
             }
         }

@@ -66,7 +66,7 @@ final class ShardTunnel extends ChannelInboundHandlerAdapter {
         int bytes = unsent.frame.readableBytes();
         channel.write(unsent.frame).addListener(sent -> {
             unsentBytes -= bytes;
-            port.admission().releaseRequest(unsent.heldBytes);
+            port.admission().releaseRequest(session.owner(), unsent.heldBytes);
             session.updateReading();
         });
     }
@@ -117,7 +117,7 @@ final class ShardTunnel extends ChannelInboundHandlerAdapter {
     private void discardWaiting() {
         for (Unsent next = waiting.poll(); next != null; next = waiting.poll()) {
             next.frame.release();
-            port.admission().releaseRequest(next.heldBytes);
+            port.admission().releaseRequest(session.owner(), next.heldBytes);
         }
     }
 

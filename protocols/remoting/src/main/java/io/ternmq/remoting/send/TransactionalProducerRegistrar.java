@@ -21,7 +21,9 @@ final class TransactionalProducerRegistrar {
 
     void prepared(RemotingConnection connection, RemotingFrame request, String group) {
         String id = connection.id().isEmpty() ? connection.remoteAddress() : connection.id();
-        if (!group.isEmpty() && members.checkJoinLimits(connection.member(), id, Map.of(), List.of(group)) == null) {
+        if (!group.isEmpty()
+                && members.checkJoinLimits(connection.owner(), connection.member(), id, Map.of(), List.of(group))
+                        == null) {
             Member member = new Member(
                     id,
                     LanguageCode.name(request.language()),

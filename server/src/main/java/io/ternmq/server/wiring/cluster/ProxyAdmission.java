@@ -6,10 +6,12 @@ import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.cluster.proxy.LeaderProxy;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
+import io.ternmq.protocol.limit.SharedLimit;
 import io.ternmq.protocol.net.ProxyProtocol;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 
 /**
@@ -23,7 +25,7 @@ final class ProxyAdmission implements LeaderProxy.Admission {
     private final MemoryAccount memory;
     private final IntSupplier connectionsMax;
     private final Limit limit;
-    private final Map<Integer, AtomicInteger> countByPortIndex = new ConcurrentHashMap<>();
+    private final Map<Integer, SharedLimit> countByPortIndex = new ConcurrentHashMap<>();
 
     /** @param connectionsMax the current value of {@code connection.count-max} */
     ProxyAdmission(int shard, MemoryAccount memory, IntSupplier connectionsMax) {
@@ -34,29 +36,30 @@ final class ProxyAdmission implements LeaderProxy.Admission {
     }
 
     private Limit.Use fullestPort() {
-        int count = countByPortIndex.values().stream()
-                .mapToInt(AtomicInteger::get)
-                .max()
-                .orElse(0);
-        return new Limit.Use(count, connectionsMax.getAsInt());
+        return countByPortIndex.values().stream()
+                .map(SharedLimit::use)
+                .max(Comparator.comparingLong(Limit.Use::used))
+                .orElse(new Limit.Use(0, connectionsMax.getAsInt()));
     }
 
     @Override
     public boolean admit(Channel client, int portIndex) {
-        AtomicInteger count = countByPortIndex.computeIfAbsent(portIndex, first -> new AtomicInteger());
-        MemoryUse use = memory.lendsToConnection(CONNECTION_BYTES) ? MemoryUse.BORROWED : MemoryUse.CONNECTIONS;
-        if (count.incrementAndGet() > connectionsMax.getAsInt()) {
-            limit.hit(ProxyProtocol.clientName(client));
-        } else if (!memory.tryCharge(use, CONNECTION_BYTES)) {
-            String unused = memory.reportRejection(MemoryUse.CONNECTIONS, ProxyProtocol.clientName(client));
-        } else {
-            client.closeFuture().addListener(closed -> {
-                count.decrementAndGet();
-                memory.release(use, CONNECTION_BYTES);
-            });
-            return true;
+        SharedLimit count =
+                countByPortIndex.computeIfAbsent(portIndex, first -> new SharedLimit(limit, connectionsMax::getAsInt));
+        Owner owner = ProxyProtocol.owner(client).party();
+        if (!count.tryAdd(owner, 1)) {
+            return false;
         }
-        count.decrementAndGet();
-        return false;
+        MemoryUse use = memory.lendsToConnection(CONNECTION_BYTES) ? MemoryUse.BORROWED : MemoryUse.CONNECTIONS;
+        if (!memory.tryCharge(use, owner, CONNECTION_BYTES)) {
+            String unused = memory.reportRejection(MemoryUse.CONNECTIONS, owner.name());
+            count.remove(owner, 1);
+            return false;
+        }
+        client.closeFuture().addListener(closed -> {
+            count.remove(owner, 1);
+            memory.release(use, owner, CONNECTION_BYTES);
+        });
+        return true;
     }
 }

@@ -7,6 +7,7 @@ import io.ternmq.cluster.proxy.LeaderProxy;
 import io.ternmq.cluster.proxy.LeaderProxy.ServingNode;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.protocol.net.ProxyProtocol;
+import io.ternmq.protocol.net.UnreadResponses;
 import io.ternmq.server.settings.ReplicaPlan;
 import io.ternmq.server.wiring.NodeRuntime;
 import java.io.IOException;
@@ -99,7 +100,9 @@ final class RelayedPorts implements AutoCloseable {
         this.problems = () -> failures.problems(target());
         this.leaderProxy = new LeaderProxy(
                 runtime.loops(),
-                runtime.node().memory().budget().outbound(),
+                new UnreadResponses.Settings(
+                        runtime.node().memory(),
+                        () -> runtime.services().settings().limits().stallMs()),
                 new ProxyAdmission(
                         config.cluster().shard().number(),
                         runtime.node().memory(),

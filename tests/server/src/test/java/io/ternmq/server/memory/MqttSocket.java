@@ -21,30 +21,31 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** An MQTT 5 connection that sends any packet, pipelined, and reads only when told to. */
-final class MqttSocket implements AutoCloseable {
-    static final int CLOSED = 0;
+public final class MqttSocket implements AutoCloseable {
+    public static final int CLOSED = 0;
     static final int CONNACK = 2;
-    static final int PUBLISH = 3;
-    static final int PUBACK = 4;
+    public static final int PUBLISH = 3;
+    public static final int PUBACK = 4;
     static final int SUBACK = 9;
     static final int PINGRESP = 13;
     static final int DISCONNECT = 14;
     static final int FIRST_FAILURE = 0x80;
-    static final byte[] NONE = {};
+    public static final byte[] NONE = {};
 
     /** The CONNECT property that makes a session persistent, for a day. */
-    static final byte[] PERSISTENT = {0x11, 0, 1, 0x51, (byte) 0x80};
+    @SuppressWarnings("MutablePublicArray") // no test writes to it
+    public static final byte[] PERSISTENT = {0x11, 0, 1, 0x51, (byte) 0x80};
 
     private static final int TIMEOUT_MS = 120_000;
 
-    private final Socket socket = new Socket();
+    private final Socket socket;
     private final DataInputStream in;
     private final OutputStream out;
     private int lastPacketId;
 
     /** A received packet; its type is {@link #CLOSED} at the end of the connection. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Packet(int type, int flags, byte[] body) {
+    public record Packet(int type, int flags, byte[] body) {
         /** The reason code; of a SUBACK, the last one. */
         int code() {
             int at = switch (type) {
@@ -57,7 +58,7 @@ final class MqttSocket implements AutoCloseable {
         }
 
         /** The reason code with its reason string; null unless it is a failure. */
-        String rejection() {
+        public String rejection() {
             return type == CLOSED
                     ? "closed"
                     : code() < FIRST_FAILURE
@@ -70,13 +71,19 @@ final class MqttSocket implements AutoCloseable {
         }
 
         /** Of a PUBLISH without properties. */
-        byte[] payload() {
+        public byte[] payload() {
             return Arrays.copyOfRange(
                     body, 2 + ByteBuffer.wrap(body).getShort() + ((flags & 6) == 0 ? 1 : 3), body.length);
         }
     }
 
     MqttSocket(int port) throws IOException {
+        this(new Socket(), port);
+    }
+
+    /** @param socket not connected yet */
+    public MqttSocket(Socket socket, int port) throws IOException {
+        this.socket = socket;
         socket.setReceiveBufferSize(128 * 1024); // fixed, so that what is not read stays in the server
 
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
@@ -93,16 +100,16 @@ final class MqttSocket implements AutoCloseable {
     }
 
     /** Resumes the session if there is one. */
-    MqttSocket connect(String clientId, byte[] properties) throws IOException {
+    public MqttSocket connect(String clientId, byte[] properties) throws IOException {
         return connect(0, properties, clientId);
     }
 
     /** @param payload the client id, and the fields that the flags announce */
-    MqttSocket connect(int flags, byte[] properties, Object... payload) throws IOException {
+    public MqttSocket connect(int flags, byte[] properties, Object... payload) throws IOException {
         return send(0x10, "MQTT", 5, flags, 0, 0, properties.length, properties, bytes(payload));
     }
 
-    MqttSocket publish(String topic, byte[] payload, int qos, boolean isRetained) throws IOException {
+    public MqttSocket publish(String topic, byte[] payload, int qos, boolean isRetained) throws IOException {
         return send(0x30 | qos << 1 | (isRetained ? 1 : 0), topic, qos == 0 ? NONE : nextPacketId(), 0, payload);
     }
 
@@ -111,7 +118,7 @@ final class MqttSocket implements AutoCloseable {
         assertThat(publish(topic, payload, 1, false).read().rejection()).isNull();
     }
 
-    MqttSocket subscribe(int qos, List<String> filters) throws IOException {
+    public MqttSocket subscribe(int qos, List<String> filters) throws IOException {
         return send(
                 0x82,
                 nextPacketId(),
@@ -125,7 +132,7 @@ final class MqttSocket implements AutoCloseable {
     }
 
     /** Reads the next packet, which must be a PUBLISH, and acknowledges it. */
-    Packet take() throws IOException {
+    public Packet take() throws IOException {
         Packet message = read();
         assertThat(message.type).isEqualTo(PUBLISH);
         if ((message.flags & 6) != 0) {
@@ -141,12 +148,12 @@ final class MqttSocket implements AutoCloseable {
     }
 
     /** @param fields a string has its length before it, an integer is one byte, and an array is written as it is */
-    MqttSocket send(int first, Object... fields) throws IOException {
+    public MqttSocket send(int first, Object... fields) throws IOException {
         byte[] body = bytes(fields);
         return sendHeader(first, body.length).write(body);
     }
 
-    MqttSocket sendHeader(int first, int length) throws IOException {
+    public MqttSocket sendHeader(int first, int length) throws IOException {
         out.write(first);
         int rest = length;
         for (; rest > 0x7F; rest >>>= 7) {
@@ -156,7 +163,7 @@ final class MqttSocket implements AutoCloseable {
         return this;
     }
 
-    MqttSocket write(byte[] bytes) throws IOException {
+    public MqttSocket write(byte[] bytes) throws IOException {
         out.write(bytes);
         return this;
     }
@@ -176,12 +183,12 @@ final class MqttSocket implements AutoCloseable {
         return bytes.toByteArray();
     }
 
-    MqttSocket flush() throws IOException {
+    public MqttSocket flush() throws IOException {
         out.flush();
         return this;
     }
 
-    Packet read() throws IOException {
+    public Packet read() throws IOException {
         try {
             out.flush();
             int first = in.readUnsignedByte();

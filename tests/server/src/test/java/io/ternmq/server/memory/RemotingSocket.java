@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A remoting connection that pipelines any requests, without a client library's own limits. */
-final class RemotingSocket implements AutoCloseable {
+public final class RemotingSocket implements AutoCloseable {
     private static final Pattern CODE = Pattern.compile("\"code\":(\\d+)");
     private static final int TIMEOUT_MS = 120_000;
 
@@ -24,15 +24,19 @@ final class RemotingSocket implements AutoCloseable {
     private final DataOutputStream out;
 
     /** @param code -1 at the end of the connection */
-    record Response(int code, String header, int bodyBytes) {
+    public record Response(int code, String header, int bodyBytes) {
         /** Null unless the server is busy or has closed the connection. */
-        String rejection() {
+        public String rejection() {
             return code == -1 ? "closed" : code == 0 || code == 19 ? null : header;
         }
     }
 
     RemotingSocket(int port) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        this(new Socket(InetAddress.getLoopbackAddress(), port));
+    }
+
+    public RemotingSocket(Socket socket) throws IOException {
+        this.socket = socket;
         socket.setSoTimeout(TIMEOUT_MS);
         socket.setTcpNoDelay(true);
         in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), 1024));
@@ -40,7 +44,7 @@ final class RemotingSocket implements AutoCloseable {
     }
 
     /** @param fields names and values in turn */
-    RemotingSocket send(int code, String body, Object... fields) throws IOException {
+    public RemotingSocket send(int code, String body, Object... fields) throws IOException {
         var header =
                 new StringBuilder("{\"code\":" + code + ",\"flag\":0,\"opaque\":1,\"version\":475,\"extFields\":{");
         for (int i = 0; i < fields.length; i += 2) {
@@ -59,8 +63,12 @@ final class RemotingSocket implements AutoCloseable {
         return this;
     }
 
+    public void flush() throws IOException {
+        out.flush();
+    }
+
     /** Skips requests of the server. */
-    Response read() throws IOException {
+    public Response read() throws IOException {
         try {
             out.flush();
             while (true) {

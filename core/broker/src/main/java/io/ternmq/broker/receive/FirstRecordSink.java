@@ -1,5 +1,6 @@
 package io.ternmq.broker.receive;
 
+import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.message.DeltaRecord;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.RecordSink;
@@ -7,13 +8,31 @@ import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A pass-through sink that records the store time of the first record. Not thread-safe. */
-final class FirstStoreTimeSink implements RecordSink {
+/**
+ * Looks at the first record of a read. It notes the record's store time, and refuses a record that does not fit into the
+ * client's memory, because the log delivers a first record whatever its size.
+ */
+final class FirstRecordSink implements RecordSink {
     private final RecordSink records;
+    private final MemoryLimit.Share memory;
     private long storedMs;
+    private int refusedBytes;
 
-    FirstStoreTimeSink(RecordSink records) {
+    FirstRecordSink(RecordSink records, MemoryLimit.Share memory) {
         this.records = records;
+        this.memory = memory;
+    }
+
+    /** Returns the size of the refused record; 0 if there was none. */
+    int refusedBytes() {
+        return refusedBytes;
+    }
+
+    private boolean refuses(int bytes) {
+        if (storedMs == 0 && refusedBytes == 0 && bytes > MemoryLimit.SMALL_RESPONSE_BYTES && !memory.fits(bytes)) {
+            refusedBytes = bytes;
+        }
+        return refusedBytes > 0;
     }
 
     /** Returns epoch milliseconds; 0 if there was no record. */
@@ -23,6 +42,9 @@ final class FirstStoreTimeSink implements RecordSink {
 
     @Override
     public boolean accept(DirectBuffer buffer, int index, int length, long offset) {
+        if (refuses(length)) {
+            return false;
+        }
         if (storedMs == 0) {
             storedMs = new MessageRecord().wrap(buffer, index, length).storeTimestamp();
         }
@@ -41,16 +63,19 @@ final class FirstStoreTimeSink implements RecordSink {
 
     @Override
     public boolean hasRoomForBatch(int bytes) {
-        return records.hasRoomForBatch(bytes);
+        return !refuses(bytes) && records.hasRoomForBatch(bytes);
     }
 
     @Override
     public @Nullable ByteBuffer spaceForBatch(int bytes) {
-        return records.spaceForBatch(bytes);
+        return refuses(bytes) ? null : records.spaceForBatch(bytes);
     }
 
     @Override
     public int acceptBatch(MessageRecord batch, long offset, int countLeft) {
+        if (refuses(batch.length())) {
+            return FULL;
+        }
         if (storedMs == 0) {
             storedMs = batch.storeTimestamp();
         }
