@@ -391,6 +391,14 @@ class OutboxIncidentsTest {
             assertThat(problems(mq, "outbox-stranded"))
                     .extracting(Health.Problem::subject)
                     .containsExactly("old");
+
+            // While release 0.3 runs, its messages may only be waiting for their server.
+            try (TernMQ released = DatabaseQueue.of(kind, prefix).open();
+                    Receiver relay = released.receiver("old", "old").open()) {
+                patiently().until(() -> relay.receive(1, Duration.ofMinutes(5)).size() == 1);
+                DatabaseServer.shared(kind).execute("UPDATE renamed_log_0 SET stored_at = stored_at - 120000");
+                assertThat(problems(mq, "outbox-stranded")).isEmpty();
+            }
         }
         try (TernMQ mq = open(SERVER.queue().set("outbox.adopt", "old"))) {
             awaitStored(mq, "renamed", List.of("left behind"));

@@ -6,7 +6,6 @@ import io.ternmq.TernMQException;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.engine.DaemonThreads;
 import io.ternmq.jdbc.topic.JdbcPartition;
-import io.ternmq.runtime.message.Awaiting;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -18,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -173,10 +171,7 @@ public final class OutboxRelay implements AutoCloseable {
      * including those that a relay had taken before a rollback.
      */
     private Set<String> leaveToLastRelease() {
-        Set<String> consumed = Awaiting.get(store.parts.consumers().subscriptions()).stream()
-                .filter(member -> member.filters().containsKey(member.group()))
-                .map(member -> NameEscaping.unescape(member.group()))
-                .collect(Collectors.toSet());
+        Set<String> consumed = store.tables.relayedByLastRelease();
         if (!consumed.isEmpty()) {
             boolean unused = pages.call(connection -> handBack(connection, consumed));
         }

@@ -14,13 +14,13 @@ import java.util.List;
 /** The outbox's tables, as one instance sees them: its own topic, and what waits for it. Thread-safe; the methods block. */
 public final class OutboxStore {
 
+    final OutboxTables tables;
     final OutboxParts parts;
     final OutboxSettings settings;
     final OutboxRows rows;
     final OutboxLog log;
 
     private final String user;
-    private final OutboxTables tables;
     private final String topic;
 
     /** Registers this instance's sender. */
@@ -68,8 +68,9 @@ public final class OutboxStore {
                                     "outbox: " + lag.messages() + " messages for " + each.describe()
                                             + " have waited for " + lag.age().toSeconds()
                                             + " s, and no running instance relays them")
-                            .withRemedy("start an instance that reaches that server, or set outbox.adopt="
-                                    + each.topic() + " to send them to this one"));
+                            .withRemedy(
+                                    "start that server and an instance that logs in to it; only if the messages belong on this server, set outbox.adopt="
+                                            + each.topic()));
                 }
             }
         }

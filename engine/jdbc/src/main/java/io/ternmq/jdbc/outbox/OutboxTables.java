@@ -13,8 +13,10 @@ import io.ternmq.runtime.message.Awaiting;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** What waits in an outbox's tables, for all applications that share them. Thread-safe; the methods block. */
 public final class OutboxTables {
@@ -29,7 +31,7 @@ public final class OutboxTables {
      *
      * @param address empty if only release 0.3 has used the topic, which does not record it
      * @param user empty without credentials
-     * @param isRelayed whether an instance holds the lease to relay the topic
+     * @param isRelayed whether an instance holds the lease to relay the topic, or one of release 0.3 consumes it
      */
     public record SenderState(String topic, String address, String user, boolean isRelayed) {
         String describe() {
@@ -51,9 +53,11 @@ public final class OutboxTables {
     public List<SenderState> senders() {
         List<Sender> all = query(connection -> SenderList.read(connection, parts.dialect()));
         List<String> leases = names("SELECT name FROM tern_chore WHERE until > $now");
+        Set<String> consumed = relayedByLastRelease();
         List<SenderState> states = new ArrayList<>();
         for (Sender each : all) {
-            boolean isRelayed = leases.contains(OutboxLeases.name(SenderList.lease(all, each)));
+            boolean isRelayed =
+                    consumed.contains(each.topic()) || leases.contains(OutboxLeases.name(SenderList.lease(all, each)));
             states.add(new SenderState(each.topic(), each.address(), each.user(), isRelayed));
         }
         // An outbox creates its dead-letter topic at once. That tells its topic from those of a queue in the same
@@ -64,10 +68,19 @@ public final class OutboxTables {
         for (String topic : topics) {
             if (topics.contains(admin.deadLetterTopic(topic))
                     && all.stream().noneMatch(each -> each.topic().equals(topic))) {
-                states.add(new SenderState(topic, "", "", leases.contains(OutboxLeases.name(topic))));
+                states.add(new SenderState(
+                        topic, "", "", consumed.contains(topic) || leases.contains(OutboxLeases.name(topic))));
             }
         }
         return states;
+    }
+
+    /** Release 0.3 relays a topic as a member of the group with the same name. */
+    Set<String> relayedByLastRelease() {
+        return Awaiting.get(parts.consumers().subscriptions()).stream()
+                .filter(member -> member.filters().containsKey(member.group()))
+                .map(member -> NameEscaping.unescape(member.group()))
+                .collect(Collectors.toSet());
     }
 
     private List<String> names(String select) {
