@@ -232,7 +232,8 @@ public final class JdbcEngine implements Engine {
                 new TopicExpiry(dialect, settings.retention(), nanoTime),
                 health::check,
                 problems);
-        this.outboxParts = new OutboxParts(appending, reading, dialect, topics, consumers, state, failures, nanoTime);
+        this.outboxParts = new OutboxParts(
+                appending, checkpointing, reading, dialect, topics, consumers, state, failures, nanoTime);
         this.jdbcRetention =
                 new JdbcRetention(dialect, process, settings.retention(), settings.truncates(dialect), nanoTime);
         if (settings.deletes()) {

@@ -151,6 +151,37 @@ class OutboxIncidentsTest {
         }
     }
 
+    /** The relay deletes each full page while it sends the next. */
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MYSQL", "MARIADB"})
+    void aBacklogArrivesOnceAndInOrderPastLockedAndUncommittedRows(DatabaseKind database) throws SQLException {
+        kind = database;
+        prefix = "backlog_";
+        String topic = "backlog-" + kind;
+        int count = 2_200;
+        try (TernMQ sender = openWithoutRelay(SERVER.queue());
+                Connection slow = DriverManager.getConnection(url())) {
+            sender.admin().putTopic(topic, 1);
+            slow.setAutoCommit(false);
+            slow.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+            sender.joining(slow).send(Message.to(topic).orderingGroup("42").body("" + count));
+            commit(sender, count, i -> Message.to(topic).orderingGroup("42").body("" + i));
+            Queries.text(slow, "SELECT seq FROM backlog_waiting WHERE seq = 500 FOR UPDATE");
+
+            TernMQ relay = open(SERVER.queue());
+            try (relay) {
+                patiently().until(() -> Queries.number(url(), "SELECT count(*) FROM backlog_waiting") == 1);
+                slow.commit();
+            }
+
+            assertThat(stored(sender, topic))
+                    .map(Integer::parseInt)
+                    .isEqualTo(IntStream.rangeClosed(0, count).boxed().toList());
+            assertThat(Queries.number(url(), "SELECT count(*) FROM backlog_waiting"))
+                    .isZero();
+        }
+    }
+
     @Test
     void messagesWaitForAnInstanceWithTheirServerAndUser() throws SQLException {
         prefix = "shared_";

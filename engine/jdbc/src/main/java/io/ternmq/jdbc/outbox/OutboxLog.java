@@ -37,13 +37,6 @@ record OutboxLog(Dialect dialect, JdbcTopics topics, JdbcConsumers consumers) {
         if (parts.isEmpty()) {
             return List.of();
         }
-        String end = dialect.isMySql()
-                ? "p.next"
-                : IntStream.range(0, Dialect.LOG_TABLES)
-                        .mapToObj(log -> " WHEN " + log + " THEN (SELECT max(pos) + 1 FROM " + Dialect.logTable(log)
-                                + " WHERE part = p.id)")
-                        .collect(Collectors.joining(
-                                "", "coalesce(CASE p.log % " + Dialect.LOG_TABLES, " END, p.first)"));
         Object[] groupsByTopic = parts.stream()
                 .map(part -> List.of(part.partition().topic(), group(part)))
                 .distinct()
@@ -51,9 +44,30 @@ record OutboxLog(Dialect dialect, JdbcTopics topics, JdbcConsumers consumers) {
                 .toArray();
         String group = "CASE t.name" + " WHEN ? THEN ?".repeat(groupsByTopic.length / 2) + " END";
         String select = "SELECT " + JdbcPartition.COLUMNS + " FROM tern_part p JOIN tern_topic t ON t.id = p.topic"
-                + " WHERE p.id IN (" + OutboxRows.ids(parts) + ") AND " + end + " > coalesce((SELECT c.done FROM"
+                + " WHERE p.id IN (" + OutboxRows.ids(parts) + ") AND " + end() + " > coalesce((SELECT c.done FROM"
                 + " $progress c JOIN tern_grp g ON g.id = c.grp WHERE g.name = " + group + " AND c.part = p.id), 0)";
         return dialect.query(connection, select, JdbcPartition::read, groupsByTopic);
+    }
+
+    /** Changes whenever a message is appended to one of the partitions. */
+    record Ends(String parts, long sum) {}
+
+    /** @param parts at least one */
+    Ends ends(Connection connection, List<JdbcPartition> parts) throws SQLException {
+        String ids = OutboxRows.ids(parts);
+        String select = "SELECT sum(" + end() + ") FROM tern_part p WHERE p.id IN (" + ids + ")";
+        return new Ends(ids, dialect.number(connection, select).orElseThrow());
+    }
+
+    /** Returns the SQL for the end offset of a partition {@code p}. */
+    private String end() {
+        return dialect.isMySql()
+                ? "p.next"
+                : IntStream.range(0, Dialect.LOG_TABLES)
+                        .mapToObj(log -> " WHEN " + log + " THEN (SELECT max(pos) + 1 FROM " + Dialect.logTable(log)
+                                + " WHERE part = p.id)")
+                        .collect(Collectors.joining(
+                                "", "coalesce(CASE p.log % " + Dialect.LOG_TABLES, " END, p.first)"));
     }
 
     /** Copies the oldest messages of a partition that are not done, and marks them as done. */

@@ -12,10 +12,12 @@ import java.util.function.LongSupplier;
  * What an outbox uses of its database queue.
  *
  * @param relaying the session of the relay
+ * @param deleting the session that deletes relayed rows
  * @param querying the session for everything else, which so never delays the relay
  */
 public record OutboxParts(
         Session relaying,
+        Session deleting,
         Session querying,
         Dialect dialect,
         JdbcTopics topics,

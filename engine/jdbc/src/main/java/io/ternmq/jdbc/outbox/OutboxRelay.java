@@ -136,6 +136,9 @@ public final class OutboxRelay implements AutoCloseable {
         } else if (result == PageRelay.Result.IDLE) {
             logDueNanos = checksLog ? beganNanos + RETRY.toNanos() : logDueNanos;
             pacing.idle(nanoTime.getAsLong() - beganNanos);
+        } else if (result == PageRelay.Result.CAUGHT_UP) {
+            logDueNanos = checksLog ? beganNanos + RETRY.toNanos() : logDueNanos;
+            pacing.caughtUp(nanoTime.getAsLong() - beganNanos);
         }
         return result != PageRelay.Result.IDLE;
     }
@@ -145,6 +148,7 @@ public final class OutboxRelay implements AutoCloseable {
         if (assignment != null && nowNanos - assignment.untilNanos() < 0) {
             return assignment;
         }
+        pages.awaitDeletion();
         Set<String> consumed = leaveToLastRelease();
         if (nowNanos - loginDueNanos >= 0) {
             logIn();
@@ -186,6 +190,7 @@ public final class OutboxRelay implements AutoCloseable {
     /** The next instance may run release 0.3. The leases show that no other relay is sending these messages. */
     private void handBackUnlessRelayed() {
         try {
+            pages.awaitDeletion();
             boolean unused = pages.call(connection -> handBack(
                     connection,
                     leases.renew(connection, store.senders(connection, "").relayableByLease())));
@@ -215,6 +220,7 @@ public final class OutboxRelay implements AutoCloseable {
         assignment = null;
         pages.forgetWaitingTopics();
         try {
+            pages.awaitDeletion();
             List<String> unused = pages.call(connection -> leases.renew(connection, Map.of()));
         } catch (TernMQException e) {
             LOG.debug("The outbox's leases are left to expire: {}", e.toString());

@@ -98,14 +98,30 @@ record OutboxRows(Dialect dialect) {
      *
      * @param parts at least one
      * @param skipped the target's topics whose messages stay
+     * @param without rows that are being deleted
      */
-    Page page(Connection connection, List<JdbcPartition> parts, Collection<String> skipped, int rowsMax)
+    Page page(
+            Connection connection,
+            List<JdbcPartition> parts,
+            Collection<String> skipped,
+            List<Row> without,
+            int rowsMax)
             throws SQLException {
         String ifSmall = "CASE WHEN " + SIZE + " <= " + INLINE_BYTES_MAX + " THEN ";
-        String select =
-                "SELECT part, due, seq, id, sent_at, " + ifSmall + "props END, " + ifSmall + "body END, half, asked, "
-                        + SIZE + dueRows(parts, skipped, "(SELECT $now)") + " ORDER BY due, seq LIMIT " + rowsMax;
-        List<Found> found = dialect.queryByIndex(connection, select, Found::read, topicFields(skipped));
+        List<Object> values = new ArrayList<>(List.of(topicFields(skipped)));
+        // The rows are named one by one, because one that has committed late may lie between them.
+        List<Long> seqs = without.stream().map(Row::seq).toList();
+        String except = "";
+        if (!seqs.isEmpty() && dialect.isMySql()) {
+            except = " AND NOT (0 + " + seqIn(seqs) + ")"; // the sum keeps the planner from making ranges of them
+        } else if (!seqs.isEmpty()) {
+            except = " AND seq NOT IN (SELECT unnest(?::bigint[]))";
+            values.add(array(seqs));
+        }
+        String select = "SELECT part, due, seq, id, sent_at, " + ifSmall + "props END, " + ifSmall
+                + "body END, half, asked, " + SIZE + dueRows(parts, skipped, "(SELECT $now)") + except
+                + " ORDER BY due, seq LIMIT " + rowsMax;
+        List<Found> found = dialect.queryByIndex(connection, select, Found::read, values.toArray());
         int count = 0;
         for (long bytes = 0; count < found.size(); count++) {
             bytes += found.get(count).bytes();
@@ -116,18 +132,21 @@ record OutboxRows(Dialect dialect) {
         return new Page(withContent(connection, found.subList(0, count)), count < found.size());
     }
 
+    /**
+     * Returns the parameter for a list of keys on PostgreSQL. Its driver gets bodies in binary, at half the size, only for
+     * a statement whose text repeats.
+     */
+    private static String array(Collection<Long> seqs) {
+        return seqs.stream().map(String::valueOf).collect(Collectors.joining(",", "{", "}"));
+    }
+
     /** Omits a large row that has gone meanwhile, because it was cancelled or moved to the log. */
     private List<Row> withContent(Connection connection, List<Found> found) throws SQLException {
         List<Long> large = found.stream()
                 .filter(each -> each.message() == null)
                 .map(Found::seq)
                 .toList();
-        Map<Long, MessageRow> contents = large.isEmpty()
-                ? Map.of()
-                : dialect.map(
-                        connection,
-                        "SELECT part, due, seq, id, sent_at, props, body FROM tern_waiting WHERE " + seqIn(large),
-                        row -> Map.entry(row.getLong(3), MessageRow.readWaiting(row)));
+        Map<Long, MessageRow> contents = large.isEmpty() ? Map.of() : contents(connection, large);
         List<Row> rows = new ArrayList<>(found.size());
         for (Found each : found) {
             MessageRow message = each.message() != null ? each.message() : contents.get(each.seq());
@@ -138,6 +157,15 @@ record OutboxRows(Dialect dialect) {
             }
         }
         return rows;
+    }
+
+    private Map<Long, MessageRow> contents(Connection connection, List<Long> seqs) throws SQLException {
+        String select = "SELECT part, due, seq, id, sent_at, props, body FROM tern_waiting WHERE ";
+        List<MessageRow> found = dialect.isMySql()
+                ? dialect.query(connection, select + seqIn(seqs), MessageRow::readWaiting)
+                : dialect.queryByIndex(
+                        connection, select + "seq = ANY (?::bigint[])", MessageRow::readWaiting, array(seqs));
+        return found.stream().collect(Collectors.toMap(MessageRow::pos, message -> message));
     }
 
     private String dueRows(List<JdbcPartition> parts, Collection<String> skipped, String untilMs) {
@@ -266,7 +294,7 @@ record OutboxRows(Dialect dialect) {
 
     /** Returns false if a row is locked, or has gone to the log. */
     boolean delete(Connection connection, List<Row> rows) throws SQLException {
-        String condition = seqIn(rows.stream().map(Row::seq).toList());
-        return dialect.deleteUnlocked(connection, "tern_waiting", List.of("seq"), condition) == rows.size();
+        long[] seqs = rows.stream().mapToLong(Row::seq).toArray();
+        return dialect.deleteWaiting(connection, seqs) == rows.size();
     }
 }

@@ -1,21 +1,16 @@
 package io.ternmq.jdbc.outbox;
 
 import io.ternmq.TernMQ;
-import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.outbox.OutboxRows.Page;
 import io.ternmq.jdbc.outbox.OutboxRows.Row;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.topic.JdbcPartition;
-import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.send.EngineProducer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,12 +18,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Relays one page at a time: reads it, sends it, and deletes what the target has acknowledged. No message stays in memory
- * between pages. For the relay's thread, except for {@link #waitingCause}.
+ * Relays one page at a time: reads it, sends it, and deletes what the target has acknowledged. In a backlog of small
+ * messages, it deletes a page while it sends the next; no other message stays in memory between pages. For the relay's thread, except for {@link #waitingCause}.
  */
 final class PageRelay {
 
@@ -40,8 +36,6 @@ final class PageRelay {
     /** A topic that fails slowly is tried less often, so that the other topics keep most of the time. */
     private static final long TOPIC_COST_FACTOR = 4;
 
-    private static final int UNDELETED_MAX = 4 * OutboxRows.PAGE_ROWS_MAX;
-
     private final OutboxStore store;
     private final EngineProducer target;
 
@@ -51,30 +45,21 @@ final class PageRelay {
     private final Runnable loginCheck;
     private final Map<String, Waiting> waiting = new ConcurrentHashMap<>();
 
-    /** Relayed messages whose rows may still exist, here or in the log. If they are read again, they are only deleted. */
-    private final Set<Fingerprint> undeleted = new LinkedHashSet<>();
+    private final RelayedRows relayed;
 
     private int pageRows = OutboxRows.PAGE_ROWS_MAX;
+
+    /** Where the log ended when it last had nothing to relay. */
+    private OutboxLog.@Nullable Ends relayedEnds;
 
     /** A topic of the target that takes no messages now, although the server responds. */
     private record Waiting(String cause, long untilNanos) {}
 
-    /** @param retrySeq tells the retries of a dead letter apart, which are equal otherwise; 0 for other rows */
-    private record Fingerprint(String id, long sentMs, int propertiesHash, int bodyHash, long retrySeq) {
-        static Fingerprint of(Row row) {
-            MessageRow message = row.message();
-            return new Fingerprint(
-                    message.id(),
-                    message.sentMs(),
-                    message.all().hashCode(),
-                    Arrays.hashCode(message.body()),
-                    message.all().containsKey(PropertyNames.RETRY_GROUP) ? row.seq() : 0);
-        }
-    }
-
     enum Result {
         IDLE,
         BUSY,
+        /** It has relayed all messages that were due. */
+        CAUGHT_UP,
         /** The list of senders has changed, so the partitions may be too few to keep a key's order. */
         OUTDATED
     }
@@ -87,6 +72,7 @@ final class PageRelay {
         this.target = (EngineProducer) target.producer().open();
         this.impatient = (EngineProducer) target.producer().attempts(1).open();
         this.loginCheck = loginCheck;
+        this.relayed = new RelayedRows(store.rows, store.parts.deleting());
     }
 
     Optional<String> waitingCause() {
@@ -112,6 +98,9 @@ final class PageRelay {
     Result relay(SenderList senders, List<JdbcPartition> parts, boolean checksLog) {
         List<String> skipped = waitingTopics();
         Read read = call(connection -> read(connection, senders, parts, skipped, checksLog));
+        if (read.rows().isEmpty()) {
+            awaitDeletion();
+        }
         if (read.result() == Result.OUTDATED) {
             return Result.OUTDATED;
         }
@@ -125,7 +114,12 @@ final class PageRelay {
                 .removeIf(topic -> !skipped.contains(topic)
                         && !failed.contains(topic)
                         && (!hasProgressed || tried.contains(topic)));
-        return hasProgressed ? Result.BUSY : Result.IDLE;
+        return hasProgressed ? read.result() : Result.IDLE;
+    }
+
+    /** Call before another relay may read these rows. */
+    void awaitDeletion() {
+        boolean unused = relayed.awaitDeletion();
     }
 
     /** Looks at the log after the page is read, because an earlier message may move there at any time. */
@@ -136,7 +130,8 @@ final class PageRelay {
             List<String> skipped,
             boolean checksLog)
             throws SQLException {
-        Page page = store.rows.page(connection, parts, skipped, pageRows);
+        Page page = store.rows.page(connection, parts, skipped, relayed.deleting(), pageRows);
+        boolean isLast = !page.isCut() && page.rows().size() < pageRows;
         pageRows = Math.min(OutboxRows.PAGE_ROWS_MAX, page.isCut() ? page.rows().size() + 1 : 2 * pageRows);
         if (page.rows().isEmpty() && !checksLog) {
             return new Read(Result.IDLE, List.of());
@@ -144,10 +139,10 @@ final class PageRelay {
         if (!senders.isCurrent(connection, store.parts.dialect())) {
             return new Read(Result.OUTDATED, List.of());
         }
-        List<JdbcPartition> behind = store.log.withBacklog(connection, parts);
+        List<JdbcPartition> behind = withBacklog(connection, parts, checksLog);
         if (behind.isEmpty()) {
             List<Row> taken = store.rows.take(connection, page.rows());
-            return new Read(taken.isEmpty() ? Result.IDLE : Result.BUSY, taken);
+            return new Read(taken.isEmpty() ? Result.IDLE : isLast ? Result.CAUGHT_UP : Result.BUSY, taken);
         }
         List<Row> earlier = page.rows().stream().filter(Row::isTaken).toList();
         if (earlier.isEmpty()) {
@@ -156,12 +151,23 @@ final class PageRelay {
         return new Read(Result.BUSY, earlier);
     }
 
+    /** Comparing the log's ends is cheap. The group's progress is read at intervals too, because it can be reset. */
+    private List<JdbcPartition> withBacklog(Connection connection, List<JdbcPartition> parts, boolean checksLog)
+            throws SQLException {
+        OutboxLog.Ends ends = store.log.ends(connection, parts);
+        if (!checksLog && ends.equals(relayedEnds)) {
+            return List.of();
+        }
+        List<JdbcPartition> behind = store.log.withBacklog(connection, parts);
+        relayedEnds = behind.isEmpty() ? ends : null;
+        return behind;
+    }
+
     /** Returns false if the page has only relayed messages, whose rows are still locked. */
     private boolean send(List<Row> page, List<JdbcPartition> parts) {
         List<Row> done = new ArrayList<>();
         List<Row> fresh = new ArrayList<>();
-        page.forEach(row -> (wasRelayed(row) ? done : fresh).add(row));
-        boolean isDeleted;
+        page.forEach(row -> (relayed.remove(row) ? done : fresh).add(row));
         long beganNanos = store.parts.nanoTime().getAsLong();
         OutboxForwarder forwarder =
                 new OutboxForwarder(topic -> waiting.containsKey(topic) ? impatient : target, loginCheck);
@@ -176,14 +182,11 @@ final class PageRelay {
                 done.add(each.row());
             }
         } finally {
-            isDeleted = delete(done);
+            relayed.startDeleting(done);
         }
         pause(forwarder.failedTopics, beganNanos);
-        return isDeleted || !fresh.isEmpty();
-    }
-
-    private boolean wasRelayed(Row row) {
-        return !undeleted.isEmpty() && undeleted.remove(Fingerprint.of(row));
+        boolean isBacklog = forwarder.sent.size() == OutboxRows.PAGE_ROWS_MAX;
+        return isBacklog || relayed.awaitDeletion() || !fresh.isEmpty();
     }
 
     private void deadLetter(OutboxForwarder.Rejection rejection, List<JdbcPartition> parts) {
@@ -199,22 +202,6 @@ final class PageRelay {
                 row.message().id(),
                 OutboxEnvelopes.topic(row.message()).orElse(""),
                 rejection.reason());
-    }
-
-    private boolean delete(List<Row> done) {
-        boolean isDeleted = false;
-        try {
-            isDeleted = done.isEmpty() || call(connection -> store.rows.delete(connection, done));
-            return isDeleted;
-        } finally {
-            if (!isDeleted) {
-                done.forEach(row -> undeleted.add(Fingerprint.of(row)));
-                for (Iterator<Fingerprint> oldest = undeleted.iterator(); undeleted.size() > UNDELETED_MAX; ) {
-                    oldest.next();
-                    oldest.remove();
-                }
-            }
-        }
     }
 
     private void pause(Map<String, String> causes, long beganNanos) {

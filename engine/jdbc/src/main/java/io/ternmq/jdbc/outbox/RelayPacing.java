@@ -16,6 +16,9 @@ final class RelayPacing {
     /** A scan is slow behind a long transaction or a topic that waits. It then gets a fifth of the time at most. */
     private static final long SCAN_COST_FACTOR = 4;
 
+    /** The least time from one page to the next, unless there is a backlog. A page's statements cost more than its rows. */
+    private static final long PAGE_NANOS_MIN = Duration.ofMillis(10).toNanos();
+
     private static final long REST_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
     private final long pauseNanosMax;
@@ -54,6 +57,12 @@ final class RelayPacing {
         await(pauseNanos - restNanos, true);
         pauseNanos = isExpected ? FIRST_PAUSE_NANOS : Math.min(pauseNanosMax, 2 * pauseNanos);
         isExpected = false;
+    }
+
+    /** Lets more messages gather after a page that had all that were due. */
+    synchronized void caughtUp(long pageNanos) throws InterruptedException {
+        await(PAGE_NANOS_MIN - pageNanos, false);
+        pauseNanos = FIRST_PAUSE_NANOS;
     }
 
     synchronized void pause(Duration time) throws InterruptedException {

@@ -110,6 +110,9 @@ public interface Dialect extends Statements {
         }
     }
 
+    /** Like {@link #deleteUnlocked}, in one statement, for the rows of {@code tern_waiting} with these keys. */
+    int deleteWaiting(Connection connection, long[] seqs) throws SQLException;
+
     /**
      * Appends messages.
      *

@@ -4,6 +4,7 @@ import io.ternmq.UnavailableException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -147,6 +148,18 @@ public abstract sealed class MySqlDialect implements Dialect permits MySqlProced
     public int deleteUnlocked(Connection connection, String table, List<String> key, String condition)
             throws SQLException {
         return MySqlKeyedDelete.run(connection, routing, sql(table), key, sql(condition));
+    }
+
+    /** The LIMIT makes the server finish the locking read before it deletes from the same table. */
+    @Override
+    public int deleteWaiting(Connection connection, long[] seqs) throws SQLException {
+        String unlocked = "SELECT l.seq FROM (SELECT j.seq FROM JSON_TABLE('" + Arrays.toString(seqs) + "', '$[*]'"
+                + " COLUMNS (seq bigint PATH '$')) j) k STRAIGHT_JOIN tern_waiting l FORCE INDEX (PRIMARY)"
+                + " ON l.seq = k.seq LIMIT " + seqs.length + " FOR UPDATE SKIP LOCKED";
+        return update(
+                connection,
+                "DELETE w FROM (" + unlocked
+                        + ") u STRAIGHT_JOIN tern_waiting w FORCE INDEX (PRIMARY) ON w.seq = u.seq");
     }
 
     @Override

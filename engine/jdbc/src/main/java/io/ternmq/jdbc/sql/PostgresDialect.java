@@ -6,6 +6,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -102,6 +103,16 @@ public final class PostgresDialect implements Dialect {
                 return reader.readAll(statement.getResultSet());
             }
         });
+    }
+
+    @Override
+    public int deleteWaiting(Connection connection, long[] seqs) throws SQLException {
+        String delete =
+                "WITH deleted AS (DELETE FROM tern_waiting WHERE ctid = ANY (ARRAY(SELECT ctid FROM tern_waiting"
+                        + " WHERE seq = ANY (?) FOR UPDATE SKIP LOCKED)) RETURNING 1) SELECT count(*) FROM deleted";
+        Array keys =
+                connection.createArrayOf("int8", Arrays.stream(seqs).boxed().toArray(Long[]::new));
+        return queryByIndex(connection, delete, row -> row.getInt(1), keys).get(0);
     }
 
     @Override
