@@ -29,6 +29,7 @@ import io.ternmq.bench.http.HttpLoad;
 import io.ternmq.bench.http.HttpResponder;
 import io.ternmq.bench.jdbc.JdbcBench;
 import io.ternmq.bench.jdbc.JdbcSoak;
+import io.ternmq.bench.jdbc.OutboxBacklog;
 import io.ternmq.bench.load.FailoverLoad;
 import io.ternmq.bench.load.FirstSendProbe;
 import io.ternmq.bench.load.LoadCommand;
@@ -48,7 +49,7 @@ import java.util.List;
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
-            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, transactions, transactions-load, compaction, ageing, ordered, ordered-load, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, outbox, cost, queues, restart, test-server, backup, many-queues, timers, timer-load";
+            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, transactions, transactions-load, compaction, ageing, ordered, ordered-load, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, outbox, outbox-backlog, cost, queues, restart, test-server, backup, many-queues, timers, timer-load";
     private static final int FAILED = 4;
     private static final int USAGE = 2;
 
@@ -109,6 +110,7 @@ public final class BenchMain {
             case "jdbc" -> new JdbcBench(options, System.out).run();
             case "jdbc-soak" -> new JdbcSoak(options, System.out).run();
             case "outbox" -> new OutboxBench(options, System.out).run();
+            case "outbox-backlog" -> new OutboxBacklog(options, System.out).run();
             case "cost" -> new CostBench(options, System.out).run();
             case "queues" -> new QueuesBench(options, System.out).run();
             case "backup" -> new BackupBench(options, System.out).run();

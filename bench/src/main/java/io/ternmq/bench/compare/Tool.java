@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 record Tool(Path workDirectory, String classPath) {
 
+    private static final List<String> USUAL_HEAP = List.of("-Xms512m", "-Xmx512m");
+
     Tool(Path workDirectory) {
         this(workDirectory, System.getProperty("java.class.path"));
     }
@@ -47,10 +49,12 @@ record Tool(Path workDirectory, String classPath) {
     }
 
     List<String> command(String tool, List<String> arguments) {
+        return command(tool, arguments, USUAL_HEAP);
+    }
+
+    private List<String> command(String tool, List<String> arguments, List<String> heapOptions) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xms512m",
-                "-Xmx512m",
                 "-Duser.home=" + workDirectory.resolve("home"),
                 "-Drocketmq.client.logLevel=WARN",
                 "-Dio.netty.tryReflectionSetAccessible=true",
@@ -60,12 +64,17 @@ record Tool(Path workDirectory, String classPath) {
                 classPath,
                 "io.ternmq.bench.BenchMain",
                 tool));
+        command.addAll(1, heapOptions);
         command.addAll(arguments);
         return command;
     }
 
     Running start(String tool, List<String> arguments) throws IOException {
-        Process process = new ProcessBuilder(OwnSession.of(command(tool, arguments)))
+        return start(tool, arguments, USUAL_HEAP);
+    }
+
+    Running start(String tool, List<String> arguments, List<String> heapOptions) throws IOException {
+        Process process = new ProcessBuilder(OwnSession.of(command(tool, arguments, heapOptions)))
                 .redirectError(Files.createDirectories(workDirectory.resolve("logs"))
                         .resolve(tool + ".err")
                         .toFile())

@@ -1,164 +1,314 @@
 package io.ternmq.bench.jdbc;
 
-import io.ternmq.Message;
-import io.ternmq.Producer;
+import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
 import io.ternmq.bench.measure.JsonLine;
-import java.nio.ByteBuffer;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
+import io.ternmq.jdbc.server.DatabaseKind;
+import io.ternmq.jdbc.server.DatabaseServer;
+import java.io.PrintStream;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import javax.sql.DataSource;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Places orders: each is a transaction that inserts a row, and a message of 1 KB with one of 10,000 ordering keys. A
- * latency runs from the planned start of the transaction to the consumer's handler. What the outbox adds is the
- * difference from sending directly after the commit.
+ * Sends the messages of {@link Orders} through TernMQ and through a {@link PlainOutbox} in turn. Only the one that is
+ * being measured runs. Each method returns one result with the figures of both.
  */
 public final class OutboxLoad {
 
-    private static final int BODY_BYTES = 1_024;
-    private static final int KEYS = 10_000;
-    private static final long DRAIN_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+    private static final Duration ARRIVAL_MAX = Duration.ofMinutes(5);
+    private static final Duration ARRIVAL_POLL = Duration.ofMillis(20);
 
+    /** The time in which a database finishes the work that a load has left, such as purging deleted rows. */
+    private static final Duration SETTLING = Duration.ofSeconds(1);
+
+    private static final int PARTITIONS = 8;
+
+    private final DatabaseKind kind;
+    private final DatabaseServer database;
     private final DataSource pool;
-    private final TernMQ shop;
-    private final Producer direct;
-    private final String topic;
-    private final AtomicLong committed = new AtomicLong();
-    private final AtomicLong handled = new AtomicLong();
-    private final Histogram latencies = new ConcurrentHistogram(3);
+    private final String address;
+    private final TernMQ observer;
+    private final Shape shape;
+    private final Orders orders;
+    private final @Nullable StatementProfile profile;
 
-    /** @param shop has an outbox in the pool's database */
-    public OutboxLoad(DataSource pool, TernMQ shop, TernMQ billing, String topic) throws SQLException {
-        this.pool = pool;
-        this.shop = shop;
-        this.direct = shop.producer().timeout(Duration.ofSeconds(30)).open();
-        this.topic = topic;
-        try (Connection connection = pool.getConnection();
-                Statement statement = connection.createStatement()) {
-            statement.execute("CREATE TABLE orders (customer int, placed bigint)");
+    /**
+     * @param rate orders a second in the paced loads
+     * @param length of one load
+     * @param backlog the number of messages to drain
+     */
+    public record Shape(int threads, int rate, Duration length, int backlog) {}
+
+    private enum Contender {
+        PLAIN,
+        TERNMQ;
+
+        String key(String figure) {
+            return JdbcBench.name(this) + '_' + figure;
         }
-        shop.admin().putTopic(topic, 8);
-        billing.consumer("billing-" + topic)
-                .on(topic, order -> {
-                    latencies.recordValue(
-                            System.nanoTime() - ByteBuffer.wrap(order.body()).getLong());
-                    handled.incrementAndGet();
-                })
+    }
+
+    /** A contender that runs. */
+    private record Running(Orders.Sender sender, Runnable stop) implements AutoCloseable {
+        @Override
+        public void close() {
+            stop.run();
+        }
+    }
+
+    /**
+     * @param arrivedAtEnd how many messages had arrived when the threads stopped
+     * @param cpuUs the database's CPU time for each order, until all messages had arrived
+     */
+    private record Outcome(long committed, long arrivedAtEnd, double cpuUs) {}
+
+    /**
+     * @param pool lends connections that are not in auto-commit mode
+     * @param observer a client of the server at the address
+     * @param profiles where to print the statements of each load on MySQL; null for nowhere
+     */
+    public OutboxLoad(
+            DatabaseKind kind,
+            DatabaseServer database,
+            DataSource pool,
+            String address,
+            TernMQ observer,
+            Shape shape,
+            @Nullable PrintStream profiles)
+            throws SQLException {
+        this.kind = kind;
+        this.database = database;
+        this.pool = pool;
+        this.address = address;
+        this.observer = observer;
+        this.shape = shape;
+        this.orders = new Orders(pool);
+        this.profile = profiles == null || kind != DatabaseKind.MYSQL ? null : new StatementProfile(database, profiles);
+        PlainOutbox.createTable(pool, kind.isPostgres());
+    }
+
+    /** All threads commit as fast as they can. */
+    public JsonLine saturated() throws Exception {
+        JsonLine result = new JsonLine();
+        double ordersUs = ordersAloneUs(0);
+        Map<Contender, Double> addedUs = new EnumMap<>(Contender.class);
+        for (Contender each : Contender.values()) {
+            String topic = topic("saturated", each);
+            try (Running outbox = outbox(each)) {
+                warmUp(outbox, topic, () -> stored(topic));
+                Outcome outcome = measure(outbox.sender(), topic, 0, () -> stored(topic));
+                result.put(each.key("committed_s"), outcome.committed() / seconds())
+                        .put(each.key("relayed_pct"), 100.0 * outcome.arrivedAtEnd() / outcome.committed());
+                addedUs.put(each, outcome.cpuUs() - ordersUs);
+            }
+        }
+        return compare(result.put("order_cpu_us", ordersUs), "cpu_us", addedUs);
+    }
+
+    /** Orders come at a fixed rate. A latency ends in the handler of a consumer of the server. */
+    public JsonLine paced() throws Exception {
+        JsonLine result = new JsonLine();
+        double ordersUs = ordersAloneUs(shape.rate());
+        Map<Contender, Double> addedUs = new EnumMap<>(Contender.class);
+        for (Contender each : Contender.values()) {
+            String topic = topic("paced", each);
+            Histogram latencies = new ConcurrentHistogram(3);
+            Subscription consumer = consume(observer, topic, latencies);
+            try (consumer;
+                    Running outbox = outbox(each)) {
+                warmUp(outbox, topic, latencies::getTotalCount);
+                latencies.reset();
+                Outcome outcome = measure(outbox.sender(), topic, shape.rate(), latencies::getTotalCount);
+                result.put(each.key("median_ms"), percentileMs(latencies, 50))
+                        .put(each.key("p99_ms"), percentileMs(latencies, 99));
+                addedUs.put(each, outcome.cpuUs() - ordersUs);
+            }
+        }
+        return compare(result.put("order_cpu_us", ordersUs), "cpu_us", addedUs);
+    }
+
+    /** A relay starts with a backlog. Its first run warms it up. */
+    public JsonLine drain() throws Exception {
+        Map<Contender, Double> rates = new EnumMap<>(Contender.class);
+        for (Contender each : Contender.values()) {
+            double unused = drain(each, topic("warm", each), shape.backlog() / 2);
+            rates.put(each, drain(each, topic("drain", each), shape.backlog()));
+        }
+        return compare(new JsonLine(), "msg_s", rates);
+    }
+
+    private double drain(Contender contender, String topic, int count) throws Exception {
+        try (TernMQ sender =
+                TernMQ.at(address).outbox(pool).set("outbox.relay", "false").open()) {
+            orders.fill(
+                    contender == Contender.PLAIN ? PlainOutbox::send : joining(sender),
+                    topic,
+                    count,
+                    Orders.BODY_BYTES);
+        }
+        resetProfile();
+        Running outbox = outbox(contender);
+        try (outbox) {
+            long early = await(() -> stored(topic), 1); // the time to connect does not count
+            long beganNanos = System.nanoTime();
+            await(() -> stored(topic), count);
+            double rate = (count - early) * 1e9 / (System.nanoTime() - beganNanos);
+            printProfile(topic, count);
+            return rate;
+        }
+    }
+
+    /** The messages stay in the database, and a latency ends in a handler in this process. No server takes part. */
+    public JsonLine joined() throws Exception {
+        JsonLine result = new JsonLine();
+        Map<Contender, Double> pacedMs = new EnumMap<>(Contender.class);
+        Map<Contender, Double> saturatedMs = new EnumMap<>(Contender.class);
+        for (Contender each : Contender.values()) {
+            String topic = "joined-" + JdbcBench.name(each);
+            Histogram latencies = new ConcurrentHistogram(3);
+            try (Running queue = queue(each, topic, latencies)) {
+                warmUp(queue, topic, latencies::getTotalCount);
+                latencies.reset();
+                Outcome paced = measure(queue.sender(), topic, shape.rate(), latencies::getTotalCount);
+                pacedMs.put(each, percentileMs(latencies, 50));
+                latencies.reset();
+                Outcome saturated = measure(queue.sender(), topic, 0, latencies::getTotalCount);
+                saturatedMs.put(each, percentileMs(latencies, 50));
+                result.put(each.key("paced_cpu_us"), paced.cpuUs())
+                        .put(each.key("committed_s"), saturated.committed() / seconds());
+            }
+        }
+        return compare(compare(result, "paced_median_ms", pacedMs), "saturated_median_ms", saturatedMs);
+    }
+
+    private Running outbox(Contender contender) {
+        if (contender == Contender.TERNMQ) {
+            TernMQ mq = TernMQ.at(address).outbox(pool).open();
+            return new Running(joining(mq), mq::close);
+        }
+        TernMQ mq = TernMQ.open(address);
+        PlainOutbox plain = new PlainOutbox(pool, mq::sendAsync);
+        return new Running(PlainOutbox::send, () -> {
+            plain.close();
+            mq.close();
+        });
+    }
+
+    private Running queue(Contender contender, String topic, Histogram latencies) {
+        if (contender == Contender.TERNMQ) {
+            TernMQ mq = TernMQ.at("jdbc:").using(pool).set("prefix", "queue_").open();
+            mq.admin().putTopic(topic, PARTITIONS);
+            Subscription unused = consume(mq, topic, latencies);
+            return new Running(joining(mq), mq::close);
+        }
+        PlainOutbox plain = new PlainOutbox(pool, message -> {
+            record(latencies, (byte[]) message.body());
+            return CompletableFuture.allOf();
+        });
+        return new Running(PlainOutbox::send, plain::close);
+    }
+
+    static Orders.Sender joining(TernMQ mq) {
+        return (transaction, message) -> mq.joining(transaction).send(message);
+    }
+
+    private static Subscription consume(TernMQ mq, String topic, Histogram latencies) {
+        return mq.consumer(topic)
+                .on(topic, order -> record(latencies, order.body()))
                 .start();
     }
 
-    public JsonLine measure(int threads, int rate, Duration length) throws Exception {
-        place(threads, 0, length, true); // warms up
-        drain();
-        place(threads, rate, length.dividedBy(4), false);
-        drain();
-        var result = new JsonLine().put("tool", "outbox");
-
-        long before = committed.get();
-        place(threads, 0, length, true);
-        double seconds = length.toNanos() / 1e9;
-        result.put("committed_msg_s", (committed.get() - before) / seconds)
-                .put("relayed_msg_s", (handled.get() - before) / seconds)
-                .put("drain_ms", drain() / 1e6)
-                .put("saturated_p99_ms", percentileMs(99));
-
-        place(threads, rate, length, false);
-        drain();
-        double directMs = percentileMs(99);
-        result.put("direct_median_ms", percentileMs(50)).put("direct_p99_ms", directMs);
-
-        place(threads, rate, length, true);
-        drain();
-        return result.put("outbox_median_ms", percentileMs(50))
-                .put("outbox_p99_ms", percentileMs(99))
-                .put("added_p99_ms", percentileMs(99) - directMs);
+    private static void record(Histogram latencies, byte[] body) {
+        latencies.recordValue(System.nanoTime() - Orders.placedNanos(body));
     }
 
-    private double percentileMs(int percent) {
-        return latencies.getValueAtPercentile(percent) / 1e6;
+    private String topic(String part, Contender contender) {
+        String topic = String.join("-", JdbcBench.name(kind), part, JdbcBench.name(contender));
+        observer.admin().putTopic(topic, PARTITIONS);
+        return topic;
     }
 
-    /** Returns how long the consumer took to get the rest. */
-    private long drain() {
+    private long stored(String topic) {
+        return observer.admin().topic(topic).orElseThrow().messages();
+    }
+
+    private void warmUp(Running running, String topic, LongSupplier arrived) throws Exception {
+        await(arrived, orders.place(running.sender(), topic, shape.threads(), 0, shape.length()));
+        LockSupport.parkNanos(SETTLING.toNanos());
+    }
+
+    /** Returns the database's CPU time for an order without a message. */
+    private double ordersAloneUs(int rate) throws Exception {
+        Orders.Sender none = (transaction, message) -> {};
+        long unused = orders.place(none, "none", shape.threads(), 0, SETTLING);
+        Duration before = database.cpuTime();
+        long committed = orders.place(none, "none", shape.threads(), rate, shape.length());
+        LockSupport.parkNanos(SETTLING.toNanos());
+        return JdbcBench.micros(before, database.cpuTime(), committed);
+    }
+
+    private Outcome measure(Orders.Sender sender, String topic, int rate, LongSupplier arrived) throws Exception {
+        resetProfile();
+        long earlier = arrived.getAsLong();
+        Duration before = database.cpuTime();
+        long committed = orders.place(sender, topic, shape.threads(), rate, shape.length());
+        long arrivedAtEnd = arrived.getAsLong() - earlier;
+        await(arrived, earlier + committed);
+        LockSupport.parkNanos(SETTLING.toNanos());
+        double cpuUs = JdbcBench.micros(before, database.cpuTime(), committed);
+        printProfile(topic, committed);
+        return new Outcome(committed, arrivedAtEnd, cpuUs);
+    }
+
+    private void resetProfile() {
+        if (profile != null) {
+            profile.reset();
+        }
+    }
+
+    private void printProfile(String load, long messages) throws SQLException {
+        if (profile != null) {
+            profile.print(load, messages);
+        }
+    }
+
+    /** Returns how many messages have arrived, once there are enough. */
+    private static long await(LongSupplier arrived, long count) {
         long startNanos = System.nanoTime();
-        while (handled.get() < committed.get()) {
-            if (System.nanoTime() - startNanos > DRAIN_NANOS_MAX) {
-                throw new IllegalStateException("only " + handled + " of " + committed + " orders have arrived");
+        while (true) {
+            long found = arrived.getAsLong();
+            if (found >= count) {
+                return found;
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-        }
-        return System.nanoTime() - startNanos;
-    }
-
-    /** @param rate orders a second; 0 for as many as the threads can commit */
-    private void place(int threads, int rate, Duration length, boolean joins) throws Exception {
-        latencies.reset();
-        long startNanos = System.nanoTime();
-        var tickets = new AtomicLong();
-        List<Callable<Boolean>> loops = new ArrayList<>();
-        while (loops.size() < threads) {
-            loops.add(() -> {
-                while (true) {
-                    long dueNanos = rate == 0
-                            ? System.nanoTime()
-                            : startNanos + TimeUnit.SECONDS.toNanos(tickets.getAndIncrement()) / rate;
-                    if (dueNanos - startNanos >= length.toNanos()) {
-                        return true;
-                    }
-                    while (System.nanoTime() - dueNanos < 0) {
-                        LockSupport.parkNanos(dueNanos - System.nanoTime());
-                    }
-                    placeOne(dueNanos, joins);
-                }
-            });
-        }
-        ExecutorService executor = Executors.newFixedThreadPool(threads);
-        try {
-            for (Future<Boolean> loop : executor.invokeAll(loops)) {
-                loop.get();
+            if (System.nanoTime() - startNanos > ARRIVAL_MAX.toNanos()) {
+                throw new IllegalStateException("only " + found + " of " + count + " messages have arrived");
             }
-        } finally {
-            executor.shutdown();
+            LockSupport.parkNanos(ARRIVAL_POLL.toNanos());
         }
     }
 
-    private void placeOne(long dueNanos, boolean joins) throws SQLException {
-        int customer = ThreadLocalRandom.current().nextInt(KEYS);
-        byte[] body = new byte[BODY_BYTES];
-        ThreadLocalRandom.current().nextBytes(body);
-        Message order = Message.to(topic)
-                .orderingGroup("customer-" + customer)
-                .body(ByteBuffer.wrap(body).putLong(dueNanos).array());
-        try (Connection connection = pool.getConnection();
-                PreparedStatement insert = connection.prepareStatement("INSERT INTO orders VALUES (?, ?)")) {
-            connection.setAutoCommit(false);
-            insert.setInt(1, customer);
-            insert.setLong(2, dueNanos);
-            insert.executeUpdate();
-            if (joins) {
-                shop.joining(connection).send(order);
-            }
-            connection.commit();
-        }
-        if (!joins) {
-            direct.send(order);
-        }
-        committed.incrementAndGet();
+    private double seconds() {
+        return shape.length().toMillis() / 1e3;
+    }
+
+    private static double percentileMs(Histogram latencies, int percent) {
+        return (double) latencies.getValueAtPercentile(percent) / TimeUnit.MILLISECONDS.toNanos(1);
+    }
+
+    private static JsonLine compare(JsonLine result, String figure, Map<Contender, Double> values) {
+        values.forEach((contender, value) -> result.put(contender.key(figure), value));
+        return result.put(
+                figure + "_ratio",
+                values.getOrDefault(Contender.TERNMQ, Double.NaN) / values.getOrDefault(Contender.PLAIN, Double.NaN));
     }
 }
