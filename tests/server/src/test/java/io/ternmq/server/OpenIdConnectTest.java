@@ -38,7 +38,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class OpenIdConnectTest {
     private static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
-    private static final String LIBRDKAFKA = """
+
+    /** Sends one record with a given token, because Debian's librdkafka is built without its own OIDC client. */
+    static final String LIBRDKAFKA = """
             import sys, time, confluent_kafka
             producer = confluent_kafka.Producer({
                 'bootstrap.servers': sys.argv[1], 'security.protocol': 'SASL_PLAINTEXT', 'sasl.mechanism': 'OAUTHBEARER',

@@ -1,17 +1,20 @@
 package io.ternmq.client.oauth;
 
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Renews a token halfway through its life, on a thread of its own, so that requests never wait for one. Thread-safe. */
+/** Renews a token halfway through its life or after a rejection, on a thread of its own, so that requests never wait. Thread-safe. */
 public final class TokenRenewal implements AutoCloseable {
     private static final long DELAY_MS_MIN = 1_000;
     private static final long RETRY_MS = 2_000;
+private static final long REJECTED_MS = 10_000;
     private static final Logger LOG = LoggerFactory.getLogger(TokenRenewal.class);
 
     private final BearerToken.Source source;
     private final Thread thread = new Thread(this::renew, "tern-token");
+    private final Semaphore rejections = new Semaphore(0);
     private volatile BearerToken token;
     private volatile boolean isClosed;
 
@@ -27,16 +30,25 @@ public final class TokenRenewal implements AutoCloseable {
         return token.value();
     }
 
+    /** Renews early. A token can become invalid before it expires, when the provider withdraws its key. */
+    public void onRejected() {
+        if (rejections.availablePermits() == 0) {
+            rejections.release();
+        }
+    }
+
     private void renew() {
         boolean isFailing = false;
+long pauseMs = DELAY_MS_MIN;
         while (!isClosed) {
             try {
-                TimeUnit.MILLISECONDS.sleep(
-                        isFailing
-                                ? RETRY_MS
-                                : Math.max(DELAY_MS_MIN, token.lifetime().toMillis() / 2));
+                // The pause also keeps a client whose every token is rejected from flooding the provider.
+                TimeUnit.MILLISECONDS.sleep(pauseMs);
+                long leftMs = isFailing ? 0 : token.lifetime().toMillis() / 2 - pauseMs;
+                boolean wasRejected = rejections.tryAcquire(leftMs, TimeUnit.MILLISECONDS) && !isFailing;
                 token = source.fetch();
                 isFailing = false;
+                pauseMs = wasRejected ? Math.max(DELAY_MS_MIN, Math.min(REJECTED_MS, token.lifetime().toMillis() / 2)) : DELAY_MS_MIN;
             } catch (InterruptedException closed) {
                 return;
             } catch (RuntimeException failure) {
@@ -44,6 +56,7 @@ public final class TokenRenewal implements AutoCloseable {
                     LOG.warn("Failed to renew the token, using the current one and retrying: {}", failure.getMessage());
                 }
                 isFailing = true;
+pauseMs = RETRY_MS;
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.ternmq.client.wire;
 
+import org.jspecify.annotations.Nullable;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -89,6 +90,13 @@ final class ConnectionContext {
 
     List<ConnectionListener> listeners() {
         return listeners;
+    }
+
+    /** The response code does not tell a rejected token from a missing right, but the remark does. */
+    void onForbidden(@Nullable String remark) {
+        if (remark != null && remark.startsWith("token: ")) {
+            tokens.ifPresent(TokenRenewal::onRejected);
+        }
     }
 
     RequestWriter newWriter() {

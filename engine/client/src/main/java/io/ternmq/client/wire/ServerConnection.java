@@ -511,6 +511,9 @@ public final class ServerConnection {
 
     void received(RemotingFrame frame) {
         if (frame.isResponse()) {
+            if (frame.code() == ResponseCode.NO_PERMISSION) {
+                context.onForbidden(frame.remark());
+            }
             queueResponse(frame);
             return;
         }

@@ -3,6 +3,13 @@ package io.ternmq.server.authorization;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.server.PatientClient;
+import io.ternmq.Message;
+import io.ternmq.TernMQ;
+import java.time.Duration;
+import io.ternmq.client.oauth.BearerToken;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Queue;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -157,6 +164,17 @@ class ProviderTokenTest {
         assertThat(eve.send("GET", "alerts", "").statusCode()).isEqualTo(403);
         admin.text("PUT", "users/oidc:eve", "{\"enabled\": false}");
         assertThat(eve.send("GET", "topics", "").body()).contains("oidc:eve is disabled");
+    }
+
+    @Test
+    void theJavaClientReplacesARejectedTokenLongBeforeItExpires() throws Exception {
+        Queue<String> tokens = new ConcurrentLinkedQueue<>(List.of(sign(newKey("first"), Map.of()), token(Map.of())));
+        BearerToken.Source source = () -> new BearerToken(tokens.remove(), Duration.ofHours(1));
+        try (TernMQ queue = PatientClient.at("tern://" + server.address()).using(source).open()) {
+            await().atMost(SecuredServer.TIMEOUT)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> queue.send(Message.to("shop-orders").body("renewed")));
+        }
     }
 
     @Test
