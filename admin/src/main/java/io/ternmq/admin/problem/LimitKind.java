@@ -280,6 +280,27 @@ public enum LimitKind {
             Size.fixed(10_000),
             "New tokens are rejected.",
             "revoke tokens that are no longer needed"),
+    USER_TOKENS(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "access tokens of a user who creates its own",
+            Size.fixed(20),
+            "The user cannot create further tokens.",
+            "revoke one of its tokens, or create the token as an administrator"),
+    USER_JOBS(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "running jobs in the groups of a user without the role operator",
+            Size.fixed(4),
+            "The user's further jobs are rejected.",
+            "wait for a job to end, or cancel one"),
+    USER_SCHEDULES(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "schedules for the topics of a user without the role operator",
+            Size.fixed(100),
+            "The user's new schedules are rejected. So are bodies beyond 1 MiB in all.",
+            "delete schedules, or create the schedule as an operator"),
     FAILED_LOGINS(
             Effect.REJECTS_CLIENT,
             Unit.COUNT,
@@ -401,7 +422,14 @@ public enum LimitKind {
             Unit.COUNT,
             "event streams, of which each open page of the console has one",
             Size.fixed(64),
-            "Further streams get status 429. A user without the role reader may have 8.",
+            "Further streams get status 429.",
+            "close pages of the console"),
+    USER_EVENT_STREAMS(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "event streams of a user without the role reader",
+            Size.fixed(8),
+            "The user's further streams get status 429.",
             "close pages of the console"),
 
     // MQTT

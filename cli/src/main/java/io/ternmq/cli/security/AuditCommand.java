@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         name = "audit",
         description = {
             "Shows the audit log: every administrative change, whichever protocol made it, and failed logins."
-                    + " It is stored in the topic " + AuditAdmin.TOPIC + " with the same retention as other messages.",
+                    + " It is stored in the topic " + AuditAdmin.TOPIC + ", and kept for audit.retention-time.",
             "With --json it prints a line for each entry: when, who, action, subject, and any details."
         },
         footer = {"  tern audit", "  tern audit --max 100 --json"})

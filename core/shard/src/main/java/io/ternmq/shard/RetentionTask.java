@@ -2,6 +2,7 @@ package io.ternmq.shard;
 
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogSettings;
+import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
@@ -159,6 +160,10 @@ final class RetentionTask {
         expiry.setPeers(peers);
     }
 
+    void setAuditRetention(TopicRetention retention) {
+        expiry.setAuditRetention(retention);
+    }
+
     /** Thread-safe. */
     void setHolds(LongFunction<HeldTopics> holds) {
         expiry.setHolds(holds);
@@ -288,6 +293,10 @@ final class RetentionTask {
             if ((freesRanges() ? log.retentionPosition(ageMs, Long.MAX_VALUE) : expiredEnd) > wanted) {
                 activateExpiry(executor);
             }
+            return false;
+        }
+        if (expiry.keepsAuditBefore(wanted)) {
+            activateExpiry(executor);
             return false;
         }
         long position = compaction.scannedPosition(log.startPosition(), wanted);

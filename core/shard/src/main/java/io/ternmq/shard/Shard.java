@@ -13,6 +13,7 @@ import io.ternmq.log.key.KeyIndex;
 import io.ternmq.log.recovery.RecoveryReport;
 import io.ternmq.log.segment.DiskSpace;
 import io.ternmq.log.storage.LogDirectory;
+import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.upgrade.FeatureLevel;
@@ -185,6 +186,11 @@ public final class Shard implements AutoCloseable {
      */
     public void setHolds(LongFunction<HeldTopics> holds) {
         loop.setHolds(holds);
+    }
+
+    /** Keeps the audit log within these limits, if the time is longer than the log's. Call before {@link #start}. */
+    public void setAuditRetention(TopicRetention retention) {
+        loop.setAuditRetention(retention);
     }
 
     public void start() {

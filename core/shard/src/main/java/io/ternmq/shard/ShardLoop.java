@@ -4,6 +4,7 @@ import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.Limits;
 import io.ternmq.log.CommitLog;
+import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.ShardSettings.Flush;
@@ -374,6 +375,10 @@ final class ShardLoop {
 
     void setHolds(LongFunction<HeldTopics> holds) {
         retentionTask.setHolds(holds);
+    }
+
+    void setAuditRetention(TopicRetention retention) {
+        retentionTask.setAuditRetention(retention);
     }
 
     void setPeerGroups(PeerGroups peers) {

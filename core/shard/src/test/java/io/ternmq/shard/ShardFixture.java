@@ -15,6 +15,7 @@ import io.ternmq.log.append.EntryCommitter;
 import io.ternmq.log.fault.LogFailedException;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.log.storage.LogDirectory;
+import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageFields;
@@ -84,6 +85,7 @@ final class ShardFixture implements AutoCloseable {
 
     private final Folder directory;
     private final LogSettings settings;
+    TopicRetention auditRetention = TopicRetention.NONE;
     private final FeatureLevel initialLevel;
     private final ReadScratch scratch = new ReadScratch();
     private final MessageRecordEncoder encoder = new MessageRecordEncoder();
@@ -226,6 +228,7 @@ final class ShardFixture implements AutoCloseable {
                 log.commitBy(followers);
             }
             Shard opened = Shard.lead(shardSettings, log, clock, clock, listener);
+            opened.setAuditRetention(auditRetention);
             opened.transactions().setCheckHook(questions::add);
             return opened;
         } catch (IOException e) {

@@ -8,6 +8,7 @@ import io.ternmq.fixtures.Seeds;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
@@ -85,6 +86,34 @@ class TopicRetentionTest {
             copies += simulation.followerCopies();
         }
         return List.of(moved, gone, copies);
+    }
+
+    @Test
+    void auditEntriesOutliveTheirSegmentsUntilTheirOwnTimeOrSize() {
+        shard.auditRetention = new TopicRetention(10 * RetentionSimulation.SERVER_MS, false, 20_000);
+        shard.restart();
+        shard.topic(Names.AUDIT_TOPIC, 1);
+        shard.topic("plain", 1);
+        shard.send(Names.AUDIT_TOPIC, "first");
+
+        for (int i = 0; i < 8; i++) {
+            fill("plain", 100);
+            shard.run(RetentionSimulation.SERVER_MS / 2);
+            if (i == 4) {
+                shard.restart();
+            }
+        }
+        shard.send(Names.AUDIT_TOPIC, "second");
+        assertThat(shard.log().startPosition()).isPositive();
+        assertThat(shard.read("plain")).hasSizeLessThan(400);
+        assertThat(shard.read(Names.AUDIT_TOPIC)).containsExactly("first", "second");
+
+        shard.run(7 * RetentionSimulation.SERVER_MS);
+        assertThat(shard.read(Names.AUDIT_TOPIC)).containsExactly("second");
+
+        fill(Names.AUDIT_TOPIC, 50);
+        shard.run(MINUTE_MS);
+        assertThat(shard.read(Names.AUDIT_TOPIC)).hasSizeBetween(10, 20);
     }
 
     @Test

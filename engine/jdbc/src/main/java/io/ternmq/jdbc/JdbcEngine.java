@@ -56,6 +56,7 @@ import io.ternmq.jdbc.sql.SqlFailures;
 import io.ternmq.jdbc.state.SharedState;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
+import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.limit.ProblemLog;
 import io.ternmq.runtime.CallbackThread;
 import io.ternmq.runtime.EngineMQ;
@@ -255,6 +256,11 @@ public final class JdbcEngine implements Engine {
             serverAdmin = serverAdmin(Awaiting.DEFAULT);
         }
         return serverAdmin;
+    }
+
+    /** Keeps the audit log within these limits, if the time is longer than the default. Blocks. */
+    public void retainAudit(TopicRetention retention) {
+        DatabaseAdmin.retainAudit(adminParts, Awaiting.DEFAULT, retention);
     }
 
     ServerAdmin serverAdmin(Duration timeout) {

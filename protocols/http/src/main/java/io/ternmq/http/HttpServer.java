@@ -3,7 +3,6 @@ package io.ternmq.http;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelPipeline;
-import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.http.api.AdminCallResource;
 import io.ternmq.http.api.AlertResource;
 import io.ternmq.http.api.AuditResource;
@@ -268,7 +267,7 @@ public final class HttpServer implements AutoCloseable {
         all.addAll(SettingResource.operations(settings.settings()));
         all.addAll(new CompatibilityRoutes(settings.identity(), sends).operations());
         Stream.of(
-                        new EventResource(backend.memory().limits().get(LimitKind.HTTP_EVENT_STREAMS)).operations(),
+                        new EventResource(backend.memory().limits()).operations(),
                         HistoryResource.operations(),
                         TopicResource.operations(),
                         TraceResource.operations(),

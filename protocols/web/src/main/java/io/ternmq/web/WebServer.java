@@ -63,7 +63,8 @@ public final class WebServer implements AutoCloseable {
                         new Bcrypt(),
                         MemoryBudget.ofHeap(),
                         options.directory(),
-                        false));
+                        false,
+                        null));
         try {
             return new WebServer(
                     HttpServer.start(options.http(name, engine.clock().millis()), database.http(), HttpGate.OPEN),

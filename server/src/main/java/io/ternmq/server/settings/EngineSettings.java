@@ -8,6 +8,7 @@ import io.ternmq.log.LogSettings;
 import io.ternmq.mqtt.MqttSettings;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
+import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.limit.Rate;
 import io.ternmq.protocol.limit.RateLimitedLog;
@@ -76,6 +77,11 @@ public final class EngineSettings {
         long sizeBytes = config.get(ServerSetting.MEMORY_BUDGET);
         MemoryBudget budget = sizeBytes == 0 ? MemoryBudget.ofHeap() : new MemoryBudget(sizeBytes);
         return budget.withDirectMemory(PlatformDependent.maxDirectMemory());
+    }
+
+    static TopicRetention audit(ServerConfig config) {
+        return new TopicRetention(
+                config.get(ServerSetting.AUDIT_RETENTION_TIME), false, config.get(ServerSetting.AUDIT_RETENTION_SIZE));
     }
 
     private static TransactionSettings transactions(ServerConfig config) {

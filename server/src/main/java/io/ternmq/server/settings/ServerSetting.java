@@ -137,6 +137,18 @@ public final class ServerSetting {
             "File with the key that encrypts user secrets; created with the first secret. All nodes of "
                     + "a cluster need the same key. If empty: access.key in data.dir.");
 
+    public static final Setting<Long> AUDIT_RETENTION_TIME = define(
+            "audit.retention-time",
+            Quantity.time(SECOND_MS, TEN_YEARS_MS),
+            "90d",
+            "How long audit entries are kept. If other messages are kept longer, the entries expire with them.");
+
+    public static final Setting<Long> AUDIT_RETENTION_SIZE = define(
+            "audit.retention-size",
+            Quantity.bytes(MIB, TIB),
+            "256MiB",
+            "Maximum size of the audit entries that each shard keeps; beyond it, the oldest are deleted.");
+
     public static final Setting<String> OIDC_ISSUER = define(
             "oidc.issuer",
             Text.matching("(https?://\\S+)?", "the provider's https address, or empty"),

@@ -4,6 +4,7 @@ import io.ternmq.broker.core.CreationRules;
 import io.ternmq.grpc.GrpcSettings;
 import io.ternmq.log.LogSettings;
 import io.ternmq.mqtt.MqttSettings;
+import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.remoting.RemotingSettings;
 import io.ternmq.shard.ShardSettings;
 import java.nio.file.Path;
@@ -27,7 +28,8 @@ public record ShardPlan(
         boolean isGrpcEnabled,
         GrpcSettings grpc,
         @Nullable MqttSettings mqtt,
-        long mqttSessionExpiryMsMax) {
+        long mqttSessionExpiryMsMax,
+        TopicRetention audit) {
 
     /** @throws SettingException if a setting refers to a file or address that is missing or unusable */
     static ShardPlan of(int number, ServerConfig config) {
@@ -42,7 +44,8 @@ public record ShardPlan(
                 config.get(ServerSetting.GRPC_ENABLED),
                 EngineSettings.grpc(config),
                 config.get(ServerSetting.MQTT_ENABLED) ? EngineSettings.mqtt(config, remoting.tls()) : null,
-                config.get(ServerSetting.MQTT_SESSION_EXPIRY_MAX));
+                config.get(ServerSetting.MQTT_SESSION_EXPIRY_MAX),
+                EngineSettings.audit(config));
     }
 
     /**

@@ -36,7 +36,8 @@ public record StorePlan(
                         new Bcrypt(),
                         EngineSettings.memory(config),
                         directory,
-                        true),
+                        true,
+                        EngineSettings.audit(config)),
                 directory,
                 config.get(ServerSetting.DEFINITIONS),
                 HttpPlan.of(config, EngineSettings.remoting(config).tls()),
@@ -52,7 +53,7 @@ public record StorePlan(
             String text = config.rawValue(setting).text();
             boolean applies = setting.key()
                     .matches(
-                            "(store|data|access|oidc|tls|memory|logging)\\b.*|.*\\.(port|name)|server\\.(host|advertise)|http\\.(?!enabled).*"
+                            "(store|data|access|audit|oidc|tls|memory|logging)\\b.*|.*\\.(port|name)|server\\.(host|advertise)|http\\.(?!enabled).*"
                                     + "|registry\\.(credentials|tls).*");
             boolean isOffAnyway = setting.key().matches("(grpc|mqtt)\\.enabled");
             if (!applies

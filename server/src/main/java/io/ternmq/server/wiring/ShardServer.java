@@ -76,6 +76,7 @@ public final class ShardServer implements AutoCloseable {
                     cluster.first() == null
                             ? MetadataHolds.ofMetadataShard(shard.catalog(), cluster.knowsAllShards(), expiryMs)
                             : holds));
+            shard.setAuditRetention(plan.audit());
             shard.start();
             Broker broker = runtime.newBroker(shard, replies);
             closers.push(broker::close);

@@ -28,7 +28,8 @@ final class KeycloakProcess implements AutoCloseable {
     private static final Pattern CODE = Pattern.compile("name=\"code\" value=\"([^\"]*)\"");
     private static final int PAGES_MAX = 10;
 
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final String address;
     private final Process process;
 
@@ -43,19 +44,32 @@ final class KeycloakProcess implements AutoCloseable {
         this.address = "http://127.0.0.1:" + port;
         Path log = home.resolve("log");
         var builder = new ProcessBuilder(
-                        "sh", script.toString(), "start", "--optimized", "--import-realm", "--cache=local", "--http-enabled=true",
-                        "--http-host=127.0.0.1", "--http-port=" + port, "--hostname=" + address,
-                        "--bootstrap-admin-username=admin", "--bootstrap-admin-password=admin")
+                        "sh",
+                        script.toString(),
+                        "start",
+                        "--optimized",
+                        "--import-realm",
+                        "--cache=local",
+                        "--http-enabled=true",
+                        "--http-host=127.0.0.1",
+                        "--http-port=" + port,
+                        "--hostname=" + address,
+                        "--bootstrap-admin-username=admin",
+                        "--bootstrap-admin-password=admin")
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
-        builder.environment().put("JAVA_HOME", System.getenv().getOrDefault("KEYCLOAK_JAVA_HOME", System.getProperty("java.home")));
+        builder.environment()
+                .put("JAVA_HOME", System.getenv().getOrDefault("KEYCLOAK_JAVA_HOME", System.getProperty("java.home")));
         builder.environment().put("JAVA_OPTS_APPEND", "-XX:TieredStopAtLevel=1");
         this.process = builder.start();
         try {
             await().atMost(Duration.ofMinutes(10))
                     .pollInterval(Duration.ofSeconds(1))
                     .ignoreExceptionsInstanceOf(IOException.class)
-                    .until(() -> !process.isAlive() || send(HttpRequest.newBuilder(URI.create(issuer()))).statusCode() == 200);
+                    .until(() -> !process.isAlive()
+                            || send(HttpRequest.newBuilder(URI.create(issuer())))
+                                            .statusCode()
+                                    == 200);
             assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
         } catch (RuntimeException | AssertionError failure) {
             close();
@@ -77,7 +91,8 @@ final class KeycloakProcess implements AutoCloseable {
 
     /** Gets a token by the client credentials grant. */
     String token(String client) throws Exception {
-        return token(tokenUrl(), "grant_type=client_credentials&client_id=%1$s&client_secret=%1$s-secret".formatted(client));
+        return token(
+                tokenUrl(), "grant_type=client_credentials&client_id=%1$s&client_secret=%1$s-secret".formatted(client));
     }
 
     private String token(String url, String form) throws Exception {
@@ -114,7 +129,10 @@ final class KeycloakProcess implements AutoCloseable {
             for (String cookie : page.headers().allValues("Set-Cookie")) {
                 cookies.put(cookie.substring(0, cookie.indexOf('=')), cookie.split(";", -1)[0]);
             }
-            URI next = page.headers().firstValue("Location").map(page.uri()::resolve).orElse(null);
+            URI next = page.headers()
+                    .firstValue("Location")
+                    .map(page.uri()::resolve)
+                    .orElse(null);
             Matcher action = ACTION.matcher(page.body());
             if (next != null && next.toString().startsWith(address + "/")) {
                 request = HttpRequest.newBuilder(next);
@@ -124,7 +142,9 @@ final class KeycloakProcess implements AutoCloseable {
                 Matcher code = CODE.matcher(page.body());
                 request = post(
                         page.uri().resolve(action.group(1).replace("&amp;", "&")),
-                        code.find() ? "accept=Yes&code=" + code.group(1) : "username=" + user + "&password=" + password);
+                        code.find()
+                                ? "accept=Yes&code=" + code.group(1)
+                                : "username=" + user + "&password=" + password);
             }
         }
         throw new AssertionError("Keycloak does not accept the sign-in of " + user);

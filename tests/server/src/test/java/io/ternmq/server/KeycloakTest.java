@@ -47,7 +47,12 @@ class KeycloakTest {
     static void start() throws Exception {
         assumeTrue(KeycloakProcess.isInstalled(), KeycloakProcess.NEEDS);
         assumeTrue(OidcProviderProcess.isInstalled(), OidcProviderProcess.NEEDS);
-        run(folder, "bash", "-c", ManualSection.read("docs/operate/secure-cluster.md", "3. Start Keycloak").first("bash"));
+        run(
+                folder,
+                "bash",
+                "-c",
+                ManualSection.read("docs/operate/secure-cluster.md", "3. Start Keycloak")
+                        .first("bash"));
         keycloak = new KeycloakProcess(folder.resolve("keycloak"), folder.resolve("acme-realm.json"));
         server = ServerFixture.start(
                 folder.resolve("data"),
@@ -78,20 +83,35 @@ class KeycloakTest {
         String kafka = "127.0.0.1:" + server.server().kafkaPort();
         String bearer = "org.apache.kafka.common.security.oauthbearer.";
         Map<String, Object> settings = Map.of(
-                "bootstrap.servers", kafka,
-                "security.protocol", "SASL_PLAINTEXT",
-                "sasl.mechanism", "OAUTHBEARER",
-                "sasl.oauthbearer.token.endpoint.url", keycloak.tokenUrl(),
-                "sasl.login.callback.handler.class", bearer + "OAuthBearerLoginCallbackHandler",
-                "sasl.oauthbearer.jwt.validator.class", bearer + "ClientJwtValidator",
-                "sasl.jaas.config", bearer + "OAuthBearerLoginModule required clientId='shop' clientSecret='shop-secret';");
+                "bootstrap.servers",
+                kafka,
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "OAUTHBEARER",
+                "sasl.oauthbearer.token.endpoint.url",
+                keycloak.tokenUrl(),
+                "sasl.login.callback.handler.class",
+                bearer + "OAuthBearerLoginCallbackHandler",
+                "sasl.oauthbearer.jwt.validator.class",
+                bearer + "ClientJwtValidator",
+                "sasl.jaas.config",
+                bearer + "OAuthBearerLoginModule required clientId='shop' clientSecret='shop-secret';");
         System.setProperty(ALLOWED_URLS, keycloak.tokenUrl());
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
-            producer.send(new ProducerRecord<>("shop-events", "from kafka-clients")).get();
+            producer.send(new ProducerRecord<>("shop-events", "from kafka-clients"))
+                    .get();
         } finally {
             System.clearProperty(ALLOWED_URLS);
         }
-        run(folder, "/usr/bin/python3", "-c", OpenIdConnectTest.LIBRDKAFKA, kafka, "shop-events", keycloak.token("shop"));
+        run(
+                folder,
+                "/usr/bin/python3",
+                "-c",
+                OpenIdConnectTest.LIBRDKAFKA,
+                kafka,
+                "shop-events",
+                keycloak.token("shop"));
         run(OidcProviderProcess.PROJECT, "node", "kafkajs-oauth.js", kafka, "shop-events", keycloak.token("shop"));
         try (TernMQ queue = javaClient()) {
             queue.send(Message.to("shop-events").body("from the Java client"));
@@ -105,12 +125,26 @@ class KeycloakTest {
 
     @Test
     void aPersonSignsInToTheConsole() throws Exception {
-        var browser = new HttpApi(HttpClient.newBuilder().cookieHandler(new CookieManager()).version(HttpClient.Version.HTTP_1_1).build(), httpPort(), "");
+        var browser = new HttpApi(
+                HttpClient.newBuilder()
+                        .cookieHandler(new CookieManager())
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .build(),
+                httpPort(),
+                "");
         JsonNode begun = browser.json("POST", "login/provider", "{\"redirectUri\": \"" + CONSOLE + "\"}");
         URI back = keycloak.signIn(begun.get("url").asText(), "payroll-dev", "payroll-password");
-        assertThat(back.toString()).startsWith(CONSOLE).contains("state=" + begun.get("state").asText());
-        browser.text("POST", "login/provider/code", "{\"code\": \"%s\", \"verifier\": %s, \"redirectUri\": \"%s\"}"
-                .formatted(back.getQuery().replaceFirst(".*\\bcode=([^&]*).*", "$1"), begun.get("verifier"), CONSOLE));
+        assertThat(back.toString())
+                .startsWith(CONSOLE)
+                .contains("state=" + begun.get("state").asText());
+        browser.text(
+                "POST",
+                "login/provider/code",
+                "{\"code\": \"%s\", \"verifier\": %s, \"redirectUri\": \"%s\"}"
+                        .formatted(
+                                back.getQuery().replaceFirst(".*\\bcode=([^&]*).*", "$1"),
+                                begun.get("verifier"),
+                                CONSOLE));
 
         assertThat(browser.get("login").get("name").asText()).isEqualTo("oidc:payroll-dev");
         assertThat(browser.text("GET", "topics", "")).contains("payroll-events").doesNotContain("shop");
@@ -131,8 +165,11 @@ class KeycloakTest {
             Path saved = folder.resolve(".config/tern/default.login");
             Files.writeString(saved, Files.readString(saved).replaceAll("(?m)^(renew-ms|expires-ms|token)=.*", "$1=0"));
 
-            assertThat(tern.run("topic", "create", "shop-carts", "--timeout", "30")).as(tern.err()).isZero();
-            assertThat(asAdmin("audit").lines()).anyMatch(line -> line.contains("shop-carts") && line.contains("oidc:shop-dev"));
+            assertThat(tern.run("topic", "create", "shop-carts", "--timeout", "30"))
+                    .as(tern.err())
+                    .isZero();
+            assertThat(asAdmin("audit").lines())
+                    .anyMatch(line -> line.contains("shop-carts") && line.contains("oidc:shop-dev"));
         } finally {
             System.setProperty("user.home", home);
         }
@@ -140,9 +177,11 @@ class KeycloakTest {
 
     @Test
     void aClientWithoutTheAudienceMapperIsToldSo() throws Exception {
-        keycloak.admin("POST", "clients", "{'clientId': 'bare', 'secret': 'bare-secret', 'serviceAccountsEnabled': true}");
+        keycloak.admin(
+                "POST", "clients", "{'clientId': 'bare', 'secret': 'bare-secret', 'serviceAccountsEnabled': true}");
 
-        assertThat(http(keycloak.token("bare")).send("GET", "topics", "").body()).contains("add an audience mapper");
+        assertThat(http(keycloak.token("bare")).send("GET", "topics", "").body())
+                .contains("add an audience mapper");
     }
 
     @Test
@@ -151,14 +190,23 @@ class KeycloakTest {
         try (TernMQ queue = javaClient()) {
             queue.send(Message.to("shop-keys").body("with the old key"));
             String type = "org.keycloak.keys.KeyProvider";
-            JsonNode old = keycloak.admin("GET", "components?name=rsa-generated&type=" + type, "").get(0);
-            keycloak.admin("POST", "components", "{'name': 'next', 'providerId': 'rsa-generated', 'providerType': '" + type + "', 'config': {'priority': ['200']}}");
+            JsonNode old = keycloak.admin("GET", "components?name=rsa-generated&type=" + type, "")
+                    .get(0);
+            keycloak.admin(
+                    "POST",
+                    "components",
+                    "{'name': 'next', 'providerId': 'rsa-generated', 'providerType': '" + type
+                            + "', 'config': {'priority': ['200']}}");
             keycloak.admin("DELETE", "components/" + old.get("id").asText(), "");
 
             HttpApi later = http(keycloak.token("shop"));
             patiently().untilAsserted(() -> later.get("topics"));
-            patiently().untilAsserted(() -> assertThat(earlier.send("GET", "topics", "").body()).contains("expected: a key that"));
-            await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofSeconds(1)).ignoreExceptions()
+            patiently()
+                    .untilAsserted(() ->
+                            assertThat(earlier.send("GET", "topics", "").body()).contains("expected: a key that"));
+            await().atMost(Duration.ofSeconds(60))
+                    .pollInterval(Duration.ofSeconds(1))
+                    .ignoreExceptions()
                     .untilAsserted(() -> queue.send(Message.to("shop-keys").body("from a client that was running")));
         }
     }
@@ -173,13 +221,17 @@ class KeycloakTest {
 
     private static String asAdmin(String command) {
         var tern = new CommandRun();
-        String line = command + " --timeout 30 --connect " + server.address() + " --credentials " + folder.resolve("data/admin.credentials");
+        String line = command + " --timeout 30 --connect " + server.address() + " --credentials "
+                + folder.resolve("data/admin.credentials");
         assertThat(tern.run(line.split(" ", -1))).as(tern.err()).isZero();
         return tern.out();
     }
 
     private static void run(Path directory, String... command) throws Exception {
-        Process process = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).start();
+        Process process = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
     }

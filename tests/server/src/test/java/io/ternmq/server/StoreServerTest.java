@@ -183,6 +183,7 @@ class StoreServerTest {
         }
         assertThat(admin.send("POST", "topics/TERN_AUDIT/messages", "{}").statusCode())
                 .isEqualTo(403);
+        assertThat(admin.text("GET", "topics/TERN_AUDIT", "")).contains("retention.time", "retention.size");
         assertThat(admin.send("DELETE", "users/ada", "").body()).contains("at least one administrator");
 
         var waiting = shop.client()

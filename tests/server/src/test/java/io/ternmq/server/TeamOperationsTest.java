@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Credentials;
+import io.ternmq.Lease;
 import io.ternmq.Message;
+import io.ternmq.Receiver;
 import io.ternmq.Retry;
+import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.TransactionChecker;
 import io.ternmq.admin.AccountAdmin;
@@ -35,24 +38,29 @@ import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TimerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TransactionAdmin;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.cli.rest.RestConnection;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.RecordComponent;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -131,6 +139,67 @@ class TeamOperationsTest {
                 check(port, queue);
             }
         }
+    }
+
+    @Test
+    void aTeamIsRejectedAtEachOfItsOwnLimitsAndTheOperatorSeesIt() throws Exception {
+        try (ServerFixture fixture = ServerFixture.start(folder, "flush.mode=async");
+                TernMQ queue = open("tern://" + fixture.address())) {
+            int port = fixture.server().httpPorts().get(0);
+            http = new HttpApi(port, "");
+            operator = connect(port, null);
+            http.text("PUT", "topics/shop-slow", "{\"partitions\": 1}");
+            int letterCount = 100; // at one a second, a job lasts long enough
+            queue.send(Collections.nCopies(letterCount, Message.to("shop-slow").body("letter")));
+            try (Receiver receiver = queue.receiver("shop-slow", "shop-slow")
+                    .startAt(StartAt.EARLIEST)
+                    .open()) {
+                for (int left = letterCount; left > 0; ) {
+                    List<Lease> leases = receiver.receive(32, PATIENCE);
+                    assertThat(leases).isNotEmpty().allSatisfy(Lease::deadLetter);
+                    left -= leases.size();
+                }
+            }
+            operator.accounts().put("ada", user(Role.ADMIN), AccountAdmin.Mode.CREATE);
+            operator = connect(port, "ada");
+            List<Grant> grants = List.of(
+                    Grant.parse("topic:shop-*=send,receive,manage"), Grant.parse("group:shop-*=receive,manage"));
+            operator.accounts()
+                    .put(
+                            "shop",
+                            new AccountChange(null, null, "the-secret-of-all", null, grants),
+                            AccountAdmin.Mode.CREATE);
+            ServerAdmin team = connect(port, "shop");
+            var browser = new HttpApi(
+                    port, team.accounts().createToken("shop", "", null).token());
+
+            assertRejectedAt(LimitKind.USER_TOKENS, i -> team.accounts().createToken("shop", "", null));
+            assertRejectedAt(LimitKind.USER_SCHEDULES, i -> team.schedules().put(schedule("s" + i, "shop-slow", "")));
+            assertRejectedAt(
+                    LimitKind.USER_JOBS,
+                    i -> team.deadLetters().startRetry("shop-slow", new DeadLetterAdmin.Redrive(null, 1, null)));
+            assertRejectedAt(LimitKind.USER_EVENT_STREAMS, i -> {
+                var request =
+                        browser.request("GET", "events?tail=shop-slow", "").build();
+                if (browser.client()
+                                .sendAsync(request, HttpResponse.BodyHandlers.ofInputStream())
+                                .join()
+                                .statusCode()
+                        == 429) {
+                    throw AdminException.invalid("too many streams");
+                }
+            });
+        }
+    }
+
+    private void assertRejectedAt(LimitKind limit, IntConsumer addOne) {
+        assertThatThrownBy(() -> IntStream.rangeClosed(0, limit.max()).forEach(addOne))
+                .as(limit.code())
+                .isInstanceOf(AdminException.class);
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(operator.monitor().problems())
+                        .extracting(HealthProblem::subject)
+                        .contains(limit.code()));
     }
 
     private void check(int port, TernMQ queue) throws Exception {

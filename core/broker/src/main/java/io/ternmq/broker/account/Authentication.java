@@ -499,12 +499,15 @@ public final class Authentication implements Authenticator {
 
     private Principal currentOfProvider(Principal login) {
         Principal now = providerUsers.find(login.identity());
-        if (!now.isAuthenticated() || remainingMs(login) <= 0) {
+        Principal.SessionLogin session = login.session();
+        // An event stream must not keep the groups of a sign-in for longer than its session.
+        if (!now.isAuthenticated()
+                || remainingMs(login) <= 0
+                || (session != null && session.expiresMs() <= clock.time())) {
             return Principal.UNAUTHENTICATED;
         } else if (now.hasSameVersion(login)) {
             return login;
         }
-        Principal.SessionLogin session = login.session();
         return session == null ? now.withExpiry(login.expiresMs()) : now.withSession(session);
     }
 

@@ -8,6 +8,7 @@ import io.ternmq.admin.Grant;
 import io.ternmq.admin.Role;
 import io.ternmq.admin.ScramCredential;
 import io.ternmq.admin.TokenView;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.broker.account.AccessToken;
 import io.ternmq.broker.account.Account;
 import io.ternmq.broker.account.AccountRecords;
@@ -43,7 +44,7 @@ public final class Accounts implements AccountAdmin {
     private static final long OVERLAP_SECONDS_MAX = Duration.ofDays(365).toSeconds();
 
     /** Keeps users from filling the table of tokens. An administrator can create more. */
-    private static final int OWN_TOKENS_MAX = 20;
+    private static final int OWN_TOKENS_MAX = LimitKind.USER_TOKENS.max();
 
     /** Wrong guesses of the current password are throttled like logins from this address, which no client has. */
     private static final HostAddress PASSWORD_CHANGES = HostAddress.of(new byte[4], 0);
@@ -289,6 +290,7 @@ public final class Accounts implements AccountAdmin {
     public NewToken createToken(String user, String label, @Nullable Instant expiresAt) {
         requireTokensOf(user);
         if (caller.role() != Role.ADMIN && tokens(user).size() >= OWN_TOKENS_MAX) {
+            authentication.limits().hit(LimitKind.USER_TOKENS, user);
             throw AdminErrors.illegal("tokens of " + user + ": " + OWN_TOKENS_MAX
                     + " (expected: fewer; delete one, or ask an administrator)");
         }

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The audit log, stored as messages of an internal topic so that it is replicated and retained like other data. Each
+ * The audit log, stored as messages of an internal topic so that it is replicated and backed up like other data. Each
  * body is a JSON object with {@code when}, {@code who}, {@code action}, {@code subject} and further details. Admin threads only.
  */
 final class Audit {

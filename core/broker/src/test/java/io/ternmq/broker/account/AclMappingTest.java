@@ -151,6 +151,20 @@ class AclMappingTest {
                 .hasMessageContaining("only grants and DENY rules");
     }
 
+    @Test
+    void aSignInThroughTheProviderLosesItsRightsWhenItsSessionEnds() {
+        var edit = new EditAtLevel(new StateTable(), 5, FeatureLevel.NEWEST);
+        edit.put(Authentication.HAS_USERS, true);
+        edit.put(AccountRecords.USERS.key("oidc:ada"), Account.empty("oidc:ada", 1));
+        var authentication = new Authentication(edit::table, edit::nowMs);
+        Principal ada = authentication.providerUser(Principal.providerIdentity("ada", List.of()));
+        String digest = Secrets.digest(authentication.credentialFingerprint("oidc:ada"));
+
+        assertThat(Stream.of(5, 6).map(endMs -> ada.withSession(new Principal.SessionLogin(digest, endMs))))
+                .map(login -> authentication.current(login).isAuthenticated())
+                .containsExactly(false, true);
+    }
+
     private record EditAtLevel(StateTable table, long nowMs, FeatureLevel featureLevel) implements SettingStore.Edit {
         @Override
         public <V> void put(StateKey<V> key, V value) {

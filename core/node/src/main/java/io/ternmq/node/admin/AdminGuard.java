@@ -4,6 +4,7 @@ import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Audited;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.node.admin.grant.GrantRules;
 import io.ternmq.node.admin.grant.GrantedCall;
@@ -40,10 +41,11 @@ public final class AdminGuard {
             AdminAreas target,
             AdminAreas owner,
             @Nullable String broker,
+            Limits limits,
             Consumer<AuditRequest> audit) {
         String outcome = "failed";
         try {
-            var granted = new GrantedCall(caller.principal(), call, target, owner);
+            var granted = new GrantedCall(caller.principal(), call, target, owner, limits);
             Object result;
             if (GrantRules.decides(caller.principal(), call.operation())) {
                 result = GrantRules.apply(granted);

@@ -7,6 +7,7 @@ import io.ternmq.admin.Capability;
 import io.ternmq.admin.ForwardingAdmin;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
@@ -31,6 +32,7 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
     private final ShardRouter router;
     private final AdminDispatcher dispatcher;
     private final AdminCaller caller;
+    private final Limits limits;
     private final ShardCalls calls;
     private final MetadataPush push;
     private final AdminAreas merged;
@@ -49,6 +51,7 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
         this.router = node.router();
         this.dispatcher = dispatcher;
         this.caller = caller;
+        this.limits = node.memory().limits();
         this.hasMqtt = hasMqtt;
         this.push = new MetadataCoordinator(router, dispatcher);
         List<ShardHandle> shards = router.shards();
@@ -70,7 +73,7 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
 
     /** @param broker names the target in the audit entry; null if the target is every shard */
     private @Nullable Object invoke(AdminCall call, AdminAreas target, AdminAreas owner, @Nullable String broker) {
-        return AdminGuard.invoke(caller, call, target, owner, broker, dispatcher::audit);
+        return AdminGuard.invoke(caller, call, target, owner, broker, limits, dispatcher::audit);
     }
 
     @Override

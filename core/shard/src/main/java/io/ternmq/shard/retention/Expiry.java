@@ -4,6 +4,7 @@ import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.index.IndexEntries;
+import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.upgrade.Feature;
@@ -78,6 +79,7 @@ public final class Expiry {
     private final ExpiredCounts expired;
     private final Compaction compaction;
     private final RetriedOffsets retried;
+    private final AuditRetention audit;
     private final Set<Integer> sweptQueueNos = new HashSet<>();
     private boolean hasOldRetries;
     private QueueTally.@Nullable Source source;
@@ -141,6 +143,7 @@ public final class Expiry {
         this.expired = expired;
         this.compaction = compaction;
         this.retried = new RetriedOffsets(log, state);
+        this.audit = new AuditRetention(log, state);
     }
 
     /** Thread-safe. */
@@ -169,12 +172,23 @@ public final class Expiry {
         held = isNeeded ? wanted : HeldTopics.NONE;
     }
 
+    /** Call before the shard starts. */
+    public void setAuditRetention(TopicRetention retention) {
+        audit.set(retention);
+    }
+
+    /** Returns whether a trim to this position would delete audit entries that are to be kept for longer. */
+    public boolean keepsAuditBefore(long position) {
+        return audit.hasEntriesBefore(position) && mayHold();
+    }
+
     private boolean mayHold() {
         return log.hasHeadroom(HOLD_SEGMENTS_MIN * segmentBytes);
     }
 
     private boolean isNeeded() {
         return hasOldRetries
+                || audit.hasMovedEntries()
                 || state.topics().hasOwnRetention()
                 || state.hasCleanedTopics()
                 || held.sinceMs() != Long.MAX_VALUE;
@@ -340,8 +354,9 @@ public final class Expiry {
         Map<Integer, Long> resized = compaction.takeResizedCounts();
         state.topics().forEach(topic -> {
             TopicTally known = tallies.get(topic.name());
-            TopicTally tally =
-                    known != null && isCurrent(known.topic()) ? known : new TopicTally(topic, state.featureLevel());
+            TopicTally tally = known != null && isCurrent(known.topic())
+                    ? known
+                    : new TopicTally(topic, audit.of(topic), state.featureLevel());
             tally.setConsumed(
                     tally.kind() == Kind.WAITING ? WaitingTopics.delivered(topic, state) : consumed.get(topic.name()));
             tally.reset(sweptQueueNos);

@@ -34,10 +34,10 @@ final class TopicTally {
     private final @Nullable QueueTally[] queues;
     private long @Nullable [] consumed;
 
-    TopicTally(Topic topic, FeatureLevel level) {
+    TopicTally(Topic topic, TopicRetention declared, FeatureLevel level) {
         boolean isCleaned = topic.isCleaned(level);
         this.retention =
-                isCleaned && !CleanupPolicy.of(topic.config().attributes()).deletes() ? FOREVER : topic.retention();
+                isCleaned && !CleanupPolicy.of(topic.config().attributes()).deletes() ? FOREVER : declared;
         this.topic = topic;
         this.queues = new QueueTally[topic.queueCount()];
         if (WaitingTopics.contains(topic.name())) {

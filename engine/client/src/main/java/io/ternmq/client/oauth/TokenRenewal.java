@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 public final class TokenRenewal implements AutoCloseable {
     private static final long DELAY_MS_MIN = 1_000;
     private static final long RETRY_MS = 2_000;
-private static final long REJECTED_MS = 10_000;
+    private static final long REJECTED_MS = 10_000;
     private static final Logger LOG = LoggerFactory.getLogger(TokenRenewal.class);
 
     private final BearerToken.Source source;
@@ -39,7 +39,7 @@ private static final long REJECTED_MS = 10_000;
 
     private void renew() {
         boolean isFailing = false;
-long pauseMs = DELAY_MS_MIN;
+        long pauseMs = DELAY_MS_MIN;
         while (!isClosed) {
             try {
                 // The pause also keeps a client whose every token is rejected from flooding the provider.
@@ -48,7 +48,11 @@ long pauseMs = DELAY_MS_MIN;
                 boolean wasRejected = rejections.tryAcquire(leftMs, TimeUnit.MILLISECONDS) && !isFailing;
                 token = source.fetch();
                 isFailing = false;
-                pauseMs = wasRejected ? Math.max(DELAY_MS_MIN, Math.min(REJECTED_MS, token.lifetime().toMillis() / 2)) : DELAY_MS_MIN;
+                pauseMs = wasRejected
+                        ? Math.max(
+                                DELAY_MS_MIN,
+                                Math.min(REJECTED_MS, token.lifetime().toMillis() / 2))
+                        : DELAY_MS_MIN;
             } catch (InterruptedException closed) {
                 return;
             } catch (RuntimeException failure) {
@@ -56,7 +60,7 @@ long pauseMs = DELAY_MS_MIN;
                     LOG.warn("Failed to renew the token, using the current one and retrying: {}", failure.getMessage());
                 }
                 isFailing = true;
-pauseMs = RETRY_MS;
+                pauseMs = RETRY_MS;
             }
         }
     }

@@ -25,6 +25,7 @@ import io.ternmq.admin.problem.Limits;
 import io.ternmq.engine.DaemonThreads;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.topic.JdbcTopics;
+import io.ternmq.protocol.attribute.TopicRetention;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -92,6 +93,11 @@ public final class DatabaseAdmin extends SingleShardAdmin {
                         : null,
                 LOG::error,
                 () -> limits.hit(LimitKind.ADMIN_JOBS, ""));
+    }
+
+    /** Gives the audit log its own retention, which no caller of the admin interface may do. */
+    public static void retainAudit(AdminParts parts, Duration timeout, TopicRetention retention) {
+        new DatabaseTopicAdmin(AdminContext.of(parts, timeout)).retainAudit(retention);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.admin;
 
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.AuditAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.ScheduleAdmin;
@@ -248,7 +249,6 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
     }
 
     private void store(String name, int partitions, Map<String, String> changes, boolean mustBeNew) {
-        boolean changesRetention = changes.keySet().stream().anyMatch(TopicRetention::isAttribute);
         TopicAdmin.Purpose purpose = TopicState.purpose(name);
         if (changes.entrySet().stream()
                         .anyMatch(each -> TopicRetention.isAttribute(each.getKey())
@@ -257,6 +257,22 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
             throw AdminException.invalid(
                     "retention: set for " + name + " (expected: an application's topic or a dead-letter topic)");
         }
+        write(name, partitions, changes, mustBeNew);
+    }
+
+    void retainAudit(TopicRetention retention) {
+        boolean isLonger = retention.timeMs() > context.parts().expiry().defaultMs();
+        write(
+                AuditAdmin.TOPIC,
+                settings(AuditAdmin.TOPIC).writeQueues(),
+                Map.of(
+                        TopicSetting.RETENTION_TIME.key(), isLonger ? retention.timeMs() + "ms" : "",
+                        TopicSetting.RETENTION_SIZE.key(), isLonger ? Long.toString(retention.bytes()) : ""),
+                false);
+    }
+
+    private void write(String name, int partitions, Map<String, String> changes, boolean mustBeNew) {
+        boolean changesRetention = changes.keySet().stream().anyMatch(TopicRetention::isAttribute);
         JdbcTopics topics = context.parts().topics();
         JdbcTopic topic = mustBeNew
                 ? context.await(topics.create(name, partitions, changes)).orElseThrow(() -> alreadyExists(name))

@@ -17,6 +17,8 @@ export default {
   'access': '客户端何时必须认证。auto：存在用户后即需要。required：始终需要。off：从不需要。',
   'access.recovery-file': '包含 user=NAME 和 secret=SECRET 两行的文件。服务器启动时将该用户设为已启用的管理员并使用此密钥。用于丢失最后一个管理员的密钥后恢复。',
   'access.key-file': '用于加密用户密钥的密钥文件，在首次保存用户密钥或告警渠道时创建。集群的所有节点必须使用同一密钥。留空则为 data.dir 中的 access.key。',
+  'audit.retention-time': '审计记录的保留时间。如果其他消息保留得更久，审计记录随它们一起过期。',
+  'audit.retention-size': '每个分片保留的审计记录的最大大小；超出后删除最早的记录。',
   'oidc.issuer': '服务器接受其令牌的 OpenID Connect 提供方的地址。需要同时设置 oidc.audience。',
   'oidc.audience': '令牌的 aud 声明必须包含的值。',
   'oidc.user-claim': '标识用户的声明，审计日志也使用它。用户不得能够自行选择其值。',

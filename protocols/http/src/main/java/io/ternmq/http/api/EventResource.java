@@ -7,6 +7,7 @@ import io.ternmq.admin.MessageView;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;
@@ -32,7 +33,7 @@ public final class EventResource {
     static final int STREAMS_MAX = LimitKind.HTTP_EVENT_STREAMS.max();
 
     /** Keeps a user without the reader role from taking all streams. */
-    static final int USER_STREAMS_MAX = 8;
+    static final int USER_STREAMS_MAX = LimitKind.USER_EVENT_STREAMS.max();
 
     private static final String EVENT_STREAM = "text/event-stream";
     private static final long EVERY_MS = 1_000;
@@ -54,11 +55,11 @@ public final class EventResource {
 
     private final AtomicInteger streams = new AtomicInteger();
     private final Map<String, Integer> userStreams = new ConcurrentHashMap<>();
-    private final Limit limit;
+    private final Limits limits;
 
-    public EventResource(Limit limit) {
-        this.limit = limit;
-        limit.measure(() -> new Limit.Use(streams.get(), STREAMS_MAX));
+    public EventResource(Limits limits) {
+        this.limits = limits;
+        limits.get(LimitKind.HTTP_EVENT_STREAMS).measure(() -> new Limit.Use(streams.get(), STREAMS_MAX));
     }
 
     public List<Operation> operations() {
@@ -88,7 +89,7 @@ public final class EventResource {
         boolean isOverShare = userStreams.merge(user.name(), 1, Integer::sum) > USER_STREAMS_MAX && !user.mayRead();
         if (streams.incrementAndGet() > STREAMS_MAX || isOverShare) {
             release(user);
-            limit.hit(user.name());
+            limits.hit(isOverShare ? LimitKind.USER_EVENT_STREAMS : LimitKind.HTTP_EVENT_STREAMS, user.name());
             call.problem(Problem.of(
                     429,
                     "busy",

@@ -28,6 +28,7 @@ import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.protocol.access.IdentityProvider;
 import io.ternmq.protocol.access.PasswordHashing;
 import io.ternmq.protocol.access.SecretKeys;
+import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.request.RejectedException;
@@ -41,6 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,6 +83,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
      * @param name the server's name in notifications
      * @param directory a directory on the disk whose usage the metrics report
      * @param recordsHistory whether to sample the key metrics into that directory
+     * @param audit how long audit entries are kept; null leaves that as it is
      */
     public record Options(
             String name,
@@ -89,7 +92,8 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
             PasswordHashing hashing,
             MemoryBudget budget,
             Path directory,
-            boolean recordsHistory) {}
+            boolean recordsHistory,
+            @Nullable TopicRetention audit) {}
 
     /**
      * Loads users and alerts. Does not close the engine.
@@ -121,7 +125,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
                         clock,
                         metric -> metric != AlertMetric.TRANSACTION_AGE,
                         memory.limits()),
-                new DatabaseAudit(engine),
+                new DatabaseAudit(engine, options.audit),
                 () -> Merges.concat(
                         processMetrics.get(), LimitRules.metrics(Merges.concat(limits, List.of(engine.limits())))),
                 history);

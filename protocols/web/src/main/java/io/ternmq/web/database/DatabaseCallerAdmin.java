@@ -50,7 +50,13 @@ final class DatabaseCallerAdmin extends SingleShardAdmin {
     @Override
     protected @Nullable Object invoke(AdminCall call) {
         return AdminGuard.invoke(
-                caller, call, as(caller.principal()), as(Principal.OWNER), null, services.audit::append);
+                caller,
+                call,
+                as(caller.principal()),
+                as(Principal.OWNER),
+                null,
+                services.accounts.limits(),
+                services.audit::append);
     }
 
     private AdminAreas as(Principal principal) {

@@ -3,13 +3,6 @@ package io.ternmq.server.authorization;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.server.PatientClient;
-import io.ternmq.Message;
-import io.ternmq.TernMQ;
-import java.time.Duration;
-import io.ternmq.client.oauth.BearerToken;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.Queue;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -23,8 +16,12 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpServer;
+import io.ternmq.Message;
+import io.ternmq.TernMQ;
+import io.ternmq.client.oauth.BearerToken;
 import io.ternmq.server.HttpApi;
 import io.ternmq.server.MqttPackets;
+import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import io.ternmq.server.cli.CommandRun;
 import java.io.DataInputStream;
@@ -37,10 +34,13 @@ import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -170,7 +170,8 @@ class ProviderTokenTest {
     void theJavaClientReplacesARejectedTokenLongBeforeItExpires() throws Exception {
         Queue<String> tokens = new ConcurrentLinkedQueue<>(List.of(sign(newKey("first"), Map.of()), token(Map.of())));
         BearerToken.Source source = () -> new BearerToken(tokens.remove(), Duration.ofHours(1));
-        try (TernMQ queue = PatientClient.at("tern://" + server.address()).using(source).open()) {
+        try (TernMQ queue =
+                PatientClient.at("tern://" + server.address()).using(source).open()) {
             await().atMost(SecuredServer.TIMEOUT)
                     .ignoreExceptions()
                     .untilAsserted(() -> queue.send(Message.to("shop-orders").body("renewed")));

@@ -108,7 +108,7 @@ class SettingsDocTest {
     private static final List<Map.Entry<String, String>> SUBJECTS = List.of(
             entry("Server", "(data|feature|logging|store)\\..*|server\\.shards|broker\\.name"),
             entry("Addresses and ports", "(server|nameserver|broker|external)\\..*|grpc\\.(enabled|port)"),
-            entry("Logins and TLS", "access.*|(oidc|tls|grpc)\\..*"),
+            entry("Logins and TLS", "access.*|(audit|oidc|tls|grpc)\\..*"),
             entry("Storage and retention", "(log|flush)\\..*"),
             entry("Backups", "backup\\..*"),
             entry("Topics, groups and transactions", "(topic|group|transaction)\\..*"),

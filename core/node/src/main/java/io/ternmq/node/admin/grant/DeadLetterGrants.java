@@ -6,6 +6,7 @@ import io.ternmq.admin.JobAdmin;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.admin.common.Jobs;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.naming.Names;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeadLetterGrants {
     /** Keeps one user from taking all the jobs that a shard can run. */
-    static final int RUNNING_JOBS_MAX = 4;
+    static final int RUNNING_JOBS_MAX = LimitKind.USER_JOBS.max();
 
     static final Map<String, GrantRules.Rule> RULES = Map.ofEntries(
             Map.entry("deadLetters.retry", call -> resend(call, true)),
@@ -69,6 +70,7 @@ final class DeadLetterGrants {
                 .filter(job -> job.state() == JobAdmin.State.RUNNING && mayManage(call, job))
                 .count();
         if (running >= RUNNING_JOBS_MAX) {
+            call.hit(LimitKind.USER_JOBS);
             throw new AdminException(
                     AdminException.Kind.BUSY,
                     "busy",

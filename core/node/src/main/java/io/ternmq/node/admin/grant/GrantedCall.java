@@ -9,6 +9,8 @@ import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.protocol.access.Principal;
 import java.util.List;
 import java.util.Objects;
@@ -21,7 +23,12 @@ import org.jspecify.annotations.Nullable;
  * @param asUser runs the operations that every user may call; the engine checks them and filters their results
  * @param asOwner runs any operation without a check, so a rule must check before and filter afterwards
  */
-public record GrantedCall(Principal user, AdminCall call, AdminAreas asUser, AdminAreas asOwner) {
+public record GrantedCall(Principal user, AdminCall call, AdminAreas asUser, AdminAreas asOwner, Limits limits) {
+    /** Counts that the user has reached one of its limits. */
+    void hit(LimitKind limit) {
+        limits.hit(limit, user.name());
+    }
+
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // a rule knows its operation's parameters
     <T> T argument(int index) {
         return (T) Objects.requireNonNull(call.arguments().get(index));
@@ -56,7 +63,7 @@ public record GrantedCall(Principal user, AdminCall call, AdminAreas asUser, Adm
             @Override
             protected @Nullable Object invoke(AdminCall other) {
                 return GrantRules.decides(user, other.operation())
-                        ? GrantRules.apply(new GrantedCall(user, other, asUser, asOwner))
+                        ? GrantRules.apply(new GrantedCall(user, other, asUser, asOwner, limits))
                         : other.applyTo(asUser);
             }
         };

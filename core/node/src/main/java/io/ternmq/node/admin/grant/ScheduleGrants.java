@@ -2,6 +2,7 @@ package io.ternmq.node.admin.grant;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.ScheduleAdmin;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScheduleGrants {
     /** With {@link #BODIES_BYTES_MAX}, keeps one user from using up the server's limits. */
-    static final int COUNT_MAX = 100;
+    static final int COUNT_MAX = LimitKind.USER_SCHEDULES.max();
 
     static final long BODIES_BYTES_MAX = 1024 * 1024;
 
@@ -83,6 +84,7 @@ final class ScheduleGrants {
             }
         }
         if ((isNew && count > COUNT_MAX) || bytes > BODIES_BYTES_MAX) {
+            call.hit(LimitKind.USER_SCHEDULES);
             throw AdminException.invalid("schedules for your topics: " + count + " with " + bytes
                     + " bytes of bodies (expected: at most " + COUNT_MAX + " with " + BODIES_BYTES_MAX
                     + " bytes; an operator can add more)");
