@@ -10,6 +10,7 @@ import io.ternmq.bench.compare.ComparisonBench;
 import io.ternmq.bench.compare.EventsBench;
 import io.ternmq.bench.compare.GrowthBench;
 import io.ternmq.bench.compare.HttpBench;
+import io.ternmq.bench.compare.IsolationBench;
 import io.ternmq.bench.compare.KafkaBench;
 import io.ternmq.bench.compare.KafkaToolsBench;
 import io.ternmq.bench.compare.ManyQueuesBench;
@@ -49,7 +50,7 @@ import java.util.List;
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
-            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, transactions, transactions-load, compaction, ageing, ordered, ordered-load, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, outbox, outbox-backlog, cost, queues, restart, test-server, backup, many-queues, timers, timer-load";
+            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, transactions, transactions-load, compaction, ageing, ordered, ordered-load, mqtt, isolation, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, outbox, outbox-backlog, cost, queues, restart, test-server, backup, many-queues, timers, timer-load";
     private static final int FAILED = 4;
     private static final int USAGE = 2;
 
@@ -97,6 +98,7 @@ public final class BenchMain {
             case "ordered" -> new OrderedBench(options, System.out).run();
             case "ordered-load" -> new OrderedLoad(options, System.out).run();
             case "mqtt" -> new MqttBench(options, System.out).run();
+            case "isolation" -> new IsolationBench(options, System.out).run();
             case "http" -> new HttpBench(options, System.out).run();
             case "http-load" -> new HttpLoad(options, System.out).run();
             case "http-responder" -> new HttpResponder(options, System.out).run();

@@ -17,9 +17,14 @@ import java.util.stream.IntStream;
  *
  * @param libraryDirectory the directory with Kafka's jars
  * @param workDirectory for Kafka's log, configuration and output
+ * @param brokerHeap such as {@code 1g}
  */
-record Kafka(Path libraryDirectory, Path workDirectory) implements Contender {
+record Kafka(Path libraryDirectory, Path workDirectory, String brokerHeap) implements Contender {
     private static final int PORTS_APART = 100;
+
+    Kafka(Path libraryDirectory, Path workDirectory) {
+        this(libraryDirectory, workDirectory, "1g");
+    }
 
     @Override
     public String name() {
@@ -60,7 +65,11 @@ record Kafka(Path libraryDirectory, Path workDirectory) implements Contender {
             lines.addAll(settings);
             Path properties = Files.write(configuration.resolve(node + ".properties"), lines);
             format(clusterId, properties);
-            server.start("kafka-" + node, command("1g", "kafka.Kafka", List.of(properties.toString())), Map.of(), port);
+            server.start(
+                    "kafka-" + node,
+                    command(brokerHeap, "kafka.Kafka", List.of(properties.toString())),
+                    Map.of(),
+                    port);
         }
         return server;
     }

@@ -34,7 +34,7 @@ import java.util.regex.Pattern;
  * </pre>
  */
 public final class MqttBench {
-    private static final int PORT = 1_883;
+    private static final int PORT = Ports.MQTT;
     private static final int HTTP_PORT = 8_080;
     private static final int MQTT_PORT_OFFSET = -4;
     private static final int HTTP_PORT_OFFSET = -3;
@@ -103,11 +103,11 @@ public final class MqttBench {
 
     private void compare() throws IOException, InterruptedException {
         Map<String, Double> theirs;
-        try (Server server = startMosquitto()) {
+        try (Server server = new Mosquitto(mosquitto, work).start()) {
             theirs = measure("Mosquitto", server, Math.min(warmUpMs, 500));
         }
         try (Server server = new TernMq(tern, work).start(flush, MANY_CONNECTIONS)) {
-            awaitPort(PORT);
+            Ports.awaitListening(PORT);
             measure("TernMQ", server, warmUpMs)
                     .forEach((workload, ours) -> print(new JsonLine()
                             .put("tool", "mqtt")
@@ -151,7 +151,7 @@ public final class MqttBench {
                     + " MiB, not " + connectionCount + " with " + SMALL_HEAP_MIB);
         }
         try (Server server = new TernMq(tern, work, heapOf(heapMib)).start(flush, MANY_CONNECTIONS)) {
-            awaitPort(PORT);
+            Ports.awaitListening(PORT);
             double idleMib = heap(server).number("live_heap_mib").orElseThrow();
             JsonLine line = new MqttLoad(PORT, server.processes()).connections(count, () -> heap(server));
             double mib = line.number("live_heap_mib").orElseThrow() - idleMib;
@@ -166,12 +166,12 @@ public final class MqttBench {
         TernMq ternMq = new TernMq(tern, work, heapOf(SMALL_HEAP_MIB));
         JsonLine line;
         try (Server server = ternMq.start(flush)) {
-            awaitPort(PORT);
+            Ports.awaitListening(PORT);
             line = new MqttLoad(PORT, server.processes()).fill(retainedCount, sessionCount);
             server.kill();
         }
         try (Server server = ternMq.restart(flush)) {
-            awaitPort(PORT);
+            Ports.awaitListening(PORT);
             MqttLoad load = new MqttLoad(PORT, server.processes());
             int deviceCount = Math.min(retainedCount, sessionCount);
             load.verify(deviceCount - 1);
@@ -190,12 +190,12 @@ public final class MqttBench {
         TernMq ternMq = new TernMq(tern, work);
         try (var fleet = new DeviceFleet(fleetSize)) {
             try (Server server = ternMq.start(Flush.SYNC)) {
-                awaitPort(HTTP_PORT);
+                Ports.awaitListening(HTTP_PORT);
                 fleet.register(HTTP_PORT);
                 server.kill();
             }
             try (Server server = ternMq.restart(flush, MANY_CONNECTIONS)) {
-                awaitPort(PORT);
+                Ports.awaitListening(PORT);
                 print(fleet.connect(List.of(PORT), server.processes()).put("tool", "mqtt"));
             }
         }
@@ -243,32 +243,6 @@ public final class MqttBench {
 
     private static Map<String, String> heapOf(long mib) {
         return Map.of("TERN_HEAP", mib + "m");
-    }
-
-    private Server startMosquitto() throws IOException, InterruptedException {
-        Path configuration = Files.write(
-                Files.createDirectories(work).resolve("mosquitto.conf"),
-                List.of(
-                        "listener " + PORT + " 127.0.0.1",
-                        "allow_anonymous true",
-                        "persistence false",
-                        "max_inflight_messages 1000",
-                        "max_queued_messages 0",
-                        "set_tcp_nodelay true",
-                        "user " + System.getProperty("user.name"),
-                        "log_type error"));
-        ServerProcesses server = new ServerProcesses(work.resolve("logs"));
-        server.start("mosquitto", List.of(mosquitto, "-c", configuration.toString()), Map.of(), PORT);
-        return server;
-    }
-
-    private static void awaitPort(int port) throws IOException, InterruptedException {
-        for (int attempt = 0; !Ports.isListening(port); attempt++) {
-            if (attempt == 6_000) {
-                throw new IOException("TernMQ does not listen on port " + port);
-            }
-            Thread.sleep(10); // a starting server sends no notification
-        }
     }
 
     /** Returns the server's memory after a full collection. */

@@ -112,7 +112,10 @@ final class LoadConnection {
                 require(in.get(at + 2) >= 0, "SUBSCRIBE");
                 all.subscribedCount++;
             }
-            case PUBACK -> acknowledgedCount++;
+            case PUBACK -> {
+                acknowledgedCount++;
+                all.acknowledgedCount++;
+            }
             case PUBLISH -> {
                 all.receivedCount++;
                 if ((first & 6) != 0) {

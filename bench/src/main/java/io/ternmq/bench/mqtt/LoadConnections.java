@@ -22,6 +22,7 @@ final class LoadConnections implements AutoCloseable {
 
     long connectedCount;
     long subscribedCount;
+    long acknowledgedCount;
     long receivedCount;
 
     LoadConnections(int port) throws IOException {
@@ -46,6 +47,16 @@ final class LoadConnections implements AutoCloseable {
         if (selector.select(SILENCE_MAX_MS) == 0) {
             throw new IOException("no response for " + SILENCE_MAX_MS + " ms; received: " + receivedCount);
         }
+        serve();
+    }
+
+    /** Serves the connections that are ready, without waiting. */
+    void pollNow() throws IOException {
+        selector.selectNow();
+        serve();
+    }
+
+    private void serve() throws IOException {
         for (SelectionKey key : selector.selectedKeys()) {
             LoadConnection connection = (LoadConnection) key.attachment();
             if (key.isReadable()) {
