@@ -173,11 +173,24 @@ class IdempotentProducerTest {
     }
 
     @Test
+    void aFullTableRejectsOnlyTheBatchesThatNeedMoreMemory() {
+        send(1, 0, 0, "a");
+        send(1, 0, 1, "b");
+        send(2, 0, 0, "c");
+        MemoryAccount memory = shard.shard().memory();
+        memory.charge(MemoryUse.TRANSACTIONS, memory.availableBytes(MemoryUse.TRANSACTIONS));
+
+        assertThat(send(1, 0, 2, "d")).isEqualTo(3L);
+        assertThat(send(2, 0, 0, "repeated")).isEqualTo(2L);
+        assertThat(send(2, 0, 1, "e")).isEqualTo(ErrorCode.BUSY);
+    }
+
+    @Test
     void producersLeaveMemoryForDeduplicationAndTransactions() {
         MemoryAccount memory = shard.shard().memory();
         memory.charge(MemoryUse.TRANSACTIONS, memory.availableBytes(MemoryUse.TRANSACTIONS) - 50_000);
 
-        List<Object> results = LongStream.range(0, 400)
+        List<Object> results = LongStream.range(0, 1_200)
                 .mapToObj(producer -> send(producer, 0, 0, "a"))
                 .toList();
 

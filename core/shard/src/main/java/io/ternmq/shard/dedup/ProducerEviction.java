@@ -83,9 +83,7 @@ final class ProducerEviction {
         if (allBytes == checkedBytes || allBytes <= bytesMax(allBytes)) {
             return NONE;
         }
-        long bytes = finished(nowMs)
-                .mapToLong(producer -> state.producers().pairBytes(producer.topic()))
-                .sum();
+        long bytes = finished(nowMs).mapToLong(state.producers()::heapBytes).sum();
         if (bytes <= bytesMax(bytes)) {
             // Spares the scans of a large table without transactions, for as long as it has no new producer.
             checkedBytes = state.producers().all().anyMatch(ProducerState::isTransactional) ? 0 : allBytes;

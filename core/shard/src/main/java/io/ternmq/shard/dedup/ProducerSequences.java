@@ -74,32 +74,37 @@ public final class ProducerSequences {
         }
     }
 
-    /** Makes room for the state of a new producer. Returns false if the command has been rejected. */
+    /** Makes room for the state that the batch adds. Returns false if the command has been rejected. */
     boolean admits(Command command, Decision decision, String topic, int queueNo, ProducerSequence sequence) {
         ProducerTable producers = decision.state().producers();
-        if (producers.get(queueNo, sequence.producerId()) != null) {
+        ProducerState known = producers.get(queueNo, sequence.producerId());
+        long growthBytes = producers.growthBytes(topic, known);
+        if (growthBytes == 0) {
             return true;
         }
         if (!decision.admitsRecords(command, Decision.RECORDS_BYTES)) {
             return false;
         }
-        if (!producers.hasRoom(queueNo, sequence.producerId()) && !expire(decision, decision.nowMs() - IDLE_MS_MIN)) {
+        if (known == null
+                && !producers.hasRoom(queueNo, sequence.producerId())
+                && !expire(decision, decision.nowMs() - IDLE_MS_MIN)) {
             decision.memory().limits().hit(LimitKind.KAFKA_PRODUCERS, topic);
             throw new RejectedException(
                     ErrorCode.BUSY,
                     "pairs of a producer and a partition with the same hash: full (expected: at most "
                             + ProducerTable.PART_PAIRS_MAX + "); add a shard");
         }
-        if (!hasShare(decision.memory(), producers, topic) && !expire(decision, decision.nowMs() - IDLE_MS_MIN)) {
+        if (!hasShare(decision.memory(), producers, topic, growthBytes)
+                && !expire(decision, decision.nowMs() - IDLE_MS_MIN)) {
             throw RejectedException.overShare(
                     decision.memory(), MemoryUse.TRANSACTIONS, topic, producers.heapBytes(topic));
         }
         return true;
     }
 
-    private static boolean hasShare(MemoryAccount memory, ProducerTable producers, String topic) {
+    private static boolean hasShare(MemoryAccount memory, ProducerTable producers, String topic, long growthBytes) {
         long freeBytes = memory.freeBytes(MemoryUse.TRANSACTIONS) - spareBytes(producers);
-        return producers.pairBytes(topic) <= freeBytes && !FairShare.isExceeded(producers.heapBytes(topic), freeBytes);
+        return growthBytes <= freeBytes && !FairShare.isExceeded(producers.heapBytes(topic), freeBytes);
     }
 
     /** Drops the state of the producers that were already idle for too long at the given time. */
@@ -121,6 +126,6 @@ public final class ProducerSequences {
 
     /** Returns the memory that producers must leave to deduplication and transactions, which share their budget. */
     static long spareBytes(ProducerTable producers) {
-        return producers.heapBytes() / 3;
+        return producers.heapBytes() / 4;
     }
 }

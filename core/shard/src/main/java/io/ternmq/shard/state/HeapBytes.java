@@ -26,7 +26,12 @@ public final class HeapBytes {
     private static final int SUBSCRIBED_TOPIC = 350;
 
     /** A pair of a producer and a partition: its row, its slots in the index, and the room that the arrays keep free. */
-    static final int PRODUCER = 140;
+    static final int PRODUCER = 48;
+
+    /** A partition's entry in the table of producers. */
+    static final int PRODUCERS_PARTITION = 56;
+
+    private static final int ARRAY_HEADER = 16;
 
     private static final int LEGACY_PRODUCER = 800;
 
@@ -92,6 +97,10 @@ public final class HeapBytes {
      */
     static long ofLegacyProducer(String topic) {
         return LEGACY_PRODUCER + 5L * topic.length();
+    }
+
+    static long ofProducerHistory(int length) {
+        return (long) ARRAY_HEADER + length;
     }
 
     /** Returns the estimate for a topic's entry in the table of producers. */

@@ -3,7 +3,7 @@ package io.ternmq.shard.state;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
-import org.agrona.BitUtil;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One part of the {@link ProducerTable}: a row of longs for each pair of a producer and a partition, and a hash index
@@ -12,13 +12,13 @@ import org.agrona.BitUtil;
 final class ProducerRows {
     static final int ABSENT = -1;
 
-    // The columns of a row. ProducerState defines those after the key.
+    // The columns of a row. ProducerBatches defines all but the producer id and the queue number.
     static final int PRODUCER_ID = 0;
-    static final int QUEUE_NO_AND_EPOCH = 1;
-    static final int COLUMNS = 14;
+    static final int QUEUE_NO_AND_SEQUENCE = 1;
+    private static final int COLUMNS = 4;
 
     /** The arrays grow by this fraction, which {@link HeapBytes#PRODUCER} includes. */
-    private static final int GROWTH_DIVISOR = 8;
+    private static final int GROWTH_DIVISOR = 16;
 
     private static final long MIX = 0xD6E8_FEB8_6659_FD93L;
 
@@ -26,12 +26,14 @@ final class ProducerRows {
     private final long seed = System.identityHashCode(this) * MIX;
 
     private long[] cells = {};
-    private String[] topics = {};
+    private int[] renewalDelaysMs = {};
+    private byte[] @Nullable [] histories = {};
 
     /** Open addressing. A slot holds a row's number plus one, or 0. */
     private int[] index = {0};
 
     private int size;
+    private int historyCount;
 
     int size() {
         return size;
@@ -45,12 +47,30 @@ final class ProducerRows {
         cells[row * COLUMNS + column] = value;
     }
 
-    String topic(int row) {
-        return topics[row];
+    int renewalDelayMs(int row) {
+        return renewalDelaysMs[row];
+    }
+
+    void setRenewalDelayMs(int row, int delayMs) {
+        renewalDelaysMs[row] = delayMs;
+    }
+
+    byte @Nullable [] history(int row) {
+        return histories[row];
+    }
+
+    void setHistory(int row, byte @Nullable [] history) {
+        historyCount += (history == null ? 0 : 1) - (histories[row] == null ? 0 : 1);
+        histories[row] = history;
+    }
+
+    /** Returns the number of rows that have a history. */
+    int historyCount() {
+        return historyCount;
     }
 
     int queueNo(int row) {
-        return (int) (get(row, QUEUE_NO_AND_EPOCH) >> Integer.SIZE);
+        return (int) (get(row, QUEUE_NO_AND_SEQUENCE) >> Integer.SIZE);
     }
 
     IntStream rows() {
@@ -62,15 +82,14 @@ final class ProducerRows {
         return index[slotOf(queueNo, producerId)] - 1;
     }
 
-    /** Adds a row for a pair that has none. Its other columns are 0. */
-    int add(String topic, int queueNo, long producerId) {
-        if (size == topics.length) {
+    /** Adds a row for a pair that has none. The caller must store its batches. */
+    int add(int queueNo, long producerId) {
+        if (size == histories.length) {
             resize();
         }
         int row = size++;
-        topics[row] = topic;
         set(row, PRODUCER_ID, producerId);
-        set(row, QUEUE_NO_AND_EPOCH, (long) queueNo << Integer.SIZE);
+        set(row, QUEUE_NO_AND_SEQUENCE, (long) queueNo << Integer.SIZE);
         index[slotOf(queueNo, producerId)] = row + 1;
         return row;
     }
@@ -79,14 +98,16 @@ final class ProducerRows {
     void removeIf(IntPredicate condition) {
         int kept = 0;
         for (int row = 0; row < size; row++) {
-            if (!condition.test(row)) {
+            if (condition.test(row)) {
+                setHistory(row, null);
+            } else {
                 System.arraycopy(cells, row * COLUMNS, cells, kept * COLUMNS, COLUMNS);
-                topics[kept++] = topics[row];
+                renewalDelaysMs[kept] = renewalDelaysMs[row];
+                histories[kept++] = histories[row];
             }
         }
         if (kept < size) {
-            Arrays.fill(cells, kept * COLUMNS, size * COLUMNS, 0);
-            Arrays.fill(topics, kept, size, "");
+            Arrays.fill(histories, kept, size, null);
             size = kept;
             resize();
         }
@@ -95,8 +116,9 @@ final class ProducerRows {
     private void resize() {
         int capacity = size + size / GROWTH_DIVISOR + 1;
         cells = Arrays.copyOf(cells, capacity * COLUMNS);
-        topics = Arrays.copyOf(topics, capacity);
-        index = new int[BitUtil.findNextPositivePowerOfTwo(capacity + capacity / 3 + 1)];
+        renewalDelaysMs = Arrays.copyOf(renewalDelaysMs, capacity);
+        histories = Arrays.copyOf(histories, capacity);
+        index = new int[capacity + capacity / 3 + 1];
         for (int row = 0; row < size; row++) {
             index[slotOf(queueNo(row), get(row, PRODUCER_ID))] = row + 1;
         }
@@ -104,12 +126,11 @@ final class ProducerRows {
 
     /** Returns the slot of the index that holds the pair, or else the empty one where it belongs. */
     private int slotOf(int queueNo, long producerId) {
-        int mask = index.length - 1;
-        int slot = hash(seed, queueNo, producerId) & mask;
+        int slot = Math.floorMod(hash(seed, queueNo, producerId), index.length);
         for (int row = index[slot] - 1;
                 row != ABSENT && (get(row, PRODUCER_ID) != producerId || queueNo(row) != queueNo);
                 row = index[slot] - 1) {
-            slot = (slot + 1) & mask;
+            slot = slot + 1 == index.length ? 0 : slot + 1;
         }
         return slot;
     }

@@ -13,33 +13,28 @@ import org.jspecify.annotations.Nullable;
  * {@link ProducerTable}, and is valid until the table drops any state. Shard thread only.
  */
 public final class ProducerState {
-    /** Kafka's clients have at most this many batches in flight. */
-    private static final int BATCHES_MAX = 5;
+    /** What {@link #encode} writes for each batch. */
+    static final int ENCODED_BATCH_BYTES = 2 * Long.BYTES;
 
-    /** The most that {@link #encode} writes. */
-    static final int ENCODED_BYTES_MAX = 2 * Integer.BYTES + 2 * Long.BYTES + BATCHES_MAX * 2 * Long.BYTES;
+    /** What {@link #encode} writes for a state with one batch. */
+    static final int ENCODED_BYTES_MIN = 2 * Integer.BYTES + 2 * Long.BYTES + ENCODED_BATCH_BYTES;
 
-    // The columns after the key of the row.
-    private static final int RENEWED_MS = 2;
-
-    /** The time of the last write, shifted left by one, and in the lowest bit whether it was part of a transaction. */
-    private static final int WRITTEN = 3;
-
-    /** Each batch's first sequence number and message count, newest first; 0 where there is no batch. */
-    private static final int SEQUENCES = 4;
-
-    private static final int BASE_OFFSETS = SEQUENCES + BATCHES_MAX;
-
+    private final String topic;
     private final ProducerRows rows;
     private final int row;
 
-    ProducerState(ProducerRows rows, int row) {
+    ProducerState(String topic, ProducerRows rows, int row) {
+        this.topic = topic;
         this.rows = rows;
         this.row = row;
     }
 
+    private ProducerBatches unpack() {
+        return new ProducerBatches(rows, row);
+    }
+
     public String topic() {
-        return rows.topic(row);
+        return topic;
     }
 
     public long producerId() {
@@ -47,123 +42,131 @@ public final class ProducerState {
     }
 
     public int epoch() {
-        return (int) rows.get(row, ProducerRows.QUEUE_NO_AND_EPOCH);
+        return unpack().epoch;
     }
 
     /** A checkpoint below feature level 5 does not store this, so its producers count as not transactional. */
     public boolean isTransactional() {
-        return (rows.get(row, WRITTEN) & 1) != 0;
+        return ProducerBatches.isTransactional(rows, row);
     }
 
     /** Returns when the producer last wrote. After a checkpoint below feature level 5, that is its last renewal. */
     public long writtenMs() {
-        return rows.get(row, WRITTEN) >> 1;
+        return unpack().writtenMs;
     }
 
     /** Returns the time from which the state expires: that of the last write, or of a later renewal. */
     public long renewedMs() {
-        return rows.get(row, RENEWED_MS);
+        return ProducerBatches.renewedMs(rows, row);
+    }
+
+    /** Returns the heap that the batches before the newest one take. */
+    long historyBytes() {
+        byte[] history = rows.history(row);
+        return history == null ? 0 : HeapBytes.ofProducerHistory(history.length);
     }
 
     public int nextSequence() {
-        long last = rows.get(row, SEQUENCES);
-        return ((int) (last >> Integer.SIZE) + (int) last) & Integer.MAX_VALUE;
+        ProducerBatches batches = unpack();
+        return (batches.firsts[0] + batches.counts[0]) & Integer.MAX_VALUE;
     }
 
     /** Returns its batches, oldest first, with the time of its last renewal. */
     public List<ProducerBatchStored> batches() {
-        int count = batchCount();
-        return IntStream.range(0, count).mapToObj(i -> batch(count - 1 - i)).toList();
+        ProducerBatches batches = unpack();
+        return IntStream.range(0, batches.size)
+                .mapToObj(i -> batch(batches, batches.size - 1 - i))
+                .toList();
     }
 
     public ProducerBatchStored last() {
-        return batch(0);
+        return batch(unpack(), 0);
     }
 
     /** Returns the stored batch that the given one repeats, or null. */
     public @Nullable ProducerBatchStored find(ProducerSequence sequence, int count) {
-        int age = ageOf(sequence, count);
-        return age < 0 ? null : batch(age);
+        ProducerBatches batches = unpack();
+        int age = ageOf(batches, sequence, count);
+        return age < 0 ? null : batch(batches, age);
     }
 
     /** Returns how many batches are newer than this one, or -1 if it is not stored. */
-    private int ageOf(ProducerSequence sequence, int count) {
-        for (int age = 0; age < BATCHES_MAX && sequence.epoch() == epoch(); age++) {
-            if (count > 0 && rows.get(row, SEQUENCES + age) == pair(sequence.first(), count)) {
+    private static int ageOf(ProducerBatches batches, ProducerSequence sequence, int count) {
+        for (int age = 0; age < batches.size && sequence.epoch() == batches.epoch; age++) {
+            if (batches.firsts[age] == sequence.first() && batches.counts[age] == count) {
                 return age;
             }
         }
         return -1;
     }
 
-    private int batchCount() {
-        int count = 1;
-        while (count < BATCHES_MAX && rows.get(row, SEQUENCES + count) != 0) {
-            count++;
-        }
-        return count;
-    }
-
-    private ProducerBatchStored batch(int age) {
-        long sequences = rows.get(row, SEQUENCES + age);
+    private ProducerBatchStored batch(ProducerBatches batches, int age) {
         return new ProducerBatchStored(
-                topic(),
+                topic,
                 rows.queueNo(row),
-                new ProducerSequence(producerId(), epoch(), (int) (sequences >> Integer.SIZE)),
-                (int) sequences,
-                rows.get(row, BASE_OFFSETS + age),
-                renewedMs());
+                new ProducerSequence(producerId(), batches.epoch, batches.firsts[age]),
+                batches.counts[age],
+                batches.baseOffsets[age],
+                batches.renewedMs);
     }
 
-    /** Makes the batch the newest one. If it is already stored, the record is a renewal and not a write. */
-    void add(ProducerBatchStored batch, boolean isInTransaction) {
-        int knownAge = ageOf(batch.sequence(), batch.count());
-        if (knownAge < 0) {
-            rows.set(row, WRITTEN, (batch.timeMs() << 1) | (isInTransaction ? 1 : 0));
+    /**
+     * Makes the batch the newest one. If it is already stored, the record is a renewal and not a write.
+     *
+     * @param isFirst whether the row has just been added
+     */
+    void add(ProducerBatchStored batch, boolean isInTransaction, boolean isFirst) {
+        ProducerBatches batches = isFirst ? new ProducerBatches() : unpack();
+        int replacedAge = ageOf(batches, batch.sequence(), batch.count());
+        if (replacedAge < 0) {
+            boolean isSameEpoch = batches.epoch == batch.sequence().epoch();
+            batches.size = isSameEpoch ? Math.min(batches.size + 1, ProducerBatches.COUNT_MAX) : 1;
+            batches.epoch = batch.sequence().epoch();
+            batches.writtenMs = batch.timeMs();
+            batches.isTransactional = isInTransaction;
+            replacedAge = batches.size - 1;
         }
-        boolean isSameEpoch = epoch() == batch.sequence().epoch();
-        for (int age = knownAge < 0 ? BATCHES_MAX - 1 : knownAge; age > 0; age--) {
-            rows.set(row, SEQUENCES + age, isSameEpoch ? rows.get(row, SEQUENCES + age - 1) : 0);
-            rows.set(row, BASE_OFFSETS + age, rows.get(row, BASE_OFFSETS + age - 1));
-        }
-        setEpoch(batch.sequence().epoch());
-        rows.set(row, SEQUENCES, pair(batch.sequence().first(), batch.count()));
-        rows.set(row, BASE_OFFSETS, batch.baseOffset());
-        rows.set(row, RENEWED_MS, batch.timeMs());
-    }
-
-    private void setEpoch(int epoch) {
-        rows.set(row, ProducerRows.QUEUE_NO_AND_EPOCH, pair(rows.queueNo(row), epoch));
-    }
-
-    private static long pair(int high, int low) {
-        return ((long) high << Integer.SIZE) | Integer.toUnsignedLong(low);
+        System.arraycopy(batches.firsts, 0, batches.firsts, 1, replacedAge);
+        System.arraycopy(batches.counts, 0, batches.counts, 1, replacedAge);
+        System.arraycopy(batches.baseOffsets, 0, batches.baseOffsets, 1, replacedAge);
+        batches.firsts[0] = batch.sequence().first();
+        batches.counts[0] = batch.count();
+        batches.baseOffsets[0] = batch.baseOffset();
+        batches.renewedMs = batch.timeMs();
+        batches.store(rows, row);
     }
 
     /** Writes everything except the topic, the queue and the producer id. */
     void encode(RecordOutput out) {
-        int count = batchCount();
-        out.intValue(epoch())
-                .longValue(renewedMs())
-                .longValue(rows.get(row, WRITTEN))
-                .intValue(count);
-        for (int age = 0; age < count; age++) {
-            out.longValue(rows.get(row, SEQUENCES + age)).longValue(rows.get(row, BASE_OFFSETS + age));
+        ProducerBatches batches = unpack();
+        out.intValue(batches.epoch)
+                .longValue(batches.renewedMs)
+                .longValue((batches.writtenMs << 1) | (batches.isTransactional ? 1 : 0))
+                .intValue(batches.size);
+        for (int age = 0; age < batches.size; age++) {
+            out.longValue(((long) batches.firsts[age] << Integer.SIZE) | Integer.toUnsignedLong(batches.counts[age]))
+                    .longValue(batches.baseOffsets[age]);
         }
     }
 
     void decode(RecordInput in) {
-        setEpoch(in.intValue());
-        rows.set(row, RENEWED_MS, in.longValue());
-        rows.set(row, WRITTEN, in.longValue());
-        int count = in.intValue();
-        if (count < 1 || count > BATCHES_MAX) {
+        var batches = new ProducerBatches();
+        batches.epoch = in.intValue();
+        batches.renewedMs = in.longValue();
+        long written = in.longValue();
+        batches.writtenMs = written >> 1;
+        batches.isTransactional = (written & 1) != 0;
+        batches.size = in.intValue();
+        if (batches.size < 1 || batches.size > ProducerBatches.COUNT_MAX) {
             throw new IllegalArgumentException(
-                    "batches of a producer: " + count + " (expected: 1.." + BATCHES_MAX + ")");
+                    "batches of a producer: " + batches.size + " (expected: 1.." + ProducerBatches.COUNT_MAX + ")");
         }
-        for (int age = 0; age < count; age++) {
-            rows.set(row, SEQUENCES + age, in.longValue());
-            rows.set(row, BASE_OFFSETS + age, in.longValue());
+        for (int age = 0; age < batches.size; age++) {
+            long sequences = in.longValue();
+            batches.firsts[age] = (int) (sequences >> Integer.SIZE);
+            batches.counts[age] = (int) sequences;
+            batches.baseOffsets[age] = in.longValue();
         }
+        batches.store(rows, row);
     }
 }

@@ -14,10 +14,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,20 +43,32 @@ public final class ProducerTable {
     /** A slice's buffer grows by half, and the old one is alive while it is copied. */
     private static final int SLICE_COPIES = 3;
 
-    private static final int SLICE_BYTES_PER_PAIR = 2 * Integer.BYTES + Long.BYTES + ProducerState.ENCODED_BYTES_MAX;
+    private static final int SLICE_BYTES_PER_PAIR = 2 * Integer.BYTES + Long.BYTES + ProducerState.ENCODED_BYTES_MIN;
+    private static final int SLICE_BYTES_PER_HISTORY =
+            (ProducerBatches.COUNT_MAX - 1) * ProducerState.ENCODED_BATCH_BYTES;
 
     /** Tells whether the restored state of a topic's pairs in one part still lacks a record that is being replayed. */
     interface Unapplied {
         boolean test(String topic, int part);
     }
 
-    /** The rows share this instance of the topic's name. */
     private static final class TopicPairs {
         final String name;
         int count;
+        long historyBytes;
 
         TopicPairs(String name) {
             this.name = name;
+        }
+    }
+
+    /** Spares each row a reference to its topic. A queue number is never reused. */
+    private static final class QueuePairs {
+        final TopicPairs topic;
+        int count;
+
+        QueuePairs(TopicPairs topic) {
+            this.topic = topic;
         }
     }
 
@@ -65,9 +79,11 @@ public final class ProducerTable {
     private final long[] oldestMs = new long[PARTS];
 
     private final Map<String, TopicPairs> topics = new HashMap<>();
+    private final Int2ObjectHashMap<QueuePairs> queues = new Int2ObjectHashMap<>();
     private final Supplier<FeatureLevel> level;
     private int count;
-    private int largestPartCount;
+    private long largestSliceBytes;
+    private long historyBytes;
     private long topicBytes;
     private long legacyBytes;
 
@@ -79,7 +95,15 @@ public final class ProducerTable {
     public @Nullable ProducerState get(int queueNo, long producerId) {
         ProducerRows rows = parts[partOf(queueNo, producerId)];
         int row = rows.find(queueNo, producerId);
-        return row == ProducerRows.ABSENT ? null : new ProducerState(rows, row);
+        return row == ProducerRows.ABSENT ? null : state(rows, row);
+    }
+
+    private ProducerState state(ProducerRows rows, int row) {
+        return new ProducerState(queue(rows, row).topic.name, rows, row);
+    }
+
+    private QueuePairs queue(ProducerRows rows, int row) {
+        return Objects.requireNonNull(queues.get(rows.queueNo(row)));
     }
 
     /** Returns whether a new pair stays within {@link #PART_PAIRS_MAX}. */
@@ -96,7 +120,7 @@ public final class ProducerTable {
     }
 
     private Stream<ProducerState> ofPart(int part) {
-        return parts[part].rows().mapToObj(row -> new ProducerState(parts[part], row));
+        return parts[part].rows().mapToObj(row -> state(parts[part], row));
     }
 
     public boolean isEmpty() {
@@ -128,19 +152,39 @@ public final class ProducerTable {
     public long heapBytes() {
         return isCompact()
                 ? (long) HeapBytes.PRODUCER * count
+                        + historyBytes
+                        + (long) HeapBytes.PRODUCERS_PARTITION * queues.size()
                         + topicBytes
-                        + (long) SLICE_COPIES * SLICE_BYTES_PER_PAIR * largestPartCount
+                        + SLICE_COPIES * largestSliceBytes
                 : legacyBytes;
     }
 
     /** Returns the charge for the topic's pairs. */
     public long heapBytes(String topic) {
         TopicPairs pairs = topics.get(topic);
-        return pairs == null ? 0 : pairs.count * pairBytes(topic);
+        return pairs == null ? 0 : pairs.count * pairBytes(topic) + (isCompact() ? pairs.historyBytes : 0);
     }
 
-    /** Returns the charge for one more pair in the topic. */
-    public long pairBytes(String topic) {
+    /** Returns the charge for one pair. */
+    public long heapBytes(ProducerState state) {
+        return pairBytes(state.topic()) + (isCompact() ? state.historyBytes() : 0);
+    }
+
+    /**
+     * Returns what a producer's next batch adds to the charge. Its first two batches in a partition allocate memory.
+     *
+     * @param state null if the partition does not know the producer
+     */
+    public long growthBytes(String topic, @Nullable ProducerState state) {
+        if (state == null) {
+            return pairBytes(topic);
+        }
+        return isCompact() && state.historyBytes() == 0
+                ? HeapBytes.ofProducerHistory(ProducerBatches.HISTORY_BYTES_MIN)
+                : 0;
+    }
+
+    private long pairBytes(String topic) {
         return isCompact() ? HeapBytes.PRODUCER : HeapBytes.ofLegacyProducer(topic);
     }
 
@@ -167,48 +211,82 @@ public final class ProducerTable {
 
     private void add(ProducerBatchStored batch, boolean isInTransaction) {
         int part = partOf(batch.queueNo(), batch.sequence().producerId());
-        findOrAdd(part, batch.topic(), batch.queueNo(), batch.sequence().producerId())
-                .add(batch, isInTransaction);
+        ProducerRows rows = parts[part];
+        int row = rows.find(batch.queueNo(), batch.sequence().producerId());
+        boolean isFirst = row == ProducerRows.ABSENT;
+        change(
+                rows,
+                isFirst
+                        ? addRow(
+                                rows,
+                                batch.topic(),
+                                batch.queueNo(),
+                                batch.sequence().producerId())
+                        : row,
+                state -> state.add(batch, isInTransaction, isFirst));
         oldestMs[part] = Math.min(oldestMs[part], batch.timeMs());
     }
 
-    private ProducerState findOrAdd(int part, String topic, int queueNo, long producerId) {
-        ProducerRows rows = parts[part];
-        int row = rows.find(queueNo, producerId);
-        if (row == ProducerRows.ABSENT) {
-            TopicPairs pairs = topics.computeIfAbsent(topic, TopicPairs::new);
-            row = rows.add(pairs.name, queueNo, producerId);
-            count(pairs, 1);
-            largestPartCount = Math.max(largestPartCount, rows.size());
+    private int addRow(ProducerRows rows, String topic, int queueNo, long producerId) {
+        if (!queues.containsKey(queueNo)) {
+            queues.put(queueNo, new QueuePairs(topics.computeIfAbsent(topic, TopicPairs::new)));
         }
-        return new ProducerState(rows, row);
+        int row = rows.add(queueNo, producerId);
+        count(rows, row, 1);
+        return row;
+    }
+
+    /** Changes a row's batches, and charges the difference. */
+    private void change(ProducerRows rows, int row, Consumer<ProducerState> change) {
+        ProducerState state = state(rows, row);
+        long bytesBefore = state.historyBytes();
+        change.accept(state);
+        chargeHistory(rows, row, state.historyBytes() - bytesBefore);
+        measureSlice(rows);
+    }
+
+    private void chargeHistory(ProducerRows rows, int row, long bytes) {
+        queue(rows, row).topic.historyBytes += bytes;
+        historyBytes += bytes;
+    }
+
+    private void measureSlice(ProducerRows rows) {
+        long bytes = (long) SLICE_BYTES_PER_PAIR * rows.size() + (long) SLICE_BYTES_PER_HISTORY * rows.historyCount();
+        largestSliceBytes = Math.max(largestSliceBytes, bytes);
     }
 
     private void removeIf(Predicate<ProducerState> condition, Unapplied isUnapplied) {
-        largestPartCount = 0;
+        largestSliceBytes = 0;
         for (int i = 0; i < PARTS; i++) {
             int part = i;
             ProducerRows rows = parts[part];
             rows.removeIf(row -> {
-                boolean isRemoved =
-                        condition.test(new ProducerState(rows, row)) && isUnapplied.test(rows.topic(row), part);
+                ProducerState state = state(rows, row);
+                boolean isRemoved = condition.test(state) && isUnapplied.test(state.topic(), part);
                 if (isRemoved) {
-                    count(Objects.requireNonNull(topics.get(rows.topic(row))), -1);
+                    chargeHistory(rows, row, -state.historyBytes());
+                    count(rows, row, -1);
                 }
                 return isRemoved;
             });
-            largestPartCount = Math.max(largestPartCount, rows.size());
+            measureSlice(rows);
         }
     }
 
     /** @param change 1 or -1 */
-    private void count(TopicPairs pairs, int change) {
+    private void count(ProducerRows rows, int row, int change) {
+        QueuePairs queue = queue(rows, row);
+        TopicPairs pairs = queue.topic;
         if (pairs.count == 0 || pairs.count + change == 0) {
             topicBytes += change * HeapBytes.ofProducersTopic(pairs.name);
         }
+        queue.count += change;
         pairs.count += change;
         count += change;
         legacyBytes += change * HeapBytes.ofLegacyProducer(pairs.name);
+        if (queue.count == 0) {
+            queues.remove(rows.queueNo(row));
+        }
         if (pairs.count == 0) {
             topics.remove(pairs.name);
         }
@@ -223,7 +301,7 @@ public final class ProducerTable {
         ProducerRows rows = parts[part];
         Map<String, Integer> numbers = new HashMap<>();
         for (int row = 0; row < rows.size(); row++) {
-            var state = new ProducerState(rows, row);
+            ProducerState state = state(rows, row);
             Integer known = numbers.putIfAbsent(state.topic(), numbers.size());
             if (known == null) {
                 out.intValue(numbers.size() - 1).string(state.topic());
@@ -242,7 +320,14 @@ public final class ProducerTable {
             if (number == names.size()) {
                 names.add(in.string());
             }
-            findOrAdd(part, names.get(number), in.intValue(), in.longValue()).decode(in);
+            int queueNo = in.intValue();
+            long producerId = in.longValue();
+            ProducerRows rows = parts[part];
+            int row = rows.find(queueNo, producerId);
+            change(
+                    rows,
+                    row == ProducerRows.ABSENT ? addRow(rows, names.get(number), queueNo, producerId) : row,
+                    state -> state.decode(in));
         }
         oldestMs[part] = Long.MIN_VALUE;
     }

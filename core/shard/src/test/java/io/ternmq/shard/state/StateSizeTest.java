@@ -44,6 +44,19 @@ class StateSizeTest {
         state.apply(new FeatureLevelRaised(FeatureLevel.NEWEST), 0);
     }
 
+    /** Kafka holds about 750,000 such pairs in the same heap. */
+    @Test
+    void producersWithOneBatchTakeAboutHalfAsMuch() {
+        for (int pair = 0; pair < 800_000; pair++) {
+            var sequence = new ProducerSequence(pair / 1_000, 0, 0);
+            state.apply(new ProducerBatchStored(TOPIC, pair % 1_000, sequence, 1, pair, pair), 0);
+        }
+        long chargedBytes = state.transactionBytes();
+
+        assertThat(measureAndDropState()).isBetween(chargedBytes * 8 / 10, chargedBytes);
+        assertThat(chargedBytes * 4 / 3).isLessThan(available(MemoryUse.TRANSACTIONS));
+    }
+
     @Test
     void theProducersOfOneTopicAreChargedWhatTheyTakeAndFitSmallSlices() {
         for (int producer = 0; producer < 800; producer++) {
