@@ -159,6 +159,11 @@ public enum ProblemKind {
     CLIENT_LIMITED(
             Weight.WARNING, "limits", "only the client that exceeds the limit is rejected, or loses messages", ""),
     CLIENT_PAUSED(Weight.ADVICE, "limits", "only the client that reaches the limit is slowed down", ""),
+    FORBIDDEN_PUBLISH(
+            Weight.WARNING,
+            "mqtt",
+            "the messages are not stored, and a client that is disconnected for one sends it again for ever",
+            "grant the right or fix the client; mqtt.drop-forbidden=true keeps such clients connected"),
     FILES_EXHAUSTED(
             Weight.CRITICAL,
             "files",

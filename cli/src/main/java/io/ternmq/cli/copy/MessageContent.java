@@ -7,6 +7,7 @@ import io.ternmq.engine.BinaryProperties;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.protocol.message.MqttOrigin;
 import io.ternmq.protocol.message.OrderingKey;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
@@ -42,6 +43,7 @@ record MessageContent(
         Map<String, String> properties = new LinkedHashMap<>(stored.properties());
         properties.values().removeIf(String::isEmpty); // only SQL can write one, and it counts as not set
         properties.remove(CopyMark.PROPERTY);
+        properties.remove(MqttOrigin.USER); // no client may set it, so the target would drop it
         int flag = (int) MessageProperties.number(properties.remove(FLAG_PROPERTY), stored.flag());
         return new MessageContent(
                 stored.id(), stored.body(), stored.sentAt().toEpochMilli(), flag, reserved, properties);

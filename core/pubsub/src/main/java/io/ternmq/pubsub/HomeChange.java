@@ -28,6 +28,9 @@ sealed interface HomeChange {
             long deletedAt)
             implements HomeChange {}
 
+    /** Stores only the retained copy of a message that is in its topic already. Needs feature level 5. */
+    record RetainMessage(AppendMessage message) implements HomeChange {}
+
     /**
      * Removes receipts. A receipt is a key-value row stored with a publication, so that a repeat of that publication
      * can be detected.

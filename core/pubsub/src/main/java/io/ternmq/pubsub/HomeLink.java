@@ -319,8 +319,9 @@ final class HomeLink {
             }
             attempts++;
             number = sentCount++;
-            if (change instanceof HomeChange.AppendMessage append
-                    && append.publication().retains()) {
+            if (change instanceof HomeChange.RetainMessage
+                    || (change instanceof HomeChange.AppendMessage append
+                            && append.publication().retains())) {
                 lastRetainingCount = sentCount;
             }
             isBeingSent = true;

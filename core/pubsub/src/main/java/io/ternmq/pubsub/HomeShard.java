@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies {@link HomeChange}s to a shard that this node leads. A write is admitted only if it has the next sequence
@@ -125,8 +126,8 @@ final class HomeShard {
      * metadata shard. Applying that deletion later would delete the new message too.
      */
     private boolean awaitsDeletion(HomeChange change) {
-        if (!(change instanceof HomeChange.AppendMessage append)
-                || MetadataReplicator.hasDeletedTopicsTo(catalog, append.deletedAt())) {
+        HomeChange.AppendMessage append = messageOf(change);
+        if (append == null || MetadataReplicator.hasDeletedTopicsTo(catalog, append.deletedAt())) {
             return false;
         }
         // The deletion will never be replicated if this node knows the recreated topic but has no record of the
@@ -139,13 +140,24 @@ final class HomeShard {
                 || !MetadataReplicator.hasDeletedTopicsTo(catalog, source.topicDeletedAt(name));
     }
 
+    private static HomeChange.@Nullable AppendMessage messageOf(HomeChange change) {
+        if (change instanceof HomeChange.RetainMessage retain) {
+            return retain.message();
+        }
+        return change instanceof HomeChange.AppendMessage append ? append : null;
+    }
+
     void apply(Client client, long writeEpoch, HomeChange change, Callback<HomeChange.HomeResult> callback) {
-        if (change instanceof HomeChange.AppendMessage append) {
+        HomeChange.AppendMessage append = messageOf(change);
+        if (append != null) {
+            Runnable store = change instanceof HomeChange.RetainMessage
+                    ? () -> retainAlone(client, writeEpoch, append, callback)
+                    : () -> append(client, writeEpoch, append, callback);
             TopicConfig config = append.config();
             if (config == null || catalog.topic(config.name()) != null) {
-                append(client, writeEpoch, append, callback);
+                store.run();
             } else {
-                Callback<Topic> created = callback.after(topic -> append(client, writeEpoch, append, callback));
+                Callback<Topic> created = callback.after(topic -> store.run());
                 Partitioning shared = append.partitioning() == null
                         ? null
                         : append.partitioning().decode();
@@ -211,6 +223,28 @@ final class HomeShard {
                 new PublicationRequest(catalog, publication, List.of(publication.payload()), alongside),
                 ProduceCallback.mapping(
                         callback, stored -> new HomeChange.HomeResult(false, stored.position(0), retained.get())));
+    }
+
+    private void retainAlone(
+            Client client, long writeEpoch, HomeChange.AppendMessage append, Callback<HomeChange.HomeResult> callback) {
+        var retained = new AtomicReference<RetainedRef>();
+        AtomicBatch batch = fenced(newBatch(), writeEpoch);
+        String problem;
+        try {
+            retain(append, batch, retained);
+            problem = shard.broker().shard().limits().messageProblem((int) batch.bytes(), 1);
+        } catch (MalformedMessageException tooLarge) {
+            problem = String.valueOf(tooLarge.getMessage());
+        }
+        if (problem != null) {
+            callback.onRejected(new RejectedException(ErrorCode.TOO_LARGE, problem));
+            return;
+        }
+        StoreAtomicBatch.submit(
+                shard,
+                client,
+                batch,
+                callback.after(stored -> callback.onSuccess(new HomeChange.HomeResult(false, -1, retained.get()))));
     }
 
     /** Stores one message for each payload. Only for the metadata shard, whose writes need no epoch. */

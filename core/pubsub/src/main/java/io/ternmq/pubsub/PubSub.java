@@ -1,5 +1,6 @@
 package io.ternmq.pubsub;
 
+import io.ternmq.admin.problem.ProblemList;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.node.Caller;
 import io.ternmq.node.LocalShard;
@@ -147,6 +148,11 @@ public final class PubSub implements AutoCloseable {
 
     public MemoryAccount memory() {
         return context.account();
+    }
+
+    /** Returns the problems of this node. */
+    public ProblemList problems() {
+        return context.shard().node().problems();
     }
 
     /** Returns when a message or session really expires, which is later if it was restored from a backup. */

@@ -7,6 +7,7 @@ import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.UniqueKeys;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
 import java.util.LinkedHashMap;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A send request to one shard, for one publication or for several that differ only in their payloads. All messages with
- * the same MQTT topic name go to the same queue, which keeps them in order.
+ * the same key, or without one the same MQTT topic name, go to the same queue, which keeps them in order.
  */
 final class PublicationRequest implements AtomicProduceRequest {
     /**
@@ -53,20 +54,29 @@ final class PublicationRequest implements AtomicProduceRequest {
     }
 
     @Override
+    public boolean hasTrustedOrigin() {
+        return true;
+    }
+
+    @Override
     public String topic() {
         return publication.topic();
     }
 
     /**
-     * Chooses the queue by the MQTT topic name. While the topic does not exist, any queue will do, because this method
+     * Chooses the queue by the key, or else by the MQTT topic name. While the topic does not exist, any queue will do, because this method
      * is called again after the topic has been created.
      */
     @Override
     public int queueId() {
         Topic topic = catalog.topic(topic());
-        return topic == null || topic.writeQueues() == 0
-                ? ANY_QUEUE
-                : Math.floorMod(publication.name().hashCode(), topic.writeQueues());
+        if (topic == null || topic.writeQueues() == 0) {
+            return ANY_QUEUE;
+        }
+        String key = topic.isCompacted() ? null : Partitioner.key(publication.properties()::get);
+        return key == null
+                ? Math.floorMod(publication.name().hashCode(), topic.writeQueues())
+                : Partitioner.queue(topic, key);
     }
 
     @Override

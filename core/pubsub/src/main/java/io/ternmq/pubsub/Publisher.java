@@ -8,6 +8,7 @@ import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.Topic;
@@ -214,22 +215,47 @@ public final class Publisher {
             BooleanSupplier isNew,
             Callback<Published> callback) {
         int home = topic == null ? 0 : home(topic, publication.name());
-        boolean isCopied = topic == null || home == 0 || hasCopied(home, topic.name());
-        HomeChange change = topic == null || home == 0
-                ? new HomeChange.AppendMessage(publication, TopicDirectory.NO_ID, null, null, -1)
-                : new HomeChange.AppendMessage(
-                        publication,
-                        TopicDirectory.id(topic),
-                        isCopied ? null : topic.config(),
-                        isCopied ? null : context.catalog().sharedPartitioning(topic),
-                        deletedAt(topic.name()));
         write(
                 home,
                 clientId,
-                change,
+                message(topic, home, publication),
                 isNew,
                 callback.after(
                         result -> callback.onSuccess(new Published(home, result.position() < 0, result.retained()))));
+    }
+
+    private HomeChange.AppendMessage message(@Nullable Topic topic, int home, Publication publication) {
+        if (topic == null || home == 0) {
+            return new HomeChange.AppendMessage(publication, TopicDirectory.NO_ID, null, null, -1);
+        }
+        boolean isCopied = hasCopied(home, topic.name());
+        return new HomeChange.AppendMessage(
+                publication,
+                TopicDirectory.id(topic),
+                isCopied ? null : topic.config(),
+                isCopied ? null : context.catalog().sharedPartitioning(topic),
+                deletedAt(topic.name()));
+    }
+
+    /** Returns whether all nodes understand {@link #retainAlone}. */
+    public boolean mayRetainAlone() {
+        return context.catalog().featureLevel().has(Feature.RETAIN_REQUESTS);
+    }
+
+    /** Sets or clears the retained message for a message that is in its topic already. Checks no permission. */
+    public void retainAlone(Publication publication, Callback<Published> callback) {
+        Topic topic = context.catalog().topic(publication.topic());
+        if (topic == null) {
+            callback.onRejected(RejectedException.unknownTopic(publication.topic()));
+            return;
+        }
+        int home = home(topic, publication.name());
+        write(
+                home,
+                "",
+                new HomeChange.RetainMessage(message(topic, home, publication)),
+                () -> true,
+                callback.after(result -> callback.onSuccess(new Published(home, false, result.retained()))));
     }
 
     public void removeReceipts(int shard, List<String> keys, Callback<Boolean> callback) {

@@ -45,7 +45,8 @@ public final class StateStore {
 
     static boolean hasRows(Catalog catalog) {
         return EnumSet.range(StateKind.MQTT_SESSION, StateKind.MQTT_LEGACY_TOPIC_ID).stream()
-                .anyMatch(kind -> !catalog.table().ids(kind).isEmpty());
+                        .anyMatch(kind -> !catalog.table().ids(kind).isEmpty())
+                || !catalog.table().ids(StateKind.MQTT_RETAIN_FILTERS).isEmpty();
     }
 
     public boolean isEmpty() {

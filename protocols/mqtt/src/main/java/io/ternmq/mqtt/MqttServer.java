@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves MQTT clients on a dedicated event loop while this node leads the metadata shard. Each time the node becomes
- * leader, the server's state is created on the first connection, or at once if there are persistent sessions to resume.
+ * leader, the server's state is created on the first connection, or at once if it has topics to read without one.
  */
 public final class MqttServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MqttServer.class);
@@ -109,7 +109,7 @@ public final class MqttServer implements AutoCloseable {
     public void serve(LocalShard shard) {
         var current = new Leadership(shard);
         leadership = current;
-        if (PubSub.hasState(shard)) {
+        if (PubSub.hasState(shard) || !settings.fleet().retainFilters().isEmpty()) {
             loop.submit(current::connections).syncUninterruptibly();
         }
         if (listeners.isEmpty()) {
@@ -257,8 +257,8 @@ public final class MqttServer implements AutoCloseable {
             }
             if (connections == null) {
                 var pubSub = new PubSub(messaging, shard, loop, settings.isExposed(), settings.topics(), upgradeCheck);
-                connections =
-                        new MqttConnections(pubSub, limits, new MqttSessions(pubSub, messaging, settings.sessions()));
+                connections = new MqttConnections(
+                        pubSub, limits, new MqttSessions(pubSub, messaging, settings.sessions(), settings.fleet()));
                 Future<?> sweeps =
                         loop.scheduleWithFixedDelay(connections::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
                 ended.addListener(done -> sweeps.cancel(false));

@@ -1,6 +1,7 @@
 package io.ternmq.mqtt;
 
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
+import io.ternmq.mqtt.session.FleetSettings;
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.pubsub.TopicRules;
 import io.ternmq.tls.ServerTls;
@@ -22,7 +23,8 @@ public record MqttSettings(
         ServerTls tls,
         MqttConnectionLimits connections,
         SessionLimits sessions,
-        TopicRules topics) {
+        TopicRules topics,
+        FleetSettings fleet) {
     public MqttSettings {
         ports = List.copyOf(ports);
     }

@@ -20,6 +20,7 @@ import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.connection.Wills;
 import io.ternmq.mqtt.session.DelayedProgress;
+import io.ternmq.mqtt.session.FleetSettings;
 import io.ternmq.mqtt.session.MqttSessionStore;
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.mqtt.session.StoredFlight;
@@ -220,7 +221,8 @@ final class MqttFixture implements AutoCloseable {
                         new ServerTls(Optional.empty(), false),
                         connections,
                         limits,
-                        topics),
+                        topics,
+                        FleetSettings.DEFAULT),
                 new Messaging(node),
                 administration,
                 upgradeCheck,

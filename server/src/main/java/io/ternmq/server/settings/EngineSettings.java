@@ -7,6 +7,7 @@ import io.ternmq.http.auth.TrustedProxies;
 import io.ternmq.log.LogSettings;
 import io.ternmq.mqtt.MqttSettings;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
+import io.ternmq.mqtt.session.FleetSettings;
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.limit.MemoryBudget;
@@ -220,7 +221,13 @@ public final class EngineSettings {
                         config.get(ServerSetting.MQTT_RETAINED_MAX),
                         limits.memoryBytesMax(),
                         limits.residentBytesMax()),
-                new TopicRules(config.get(ServerSetting.MQTT_TOPIC_MAP), config.get(ServerSetting.MQTT_TOPICS_MAX)));
+                new TopicRules(config.get(ServerSetting.MQTT_TOPIC_MAP), config.get(ServerSetting.MQTT_TOPICS_MAX)),
+                new FleetSettings(
+                        config.get(ServerSetting.MQTT_RECORD_USER),
+                        config.get(ServerSetting.MQTT_CLIENT_ID_AS_KEY),
+                        config.get(ServerSetting.MQTT_BIND_CLIENT_IDS),
+                        config.get(ServerSetting.MQTT_DROP_FORBIDDEN),
+                        config.get(ServerSetting.MQTT_RETAIN_FILTERS)));
     }
 
     /** @throws SettingException if the key file exists but contains no valid key */

@@ -9,6 +9,7 @@ import io.ternmq.log.DataFormat;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.protocol.limit.MemoryBudget;
+import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.pubsub.TopicRules;
@@ -453,6 +454,36 @@ public final class ServerSetting {
             new TopicMapType(),
             "",
             "Stores the MQTT topics that match a filter in the given topic, such as +/state=device-state.");
+
+    public static final Setting<List<TopicFilter>> MQTT_RETAIN_FILTERS = define(
+            "mqtt.retain-filters",
+            new TopicFiltersType(),
+            "",
+            "The MQTT topics whose retained messages other protocols can set with the property MQTT_RETAIN, such as config/#.");
+
+    public static final Setting<Boolean> MQTT_RECORD_USER = define(
+            "mqtt.record-user",
+            new YesNo(),
+            "false",
+            "Whether the messages of MQTT clients carry the authenticated user in the property MQTT_USER.");
+
+    public static final Setting<Boolean> MQTT_CLIENT_ID_AS_KEY = define(
+            "mqtt.client-id-as-key",
+            new YesNo(),
+            "false",
+            "Whether the client id is the key of an MQTT client's messages.");
+
+    public static final Setting<Boolean> MQTT_BIND_CLIENT_IDS = define(
+            "mqtt.bind-client-ids",
+            new YesNo(),
+            "false",
+            "Whether an MQTT client id must be the name of its user, or start with that name and a tilde.");
+
+    public static final Setting<Boolean> MQTT_DROP_FORBIDDEN = define(
+            "mqtt.drop-forbidden",
+            new YesNo(),
+            "false",
+            "Whether a forbidden publish of an MQTT 3 client is acknowledged and dropped, instead of closing the connection.");
 
     public static final Setting<Integer> MQTT_TOPIC_ALIASES_MAX = define(
             "mqtt.topic-aliases-max",

@@ -166,7 +166,7 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
                         Objects.requireNonNullElse(record.property(PropertyNames.ORIGIN_MESSAGE_ID), ""));
             }
             ResendRequest copy = ResendRequest.of(record, resend.isRetry() ? retryTopic(resend.group()) : topic)
-                    .with(resend.edit().body(), resend.edit().properties())
+                    .edited(resend.edit().body(), resend.edit().properties())
                     .with(null, added);
             shard.producer().send(copy.with(mark(dead, offset, position)));
             return ResendResult.SENT;

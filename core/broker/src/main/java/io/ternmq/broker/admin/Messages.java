@@ -31,7 +31,6 @@ import io.ternmq.shard.command.StateCommands;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -262,8 +261,6 @@ public final class Messages implements MessageAdmin {
     @Override
     public SentMessage resend(String topic, String id, Edit edit) {
         MessageView message = get(topic, id);
-        Map<String, String> properties = new LinkedHashMap<>(edit.properties() == null ? Map.of() : edit.properties());
-        properties.put(PropertyNames.UNIQUE_KEY, "");
         String to = edit.topic() == null ? topic : edit.topic();
         ResendRequest[] copy = {null};
         boolean found = shard.broker()
@@ -277,6 +274,7 @@ public final class Messages implements MessageAdmin {
         if (!found) {
             throw SearchRules.unknownMessage(topic, id);
         }
-        return shard.producer().send(copy[0].with(edit.body(), properties));
+        ResendRequest resent = copy[0].edited(edit.body(), edit.properties());
+        return shard.producer().send(resent.with(null, Map.of(PropertyNames.UNIQUE_KEY, "")));
     }
 }

@@ -5,11 +5,13 @@ import io.ternmq.protocol.message.FieldEdits;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.MqttOrigin;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ResentProperties;
 import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.shard.catalog.Destination;
 import io.ternmq.shard.command.AppendRule;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -38,8 +40,9 @@ record ResendRequest(
         int queueId)
         implements AtomicProduceRequest {
 
-    private static final int KEPT_FLAGS =
-            SysFlag.COMPRESSED | SysFlag.MULTI_TAGS | SysFlag.COMPRESSION_MASK | SysFlag.ORDERED_BY_KEY;
+    private static final int FLAGS_OF_ANY_BODY =
+            SysFlag.MULTI_TAGS | SysFlag.ORDERED_BY_KEY | SysFlag.COPIED_MQTT_CLIENT;
+    private static final int KEPT_FLAGS = SysFlag.COMPRESSED | SysFlag.COMPRESSION_MASK | FLAGS_OF_ANY_BODY;
 
     ResendRequest(String topic, Map<String, String> properties, byte[] body, int flag, int sysFlag, long bornMs) {
         this(topic, properties, body, flag, sysFlag, bornMs, AppendRule.NONE, ANY_QUEUE);
@@ -58,6 +61,15 @@ record ResendRequest(
                 record.bornTimestamp());
     }
 
+    /** Like {@link #with}, for an operator's changes. An edited message is no longer what an MQTT client published. */
+    ResendRequest edited(byte @Nullable [] newBody, @Nullable Map<String, String> changes) {
+        ResendRequest copy = with(newBody, changes);
+        if (!copy.properties.equals(properties) || (newBody != null && !Arrays.equals(newBody, body))) {
+            MqttOrigin.removeUser(copy.properties);
+        }
+        return copy;
+    }
+
     /** Returns a copy with changed properties and a new body. A null {@code newBody} keeps the old body. */
     ResendRequest with(byte @Nullable [] newBody, @Nullable Map<String, String> changes) {
         Map<String, String> all = FieldEdits.edited(properties, changes, newBody);
@@ -65,15 +77,7 @@ record ResendRequest(
 
         return newBody == null
                 ? new ResendRequest(topic, all, body, flag, sysFlag, bornMs, alongside, queueId)
-                : new ResendRequest(
-                        topic,
-                        all,
-                        newBody,
-                        flag,
-                        sysFlag & (SysFlag.MULTI_TAGS | SysFlag.ORDERED_BY_KEY),
-                        bornMs,
-                        alongside,
-                        queueId);
+                : new ResendRequest(topic, all, newBody, flag, sysFlag & FLAGS_OF_ANY_BODY, bornMs, alongside, queueId);
     }
 
     ResendRequest with(AppendRule rule) {
@@ -93,6 +97,11 @@ record ResendRequest(
     @Override
     public int retryMax() {
         return Integer.MAX_VALUE;
+    }
+
+    @Override
+    public boolean hasTrustedOrigin() {
+        return true;
     }
 
     @Override

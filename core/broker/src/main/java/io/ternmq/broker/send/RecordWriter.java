@@ -8,6 +8,7 @@ import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecordEncoder;
 import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.message.MqttOrigin;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.RecordTemplate;
 import io.ternmq.protocol.message.SysFlag;
@@ -56,6 +57,7 @@ final class RecordWriter {
     private String producerGroup = "";
     private AppendRule alongside = AppendRule.NONE;
     private boolean allowsWide;
+    private boolean hasTrustedOrigin;
 
     private FeatureLevel level = FeatureLevel.OLDEST;
     private int bodyBytesMax;
@@ -85,6 +87,7 @@ final class RecordWriter {
         allowsWide = produceRequest.allowsWide() && level.has(Feature.WIDE_RECORDS);
         producerGroup = produceRequest.producerGroup();
         alongside = produceRequest instanceof AtomicProduceRequest atomic ? atomic.alongside() : AppendRule.NONE;
+        hasTrustedOrigin = produceRequest instanceof AtomicProduceRequest atomic && atomic.hasTrustedOrigin();
         if (template != null) {
             template.clear();
         }
@@ -213,10 +216,25 @@ final class RecordWriter {
     /** Parses and normalises the loaded message's properties. */
     SentProperties parse(long nowMs) {
         scan();
+        if (!hasTrustedOrigin) {
+            disownMqttOrigin();
+        }
         if (properties.isLeased() || properties.uniqueKeyLength() == 0) {
             normalise(nowMs);
         }
         return properties;
+    }
+
+    private void disownMqttOrigin() {
+        if (properties.mayHaveMqttUser()) {
+            Map<String, String> all = propertiesMap();
+            if (MqttOrigin.removeUser(all)) {
+                setProperties(MessageProperties.format(all));
+            }
+        }
+        if (properties.hasMqttClient() && !MqttOrigin.isCopied(fields.sysFlag())) {
+            fields.sysFlag(fields.sysFlag() | SysFlag.COPIED_MQTT_CLIENT);
+        }
     }
 
     private void normalise(long nowMs) {

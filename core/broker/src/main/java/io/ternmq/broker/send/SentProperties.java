@@ -1,6 +1,7 @@
 package io.ternmq.broker.send;
 
 import io.ternmq.protocol.attribute.MessageType;
+import io.ternmq.protocol.message.MqttOrigin;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.PropertyScanner;
 import io.ternmq.protocol.message.TagHash;
@@ -26,6 +27,8 @@ final class SentProperties {
     private boolean prioritized;
     private boolean lite;
     private boolean redriven;
+    private boolean namingMqttClient;
+    private boolean possiblyNamingMqttUser;
 
     /** Parses the properties in the buffer. Key hashes are computed for the given topic. */
     void scan(String topic, DirectBuffer buffer, int index, int length) {
@@ -45,6 +48,8 @@ final class SentProperties {
         prioritized = false;
         lite = false;
         redriven = false;
+        namingMqttClient = false;
+        possiblyNamingMqttUser = false;
         scanner.wrap(buffer, index, length);
         while (scanner.next()) {
             parseProperty(buffer);
@@ -126,6 +131,15 @@ final class SentProperties {
         return lite;
     }
 
+    boolean hasMqttClient() {
+        return namingMqttClient;
+    }
+
+    /** Also returns true for binary headers, which are not decoded here. */
+    boolean mayHaveMqttUser() {
+        return possiblyNamingMqttUser;
+    }
+
     MessageType kind() {
         if (transactional) {
             return MessageType.TRANSACTION;
@@ -175,6 +189,10 @@ final class SentProperties {
             lite = true;
         } else if (scanner.nameIs(PropertyNames.REDRIVEN_FROM)) {
             redriven = true;
+        } else if (scanner.nameIs(MqttOrigin.CLIENT)) {
+            namingMqttClient = true;
+        } else if (scanner.nameIs(MqttOrigin.USER) || scanner.nameIs(PropertyNames.BINARY_HEADERS)) {
+            possiblyNamingMqttUser = true;
         }
     }
 }

@@ -9,7 +9,7 @@ package io.ternmq.protocol.batch;
  * @param keyHashes the {@linkplain #shortHash short hashes} of the keys and the id ranges
  * @param minTimestampMs the least timestamp that is not negative, or -1
  * @param isKeyed whether every message has a key
- * @param needsSingleRecords whether a message is timed, or may be too large
+ * @param needsSingleRecords whether a message is timed, may be too large, or claims to be from an MQTT client
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record BatchSummary(

@@ -10,6 +10,7 @@ import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.message.MqttOrigin;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.PropertyScanner;
 import io.ternmq.protocol.message.TagHash;
@@ -36,6 +37,9 @@ public final class BatchValidator {
     private static final int FIELDS_GROWTH = 4;
 
     private static final ThreadLocal<BatchValidator> OF_THREAD = ThreadLocal.withInitial(BatchValidator::new);
+
+    private static final byte[] MQTT_USER = MqttOrigin.USER.getBytes(US_ASCII);
+    private static final byte[] MQTT_CLIENT = MqttOrigin.CLIENT.getBytes(US_ASCII);
 
     private final PropertiesEncoder properties = new PropertiesEncoder();
     private final MessageFields message = new MessageFields();
@@ -193,6 +197,8 @@ public final class BatchValidator {
             minTimestampMs = timestampMs < 0 ? minTimestampMs : Math.min(minTimestampMs, timestampMs);
             maxTimestampMs = Math.max(maxTimestampMs, timestampMs);
             needsSingleRecords |= record.valueLength > MessageRecordLayout.BODY_BYTES_MAX;
+            // The server changes such a message. A Kafka record's flags already say that it is not from MQTT.
+            needsSingleRecords |= hasHeader(MQTT_USER) || (ids.trailer != null && hasHeader(MQTT_CLIENT));
             if (ids.beginsRange(i)) {
                 addId(new String(ids.of(i), US_ASCII));
             }
@@ -209,6 +215,17 @@ public final class BatchValidator {
             largestBytes = Math.max(largestBytes, record.valueLength + FIELDS_GROWTH * record.fieldsBytes);
             isKeyed &= addKey(record.view, record.keyIndex, record.keyLength);
             addTag(i, 0);
+        }
+
+        private boolean hasHeader(byte[] name) {
+            for (int h = 0; h < record.headerCount; h++) {
+                int at = record.nameIndex(h);
+                if (record.nameLength(h) == name.length
+                        && Arrays.equals(record.bytes, at, at + name.length, name, 0, name.length)) {
+                    return true;
+                }
+            }
+            return false;
         }
 
         private void addOfClient(int i, BatchTrailer trailer) {

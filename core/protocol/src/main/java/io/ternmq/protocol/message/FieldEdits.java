@@ -70,7 +70,7 @@ public final class FieldEdits {
         return all;
     }
 
-    private static void replaceHeaders(Map<String, String> all, Set<String> names, List<BinaryFields.Header> added) {
+    static void replaceHeaders(Map<String, String> all, Set<String> names, List<BinaryFields.Header> added) {
         if (names.isEmpty()) {
             return;
         }

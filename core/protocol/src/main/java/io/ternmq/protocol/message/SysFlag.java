@@ -26,5 +26,8 @@ public final class SysFlag {
     /** TernMQ's own: a Kafka producer has sent the message, so its key is its {@link OrderingKey}. */
     public static final int ORDERED_BY_KEY = 1 << 25;
 
+    /** TernMQ's own: the sender is no MQTT client, although the message has the property {@link MqttOrigin#CLIENT}. */
+    public static final int COPIED_MQTT_CLIENT = 1 << 26;
+
     private SysFlag() {}
 }

@@ -55,6 +55,9 @@ public enum Feature {
     /** A body can exceed 4 MiB. */
     LARGE_MESSAGES(FeatureLevel.V0_4),
 
+    /** A message of another protocol can set an MQTT retained message. */
+    RETAIN_REQUESTS(FeatureLevel.V0_4),
+
     /** An alert rule can watch the list of problems. */
     HEALTH_RULES(FeatureLevel.V0_4);
 

@@ -37,6 +37,7 @@ export default {
   'overloaded': ['服务器过载', '客户端会变慢，或必须重试请求', ''],
   'client-limited': ['客户端超出上限', '只有超出上限的客户端会被拒绝或丢失消息', ''],
   'client-paused': ['客户端被限速', '只有达到上限的客户端会变慢', ''],
+  'forbidden-publish': ['MQTT 发布被禁止', '这些消息不会被存储，因此被断开的客户端会不断重发', '授予权限或修正客户端；mqtt.drop-forbidden=true 可让这类客户端保持连接'],
   'files-exhausted': ['文件描述符即将耗尽', '服务器将无法接受连接，也无法打开日志段', ''],
   'file-limit-low': ['文件描述符上限过低', '服务器可能在拒绝连接之前就耗尽文件描述符', ''],
   'heap-full': ['堆内存将满', '垃圾回收会拖慢服务器，内存也可能耗尽', '调大 TERN_HEAP，或调小 memory.budget-size'],

@@ -14,11 +14,14 @@ import java.util.function.Supplier;
 
 /** Handles one CONNECT: checks it, authenticates, opens the session, stores the will, and responds. */
 final class ConnectHandler implements Callback<MqttSessions.ConnectResult> {
+    /** Follows the user's name in a bound client id. No user name contains it, and {@code ${clientid}} allows it. */
+    private static final char USER_SEPARATOR = '~';
+
     private final MqttConnections connections;
     private final MqttConnection client;
     private final ClientPacket.Connect packet;
     private final MqttConnectionLimits limits;
-    private final String clientId;
+    private String clientId;
 
     ConnectHandler(MqttConnections connections, MqttConnection client, ClientPacket.Connect packet) {
         this.connections = connections;
@@ -121,8 +124,31 @@ final class ConnectHandler implements Callback<MqttSessions.ConnectResult> {
         }
     }
 
+    /** @param userName empty on a server without users */
+    private void bindClientId(String userName) {
+        if (!connections.sessions().fleet().bindsClientIds() || userName.isEmpty()) {
+            return;
+        }
+        String prefix = userName + USER_SEPARATOR;
+        if (packet.clientId().isEmpty()) {
+            clientId = prefix + clientId;
+            checkOptions(); // the CONNACK has grown
+        } else if (!clientId.equals(userName) && !clientId.startsWith(prefix)) {
+            throw new PacketRejection(
+                    ReasonCode.CLIENT_ID_INVALID,
+                    "client id: '" + clientId + "' (expected: '" + userName + "', or one that starts with '" + prefix
+                            + "'; see mqtt.bind-client-ids)");
+        }
+    }
+
     private void openSession(Principal user) {
         if (!client.isOpen()) {
+            return;
+        }
+        try {
+            bindClientId(user.name());
+        } catch (PacketRejection rejection) {
+            client.reject(rejection.reason(), rejection.detail());
             return;
         }
         client.setAuthenticated(clientId, user, keepAliveS());

@@ -50,6 +50,7 @@ public final class MqttConnections {
     private final MqttTraffic traffic = new MqttTraffic();
     private final SysTopics sys;
     private final Wills wills;
+    private final ForbiddenPublishes forbidden;
     private final PasswordQueue<MqttConnection> passwords;
     private volatile MqttConnectionLimits limits;
     private final SharedLimit admitted;
@@ -72,6 +73,8 @@ public final class MqttConnections {
         this.passwords = new PasswordQueue<>(pubSub::offloadLogin);
         this.sys = new SysTopics(this, pubSub, traffic);
         this.wills = new Wills(this, pubSub);
+        this.forbidden = new ForbiddenPublishes(pubSub::nowMs, sessions.fleet().dropsForbidden());
+        pubSub.problems().watch(forbidden);
         wills.restore(limits.willGraceMs());
         this.admitted = new SharedLimit(memory.limits().get(LimitKind.CONNECTIONS), () -> limits().connectionsMax());
         admitted.measure("MQTT");
@@ -139,6 +142,10 @@ public final class MqttConnections {
 
     PasswordQueue<MqttConnection> passwords() {
         return passwords;
+    }
+
+    ForbiddenPublishes forbidden() {
+        return forbidden;
     }
 
     Wills wills() {
@@ -269,6 +276,7 @@ public final class MqttConnections {
 
     /** Shuts down without publishing wills. They stay stored, for clients that do not reconnect. */
     public void close() {
+        pubSub.problems().unwatch(forbidden);
         wills.close();
         List.copyOf(open).forEach(MqttConnection::close);
         sys.close();

@@ -4,6 +4,8 @@ import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.mqtt.session.MqttSession;
 import io.ternmq.mqtt.session.PublishService;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -90,7 +92,8 @@ final class PublishHandler {
         try {
             content = PublishTopics.resolve(sent, client.id(), connections);
         } catch (PacketRejection rejection) {
-            acknowledgement.reject(rejection.reason(), rejection.detail());
+            String invalidTopic = rejection.reason() == ReasonCode.TOPIC_INVALID ? sent.topic() : null;
+            acknowledgement.reject(rejection.reason(), rejection.detail(), invalidTopic);
             return;
         }
         store(session, content, acknowledgement);
@@ -170,6 +173,7 @@ final class PublishHandler {
     }
 
     private void store(MqttSession session, PublishContent content, Acknowledgement acknowledgement) {
+        acknowledgement.topic = content.topic();
         // If this message creates its topic, packet processing is suspended until the message is stored, so that later
         // messages cannot overtake it.
         acknowledgement.suspends = connections.publishing().mayCreateTopic(content.topic());
@@ -189,6 +193,7 @@ final class PublishHandler {
         private final int packetId;
         private final long heapBytes;
         private @Nullable Acknowledgement next;
+        private String topic = "";
         private boolean suspends;
         private int reason;
 
@@ -212,8 +217,16 @@ final class PublishHandler {
                 // Disconnects the client, so that it reconnects and may reach the new leader.
                 onUnknown(rejection.detail());
             } else {
-                reject(ReasonCode.of(rejection.errorCode()), rejection.detail());
+                reject(ReasonCode.of(rejection.errorCode()), rejection.detail(), lacksRight() ? topic : null);
             }
+        }
+
+        /** A read-only topic rejects with the same code, but only for a while, so its messages must not be dropped. */
+        private boolean lacksRight() {
+            Principal user = client.principal();
+            return !topic.isEmpty()
+                    && user.isAuthenticated()
+                    && !user.mayPublish(TopicName.of(topic).topic(), topic, client.id());
         }
 
         /** Closes without an acknowledgement, so the client resends the message. */
@@ -223,12 +236,23 @@ final class PublishHandler {
             complete(ReasonCode.UNSPECIFIED, detail);
         }
 
-        /** Logs the rejection and completes this PUBLISH with it. The client is not notified for QoS 0. */
-        void reject(int rejectionReason, String detail) {
+        /**
+         * Logs the rejection and completes this PUBLISH with it. The client is not notified for QoS 0.
+         *
+         * @param forbiddenTopic null unless the client may not publish to the message's topic
+         */
+        void reject(int rejectionReason, String detail, @Nullable String forbiddenTopic) {
             connections.warn(
                     "refused " + rejectionReason,
                     "Rejected a message from the MQTT client '" + client.id() + "'",
                     detail);
+            if (forbiddenTopic != null && !client.isV5()) {
+                connections.forbidden().add(client.id(), forbiddenTopic);
+                if (connections.sessions().fleet().dropsForbidden()) {
+                    complete(ReasonCode.SUCCESS, "");
+                    return;
+                }
+            }
             if (qos > 0 && !client.isV5()) {
                 // An MQTT 3 client is disconnected once the earlier acknowledgements are sent, and then resends this
                 // message. Suspend processing, so that no later message is stored ahead of it.

@@ -5,6 +5,9 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.pubsub.PubSub;
 import io.ternmq.pubsub.TailedMessage;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * A stored message as MQTT subscribers receive it, regardless of the protocol that produced it. Shared by all
@@ -24,8 +27,9 @@ public final class ApplicationMessage implements TailedMessage {
 
     ApplicationMessage(MessageRecord record, long location, MessageEnvelope envelope, PubSub pubSub) {
         this.envelope = envelope;
-        this.payload =
-                BodyDecompression.decompress(record.sysFlag(), record.body(), MessageRecordLayout.BODY_BYTES_MAX);
+        this.payload = envelope.clearsRetained
+                ? new byte[0]
+                : BodyDecompression.decompress(record.sysFlag(), record.body(), MessageRecordLayout.BODY_BYTES_MAX);
         this.location = location;
         this.queueOffset = record.queueOffset();
         this.expiresMs = envelope.expiryS == PublishProperties.ABSENT
@@ -65,6 +69,19 @@ public final class ApplicationMessage implements TailedMessage {
 
     public boolean isRetained() {
         return envelope.isRetained;
+    }
+
+    /** Returns whether a sender of another protocol asks to make this the retained message of its topic. */
+    public boolean isRetainRequest() {
+        return envelope.toRetain != null;
+    }
+
+    /** Returns the record properties for the retained copy of a {@linkplain #isRetainRequest request}. */
+    public Map<String, String> retainedProperties() {
+        Map<String, String> stored = new LinkedHashMap<>();
+        MqttRecordProperties.store(Objects.requireNonNull(envelope.toRetain), stored);
+        stored.put(MqttRecordProperties.RETAIN, "true");
+        return stored;
     }
 
     /** Returns the publisher's client id; empty for other protocols. */

@@ -2,6 +2,7 @@ package io.ternmq.mqtt.message;
 
 import io.ternmq.node.messaging.MqttRecords;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.MqttOrigin;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.PropertyScanner;
 import io.ternmq.protocol.message.WideRecords;
@@ -21,6 +22,13 @@ final class MessageEnvelope {
     final String topic;
     final int qos;
     final boolean isRetained;
+
+    /** Whether the message stands for an empty one with the RETAIN flag. */
+    final boolean clearsRetained;
+
+    /** The properties of the retained message that a sender of another protocol asks for; otherwise null. */
+    final @Nullable PublishProperties toRetain;
+
     final @Nullable String publisher;
     final long expiryS;
     final byte[] properties;
@@ -73,12 +81,17 @@ final class MessageEnvelope {
         this.topic = mapping.name(record, storedTopic, claimed, tag);
         this.dependsOnTime = claimed != null && mapping.hasRules();
         this.brokerTopic = topic.equals(claimed) ? TopicName.of(topic).topic() : storedTopic;
-        this.publisher = client;
-        this.qos = client == null ? QOS_MAX : (int) MqttRecordProperties.number(qosText, QOS_MAX);
-        this.isRetained = others.containsKey(MqttRecordProperties.RETAIN);
+        // A reply may have copied the properties of a client's message. Its QoS and RETAIN flag do not apply then.
+        boolean isCopied = client != null && MqttOrigin.isCopied(record.sysFlag());
+        this.publisher = isCopied ? null : client;
+        this.qos = publisher == null ? QOS_MAX : (int) MqttRecordProperties.number(qosText, QOS_MAX);
+        String retain = others.get(MqttRecordProperties.RETAIN);
+        this.clearsRetained = MqttRecordProperties.CLEAR.equals(retain);
+        this.isRetained = clearsRetained || (!isCopied && Boolean.parseBoolean(retain));
 
         PublishProperties published = others.isEmpty() ? PublishProperties.NONE : MqttRecordProperties.restore(others);
+        this.toRetain = isRetained && publisher == null ? published : null;
         this.expiryS = published.expiryS();
-        this.properties = others.isEmpty() ? NO_PROPERTIES : PropertyEncoder.encode(published, client != null);
+        this.properties = others.isEmpty() ? NO_PROPERTIES : PropertyEncoder.encode(published, publisher != null);
     }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.message;
 
+import io.ternmq.protocol.message.MqttOrigin;
 import io.ternmq.protocol.message.ReservedProperties;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -24,9 +25,12 @@ final class MqttRecordProperties {
     /** The publisher's QoS; absent for 0. */
     static final String QOS = PREFIX + "QOS";
 
-    static final String CLIENT = PREFIX + "CLIENT";
-    /** Present if the RETAIN flag was set. */
+    static final String CLIENT = MqttOrigin.CLIENT;
+    /** Present if the RETAIN flag was set. With it, a sender of another protocol asks to retain its message. */
     static final String RETAIN = PREFIX + "RETAIN";
+
+    /** The value of {@link #RETAIN} that stands for an empty payload, which RocketMQ's clients cannot send. */
+    static final String CLEAR = "clear";
     /** The Message Expiry Interval in seconds. */
     static final String EXPIRY = PREFIX + "EXPIRY";
 

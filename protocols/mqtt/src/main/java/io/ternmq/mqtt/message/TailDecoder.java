@@ -18,7 +18,7 @@ public final class TailDecoder implements TailedMessage.Decoder<ApplicationMessa
 
     /** @param suffix the record's bytes after its body: the topic and the properties, each with its length */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-    private record Parsed(byte[] suffix, MessageEnvelope envelope) {
+    private record Parsed(byte[] suffix, int sysFlag, MessageEnvelope envelope) {
         boolean matches(byte[] other) {
             int length = suffix.length;
             int keyBegin = length + envelope.keyBegin;
@@ -51,8 +51,11 @@ public final class TailDecoder implements TailedMessage.Decoder<ApplicationMessa
         byte[] suffix = new byte[length];
         record.buffer().getBytes(index, suffix);
         Parsed parsed = last;
-        if (parsed == null || parsed.envelope.dependsOnTime || !parsed.matches(suffix)) {
-            parsed = new Parsed(suffix, new MessageEnvelope(record, pubSub.mapping()));
+        if (parsed == null
+                || parsed.envelope.dependsOnTime
+                || parsed.sysFlag != record.sysFlag()
+                || !parsed.matches(suffix)) {
+            parsed = new Parsed(suffix, record.sysFlag(), new MessageEnvelope(record, pubSub.mapping()));
             last = parsed;
         }
         return new ApplicationMessage(record, location, parsed.envelope, pubSub);

@@ -7,6 +7,7 @@ import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.MqttOrigin;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.protocol.request.Callback;
@@ -165,7 +166,12 @@ final class DelayedRetained {
         Map<String, String> stored =
                 MessageProperties.parse(record.buffer(), record.propertiesIndex(), record.propertiesLength());
         return new DueMessage(
-                new PublishService.Sender(PublishContent.publisher(stored), null, Principal.OWNER, record.bornHost()),
+                new PublishService.Sender(
+                        PublishContent.publisher(stored),
+                        null,
+                        Principal.OWNER,
+                        stored.getOrDefault(MqttOrigin.USER, ""),
+                        record.bornHost()),
                 PublishContent.restore(stored, record.body()));
     }
 

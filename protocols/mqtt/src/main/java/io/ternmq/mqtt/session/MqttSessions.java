@@ -67,6 +67,8 @@ public final class MqttSessions {
     private final Subscriptions subscriptions;
     private final LogTailers<ApplicationMessage> tailers;
     private final RetainedMessages retained;
+    private final FleetSettings fleet;
+    private final RetainRequests retainRequests;
     private final Receipts receipts;
     private final ParkedSessions parked;
     private final SessionParking parking;
@@ -82,8 +84,9 @@ public final class MqttSessions {
     private long lastQueue;
 
     /** Recovers the persistent sessions and retained messages from the log. */
-    public MqttSessions(PubSub pubSub, Messaging messaging, SessionLimits limits) {
+    public MqttSessions(PubSub pubSub, Messaging messaging, SessionLimits limits, FleetSettings fleet) {
         this.pubSub = pubSub;
+        this.fleet = fleet;
         this.limits = limits;
         this.rows = new MqttSessionStore(pubSub.state());
         MemoryAccount account = pubSub.memory();
@@ -104,12 +107,13 @@ public final class MqttSessions {
         this.gauges = new SessionGauges(account.limits(), limits);
         this.subscriptions = new Subscriptions(account);
         this.retained = new RetainedMessages(context);
+        this.retainRequests = new RetainRequests(context, this, fleet.retainFilters());
         this.receipts = new Receipts(pubSub.publisher());
         this.persistentCharge = account.newCharge(MemoryUse.METADATA);
         this.trackedByPersistent = account.newCharge(MemoryUse.METADATA);
         this.trackedByOthers = account.newCharge(MemoryUse.SUBSCRIPTIONS);
-        this.tailers =
-                pubSub.tail(new TailDecoder(pubSub), new SubscriptionRouter(context, subscriptions, this::parked));
+        this.tailers = pubSub.tail(
+                new TailDecoder(pubSub), new SubscriptionRouter(context, subscriptions, this::parked, retainRequests));
         this.parked = new ParkedSessions(context, tailers);
         this.parking = new SessionParking(context, this, parked);
         this.retention = new QueueRetention(pubSub, parked);
@@ -120,6 +124,7 @@ public final class MqttSessions {
             retained.load(shardRows);
             receipts.load(shardRows, sessions.values());
         });
+        retainRequests.start(tailers);
     }
 
     private void restore(String clientId, StoredSession row) {
@@ -188,6 +193,10 @@ public final class MqttSessions {
 
     /** The result of a CONNECT. */
     public record ConnectResult(MqttSession session, boolean sessionPresent) {}
+
+    public FleetSettings fleet() {
+        return fleet;
+    }
 
     public long expirySMax() {
         return limits.expirySMax();
@@ -512,6 +521,7 @@ public final class MqttSessions {
         retention.sweep(sessions.values(), nowMs);
         tailers.checkpoint();
         retained.sweep();
+        retainRequests.sweep(tailers);
         parking.sweep();
         context.cache().clear();
     }

@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.Charge;
@@ -8,6 +9,8 @@ import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.message.MqttOrigin;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
@@ -15,6 +18,7 @@ import io.ternmq.pubsub.PubSub;
 import io.ternmq.pubsub.Publication;
 import io.ternmq.pubsub.PublicationBatch;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,8 +58,15 @@ public final class PublishService {
      *
      * @param session null for a will or a delayed message; these may outlive the session, so a rejection cannot be
      *     reported to the client
+     * @param user whose permissions are checked
+     * @param userName the user that has published the message; empty on a server without users
      */
-    public record Sender(String clientId, @Nullable MqttSession session, Principal user, HostAddress address) {
+    public record Sender(
+            String clientId, @Nullable MqttSession session, Principal user, String userName, HostAddress address) {
+        public Sender(String clientId, @Nullable MqttSession session, Principal user, HostAddress address) {
+            this(clientId, session, user, user.name(), address);
+        }
+
         boolean isWill() {
             return session == null;
         }
@@ -151,15 +162,28 @@ public final class PublishService {
 
     private Publication publication(Sender from, PublishContent content, boolean retains, @Nullable String receipt) {
         TopicName target = content.isRetainedLater() ? DelayedRetained.TARGET : place(content.topic());
+        Map<String, String> properties = content.recordProperties(target, from.clientId());
+        addOrigin(from.clientId(), from.userName(), properties);
         return new Publication(
                 content.topic(),
                 target.topic(),
                 content.payload(),
-                content.recordProperties(target, from.clientId()),
+                properties,
                 retains,
                 receipt,
                 from.address(),
                 pubSub.nowMs());
+    }
+
+    /** Adds the optional properties that name a message's publisher. */
+    private void addOrigin(String clientId, String userName, Map<String, String> properties) {
+        FleetSettings fleet = sessions.fleet();
+        if (fleet.recordsUser() && !userName.isEmpty()) {
+            properties.put(MqttOrigin.USER, userName);
+        }
+        if (fleet.keysByClientId() && MessageKeys.isValid(clientId)) {
+            properties.put(PropertyNames.KEYS, MessageKeys.escape(clientId));
+        }
     }
 
     private TopicName place(String name) {

@@ -42,10 +42,16 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
     private final SessionContext context;
     private final Subscriptions subscriptions;
     private final Supplier<ParkedSessions> parked;
+    private final RetainRequests retainRequests;
     private long referenceBytes;
 
     /** @param parked supplies the parked sessions; not called until the first message is routed */
-    SubscriptionRouter(SessionContext context, Subscriptions subscriptions, Supplier<ParkedSessions> parked) {
+    SubscriptionRouter(
+            SessionContext context,
+            Subscriptions subscriptions,
+            Supplier<ParkedSessions> parked,
+            RetainRequests retainRequests) {
+        this.retainRequests = retainRequests;
         this.parked = parked;
         this.pubSub = context.pubSub();
         this.context = context;
@@ -68,7 +74,7 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
                     ? topicIds[i - 1]
                     : context.topicIds().of(messages.get(i));
         }
-        route(from, messages, topicIds, 0, next);
+        retainRequests.apply(messages, () -> route(from, messages, topicIds, 0, next));
     }
 
     private static boolean isLikePrevious(List<ApplicationMessage> messages, int index) {
