@@ -106,7 +106,7 @@ final class RawProducers implements AutoCloseable {
     /** Returns the response after its header. */
     private ByteBuffer call(ByteBuffer request) throws IOException {
         request.putInt(0, request.position() - Integer.BYTES);
-        socket.getOutputStream().write(request.array(), 0, request.position());
+        socket.getOutputStream().write(request.array(), request.arrayOffset(), request.position());
         var in = new DataInputStream(socket.getInputStream());
         byte[] response = new byte[in.readInt()];
         in.readFully(response);
