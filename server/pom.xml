@@ -103,6 +103,15 @@
       <artifactId>nimbus-jose-jwt</artifactId>
     </dependency>
     <dependency>
+      <!-- Loaded only for a record whose schema is Avro. -->
+      <groupId>org.apache.avro</groupId>
+      <artifactId>avro</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
+    <dependency>
       <!-- Loaded only where an address names a registry. -->
       <groupId>io.ternmq</groupId>
       <artifactId>ternmq-registry</artifactId>

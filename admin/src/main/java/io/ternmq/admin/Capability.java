@@ -34,5 +34,7 @@ public enum Capability {
     BACKUPS,
     MQTT,
     CLUSTER,
-    KAFKA_TRANSACTIONS
+    KAFKA_TRANSACTIONS,
+    /** Decoding records. Only a server with a schema registry has this capability. */
+    SCHEMAS
 }

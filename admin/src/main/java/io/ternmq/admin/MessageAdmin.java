@@ -37,6 +37,15 @@ public interface MessageAdmin {
 
     MessageTrace trace(@Name String topic, String id);
 
+    /**
+     * Decodes a body or key with its schema, if the caller may read a topic that the schema is registered for. Never
+     * waits for the registry. Requires {@link Capability#SCHEMAS}.
+     */
+    @Requires(Role.APPLICATION)
+    default DecodedRecord decode(byte[] bytes) {
+        throw DecodedRecord.noRegistry();
+    }
+
     /** Resends a message under a new id, to all groups of the topic. */
     @Audited(
             value = "message resend",

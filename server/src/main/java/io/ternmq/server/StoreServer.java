@@ -14,6 +14,7 @@ import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.server.diagnostics.NodeInspector;
 import io.ternmq.server.oidc.OidcProvider;
 import io.ternmq.server.oidc.OidcSettings;
+import io.ternmq.server.schema.RegistryDecoder;
 import io.ternmq.server.settings.DataDirectory;
 import io.ternmq.server.settings.LiveSettings;
 import io.ternmq.server.settings.ServerConfig;
@@ -43,13 +44,16 @@ public final class StoreServer implements AutoCloseable {
     private final HttpServer http;
     private final LiveSettings live;
     private final @Nullable OidcProvider provider;
+    private final @Nullable RegistryDecoder decoder;
 
     private StoreServer(
             JdbcEngine engine,
             DatabaseBackend backend,
             HttpServer http,
             LiveSettings live,
-            @Nullable OidcProvider provider) {
+            @Nullable OidcProvider provider,
+            @Nullable RegistryDecoder decoder) {
+        this.decoder = decoder;
         this.provider = provider;
         this.live = live;
         this.engine = engine;
@@ -71,6 +75,7 @@ public final class StoreServer implements AutoCloseable {
         DatabaseBackend.Options options = plan.backend();
         JdbcEngine engine = open(plan);
         DatabaseBackend backend = null;
+        RegistryDecoder decoder = null;
         OidcSettings oidc = plan.logins().oidc();
         OidcProvider provider = oidc == null ? null : new OidcProvider(oidc, engine.clock()::millis);
         try {
@@ -95,6 +100,14 @@ public final class StoreServer implements AutoCloseable {
                 backend.trust(provider);
                 engine.problems().watch(provider::problems);
             }
+            if (plan.schemas() != null) {
+                decoder = new RegistryDecoder(
+                        plan.schemas(),
+                        engine.clock()::millis,
+                        backend.http().memory().limits());
+                backend.decodeWith(decoder);
+                engine.problems().watch(decoder::problems);
+            }
             Credentials lost = plan.logins().recovery();
             if (lost != null) {
                 var unused = AdministratorRecovery.restore(lost, backend).join();
@@ -103,10 +116,13 @@ public final class StoreServer implements AutoCloseable {
             HttpSettings settings = plan.http().settings(live, 0, engine.clock()::millis, true);
             HttpServer http = HttpServer.start(settings, backend.http(), HttpGate.OPEN);
             live.followRegistry(config);
-            return new StoreServer(engine, backend, http, live, provider);
+            return new StoreServer(engine, backend, http, live, provider, decoder);
         } catch (RuntimeException failure) {
             if (provider != null) {
                 provider.close();
+            }
+            if (decoder != null) {
+                decoder.close();
             }
             if (backend != null) {
                 backend.close();
@@ -143,6 +159,9 @@ public final class StoreServer implements AutoCloseable {
     public void close() {
         if (provider != null) {
             provider.close();
+        }
+        if (decoder != null) {
+            decoder.close();
         }
         live.close();
         http.drain();

@@ -431,6 +431,27 @@ public enum LimitKind {
             Size.fixed(8),
             "The user's further streams get status 429.",
             "close pages of the console"),
+    DECODED_RECORD(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "a record that is decoded with its schema for display",
+            Size.described("1 MiB, 200,000 values, 64 levels, 2 MiB as JSON"),
+            "The record is shown as bytes, and a search by field skips it.",
+            "decode the record with a consumer"),
+    SCHEMA_CACHE(
+            Effect.PAUSES_CLIENT,
+            Unit.BYTES,
+            "text of the schemas that a node has cached",
+            Size.fixed(2 * 1024 * 1024),
+            "The least recently used schemas are dropped, and are fetched again when they are needed.",
+            "browse fewer topics with large schemas at once"),
+    SCHEMA_LOOKUPS(
+            Effect.PAUSES_CLIENT,
+            Unit.COUNT,
+            "schemas that a node is fetching from the schema registry",
+            Size.fixed(256),
+            "Further schemas are fetched later. One user may have 16.",
+            "check the schema registry's response time"),
 
     // MQTT
     MQTT_SESSIONS(

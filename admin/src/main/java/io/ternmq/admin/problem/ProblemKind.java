@@ -146,6 +146,11 @@ public enum ProblemKind {
             "health",
             "nobody can sign in through the identity provider, and tokens signed with a new key are rejected",
             "check the provider, and the settings oidc.issuer and oidc.trust"),
+    SCHEMA_REGISTRY_UNREACHABLE(
+            Weight.WARNING,
+            "schema registry",
+            "records whose schema is not cached are shown as bytes, and a search by their fields fails",
+            "check the schema registry, and the settings schema-registry.*"),
     SETUP_TOKEN(
             Weight.ADVICE,
             "setup token",

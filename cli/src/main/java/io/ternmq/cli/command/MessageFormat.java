@@ -1,5 +1,6 @@
 package io.ternmq.cli.command;
 
+import io.ternmq.admin.DecodedRecord;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.common.NumberedPartition;
@@ -14,17 +15,42 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Formats messages for output, as text or JSON. */
 public final class MessageFormat {
 
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
+
     private MessageFormat() {}
 
-    public static String json(MessageView message) {
-        return JsonText.line(fields(message));
+    static Map<String, Object> fields(MessageView message, DecodedRecord key, DecodedRecord body) {
+        Map<String, Object> fields = fields(message);
+        putDecoded(fields, "decodedKey", key);
+        putDecoded(fields, "decodedBody", body);
+        return fields;
+    }
+
+    /** Has the same form as in the REST API. */
+    private static void putDecoded(Map<String, Object> fields, String name, DecodedRecord record) {
+        if (record.outcome() != DecodedRecord.Outcome.PLAIN) {
+            Map<String, Object> decoded = Fields.of("schemaId", record.schemaId());
+            if (record.format() != null) {
+                decoded.put(
+                        "format",
+                        record.format().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+            }
+            decoded.put(isDecoded(record) ? "json" : "problem", record.text());
+            fields.put(name, decoded);
+        }
+    }
+
+    private static boolean isDecoded(DecodedRecord record) {
+        return record.outcome() == DecodedRecord.Outcome.DECODED;
     }
 
     public static Map<String, Object> fields(MessageView message) {
@@ -100,7 +126,7 @@ public final class MessageFormat {
         return JsonText.line(fields);
     }
 
-    public static String line(MessageView message, boolean hex) {
+    static String line(MessageView message, boolean hex, DecodedRecord decodedKey, DecodedRecord decodedBody) {
         var line = new StringBuilder();
         line.append(NumberedPartition.numberOf(message) < 0 ? message.partition() : NumberedPartition.numberOf(message))
                 .append('/')
@@ -110,7 +136,9 @@ public final class MessageFormat {
         if (!tag(message).isEmpty()) {
             line.append("  tag=").append(field(tag(message)));
         }
-        if (!keys(message).isEmpty()) {
+        if (isDecoded(decodedKey)) {
+            line.append("  keys=").append(escaped(decodedKey.text()));
+        } else if (!keys(message).isEmpty()) {
             line.append("  keys=").append(field(keys(message)));
         } else if (BinaryFields.storedKey(message.properties()::get) != null) {
             Optional.ofNullable(BinaryFields.of(message.properties()).key())
@@ -119,9 +147,26 @@ public final class MessageFormat {
         if (message.attempts() > 0) {
             line.append("  retries=").append(message.attempts());
         }
-        return line.append("  ")
-                .append(isBodyNull(message) ? "(null)" : body(message.body(), hex))
+        if (isDecoded(decodedBody)) {
+            line.append("  ").append(escaped(decodedBody.text()));
+        } else {
+            line.append("  ").append(isBodyNull(message) ? "(null)" : body(message.body(), hex));
+        }
+        return line.append(whyNotDecoded("key", decodedKey))
+                .append(whyNotDecoded("body", decodedBody))
                 .toString();
+    }
+
+    private static String whyNotDecoded(String part, DecodedRecord record) {
+        return isDecoded(record) || record.outcome() == DecodedRecord.Outcome.PLAIN
+                ? ""
+                : "  (" + part + " not decoded: " + escaped(record.text()) + ")";
+    }
+
+    /** JSON allows some control characters in strings, which a terminal would obey. */
+    private static String escaped(String json) {
+        return CONTROL.matcher(json)
+                .replaceAll(found -> "\\\\u%04x".formatted((int) found.group().charAt(0)));
     }
 
     /** Unlike a body, a key or a tag must not break its line. */

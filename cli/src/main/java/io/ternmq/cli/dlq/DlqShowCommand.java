@@ -5,7 +5,7 @@ import io.ternmq.admin.MessageView;
 import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.cli.argument.NameArguments;
 import io.ternmq.cli.command.CommandContext;
-import io.ternmq.cli.command.MessageFormat;
+import io.ternmq.cli.command.DecodingFormat;
 import io.ternmq.cli.command.QueueCommand;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Fields;
@@ -47,7 +47,7 @@ final class DlqShowCommand extends QueueCommand {
     @Option(names = "--left", description = "only those that were neither retried nor redriven")
     private boolean onlyLeft;
 
-    @Option(names = "--hex", description = "show bodies in hex")
+    @Option(names = "--hex", description = "show bodies in hex, and decode none")
     private boolean hex;
 
     private int shownCount;
@@ -61,10 +61,16 @@ final class DlqShowCommand extends QueueCommand {
         NameArguments.checkGroup(group);
         Ranges.check("--max", countMax, 1, Integer.MAX_VALUE);
         Ranges.check("--from-offset", fromOffset, 0, Long.MAX_VALUE);
+        try (var format = new DecodingFormat(context, server, hex)) {
+            return showAll(format);
+        }
+    }
+
+    private int showAll(DecodingFormat format) {
         return server.administer(context, admin -> {
             for (DeadLetterShard shard : DeadLetterShard.all(admin, group)) {
                 shard.read(fromOffset, onlyLeft, Integer.MAX_VALUE, letters -> {
-                    letters.stream().limit(countMax - shownCount).forEach(this::show);
+                    letters.stream().limit(countMax - shownCount).forEach(letter -> show(letter, format));
                     return shownCount < countMax;
                 });
             }
@@ -72,7 +78,7 @@ final class DlqShowCommand extends QueueCommand {
         });
     }
 
-    private void show(DeadLetterAdmin.DeadLetter letter) {
+    private void show(DeadLetterAdmin.DeadLetter letter, DecodingFormat format) {
         shownCount++;
 
         boolean redriven = letter.isRedriven();
@@ -81,7 +87,7 @@ final class DlqShowCommand extends QueueCommand {
         String failure = message.properties().getOrDefault(PropertyNames.FAILURE, "");
         long failedMs = Long.parseLong(message.properties().getOrDefault(PropertyNames.FAILURE_MS, "0"));
         if (common.json()) {
-            Map<String, Object> fields = MessageFormat.fields(message);
+            Map<String, Object> fields = format.fields(message);
             // For a database, scripts expect the original topic, in which the partition is unknown.
             if (server.isDatabase() && !origin.isEmpty()) {
                 fields.putAll(Fields.of("topic", origin, "partition", NumberedPartition.UNKNOWN));
@@ -92,7 +98,7 @@ final class DlqShowCommand extends QueueCommand {
         } else {
             String suffix = "  from=" + (origin.isEmpty() ? "?" : origin) + (redriven ? "  redriven" : "")
                     + (failure.isEmpty() ? "" : "  failed " + Instant.ofEpochMilli(failedMs) + " " + failure);
-            context.out().println(MessageFormat.line(message, hex) + suffix);
+            context.out().println(format.line(message, hex) + suffix);
         }
     }
 }

@@ -10,7 +10,7 @@ import io.ternmq.cli.argument.MessageTexts;
 import io.ternmq.cli.argument.NameArguments;
 import io.ternmq.cli.argument.TimeArgument;
 import io.ternmq.cli.command.CommandContext;
-import io.ternmq.cli.command.MessageFormat;
+import io.ternmq.cli.command.DecodingFormat;
 import io.ternmq.cli.command.QueueCommand;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -71,8 +72,10 @@ final class ListCommand extends QueueCommand {
     @Option(names = "--id", paramLabel = "ID", description = "only the message with this id")
     private @Nullable String id;
 
-    @Option(names = "--hex", description = "show bodies in hex")
+    @Option(names = "--hex", description = "show bodies in hex, and decode none")
     private boolean hex;
+
+    private boolean hasPaused;
 
     ListCommand(CommandContext context) {
         super(context);
@@ -95,20 +98,29 @@ final class ListCommand extends QueueCommand {
         if (partition != null && queueId != null) {
             throw new UsageException("--partition and --queue together (expected: one of them)");
         }
+        try (var format = new DecodingFormat(context, server, hex)) {
+            return list(
+                    wanted,
+                    message -> context.out().println(common.json() ? format.json(message) : format.line(message, hex)));
+        }
+    }
+
+    private int list(@Nullable String wanted, Consumer<MessageView> show) {
         try {
             return server.administer(
-                    context, admin -> list(new TopicBrowser(admin, topic, !server.isDatabase()), wanted));
+                    context,
+                    admin -> list(new TopicBrowser(admin, topic, !server.isDatabase(), this::onPause), wanted, show));
         } catch (UnsupportedException noAdminInterface) {
             try (TernMQ queue = server.api(context, Map.of("io.threads", "1"))) {
-                return list(new PulledTopic(queue, topic), wanted);
+                return list(new PulledTopic(queue, topic), wanted, show);
             }
         }
     }
 
-    private int list(TopicListing listing, @Nullable String wanted) {
+    private int list(TopicListing listing, @Nullable String wanted, Consumer<MessageView> show) {
         List<PartitionView> all = listing.existingPartitions();
         if (id != null) {
-            show(listing.byId(id)
+            show.accept(listing.byId(id)
                     .orElseThrow(
                             () -> new InvalidRequestException("no message with id '" + id + "' in topic " + topic)));
             return ExitStatus.OK;
@@ -117,7 +129,7 @@ final class ListCommand extends QueueCommand {
         boolean isWholeTopic = partition == null && queueId == null && fromOffset == null && fromTime == null;
         Optional<Stream<MessageView>> indexed =
                 wanted != null && isWholeTopic ? listing.fromIndex(wanted, countMax) : Optional.empty();
-        indexed.orElseGet(() -> browse(listing, chosen(all), wanted)).forEach(this::show);
+        indexed.orElseGet(() -> browse(listing, chosen(all), wanted)).forEach(show);
         return ExitStatus.OK;
     }
 
@@ -149,7 +161,13 @@ final class ListCommand extends QueueCommand {
                 .limit(countMax);
     }
 
-    private void show(MessageView message) {
-        context.out().println(common.json() ? MessageFormat.json(message) : MessageFormat.line(message, hex));
+    /** Without this notice, a long search would look like one that hangs or has found nothing. */
+    private void onPause() {
+        if (!hasPaused) {
+            hasPaused = true;
+            context.err()
+                    .println("tern list: still searching " + topic + "; --from-time or --partition narrows the search");
+            context.err().flush();
+        }
     }
 }

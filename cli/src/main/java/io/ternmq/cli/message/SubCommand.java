@@ -22,6 +22,7 @@ import io.ternmq.admin.TopicView;
 import io.ternmq.cli.argument.Amounts;
 import io.ternmq.cli.argument.NameArguments;
 import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.command.DecodingFormat;
 import io.ternmq.cli.command.Lookups;
 import io.ternmq.cli.command.MessageFormat;
 import io.ternmq.cli.command.QueueCommand;
@@ -115,15 +116,19 @@ final class SubCommand extends QueueCommand {
             description = "exit after this long without a message, in seconds or with a unit")
     private String wait = "";
 
+    private final DecodingFormat decoding;
+
     SubCommand(CommandContext context) {
         super(context);
+        this.decoding = new DecodingFormat(context, server, false);
     }
 
     @Override
     public Integer call() throws InterruptedException {
         Ranges.check("--count", countMax, 0, Long.MAX_VALUE);
         Duration waitTime = waitTime();
-        try (var signal = new StopSignal()) {
+        try (var signal = new StopSignal();
+                decoding) {
             var printer = new MessagePrinter(context, signal, countMax, waitTime);
             if (mqtt.isSelected(server)) {
                 subscribeWithMqtt(printer);
@@ -328,7 +333,7 @@ final class SubCommand extends QueueCommand {
     }
 
     private String format(MessageView message) {
-        return common.json() ? MessageFormat.json(message) : MessageFormat.line(message, false);
+        return common.json() ? decoding.json(message) : decoding.line(message, false);
     }
 
     private void subscribeWithMqtt(MessagePrinter printer) {

@@ -36,14 +36,23 @@ final class TopicBrowser implements TopicListing {
     private final ServerAdmin admin;
     private final String topic;
     private final boolean hasIndex;
+    private final Runnable onPause;
 
     /** For {@link #follow}: the next offset of each partition, by broker and index. */
     private final Map<String, Long> offsets = new HashMap<>();
 
     private final Queue<MessageView> unread = new ArrayDeque<>();
 
-    /** @param hasIndex false for a database, whose searches examine only the newest messages */
     TopicBrowser(ServerAdmin admin, String topic, boolean hasIndex) {
+        this(admin, topic, hasIndex, () -> {});
+    }
+
+    /**
+     * @param hasIndex false for a database, whose searches examine only the newest messages
+     * @param onPause runs when the server has paused a search by key without a match; the search then goes on
+     */
+    TopicBrowser(ServerAdmin admin, String topic, boolean hasIndex, Runnable onPause) {
+        this.onPause = onPause;
         this.admin = admin;
         this.topic = topic;
         this.hasIndex = hasIndex;
@@ -107,8 +116,14 @@ final class TopicBrowser implements TopicListing {
                 from == null ? Long.valueOf(offset) : null,
                 new MessageQuery.Filter(null, null, null, key),
                 Integer.MAX_VALUE);
-        Function<String, Page<MessageView>> browse =
-                cursor -> messages.browse(query, new Page.Request(cursor, Math.min(pageCount, PAGE_COUNT_MAX)));
+        Function<String, Page<MessageView>> browse = cursor -> {
+            Page<MessageView> page =
+                    messages.browse(query, new Page.Request(cursor, Math.min(pageCount, PAGE_COUNT_MAX)));
+            if (key != null && page.items().isEmpty() && page.next() != null) {
+                onPause.run();
+            }
+            return page;
+        };
         return Stream.iterate(
                 browse.apply(""), Objects::nonNull, page -> page.next() == null ? null : browse.apply(page.next()));
     }

@@ -2,8 +2,10 @@ package io.ternmq.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.admin.DecodedRecord;
 import io.ternmq.admin.MessageView;
 import io.ternmq.client.json.JsonObject;
+import io.ternmq.client.json.JsonText;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
@@ -14,9 +16,10 @@ class MessageFormatTest {
     @Test
     void showsTextAsText() {
         MessageView message = message("grüß\tGott".getBytes(StandardCharsets.UTF_8));
-        assertThat(MessageFormat.line(message, false))
+        assertThat(line(message, false))
                 .isEqualTo("3/7  1970-01-01T00:00:02Z  ID  tag=paid  keys=42 43  retries=1  grüß\tGott");
-        JsonObject json = JsonObject.read(MessageFormat.json(message));
+        JsonObject json =
+                JsonObject.read(JsonText.line(MessageFormat.fields(message, DecodedRecord.PLAIN, DecodedRecord.PLAIN)));
         assertThat(json.text("body", "")).isEqualTo("grüß\tGott");
         assertThat(json.number("offset", 0)).isEqualTo(7);
         assertThat(json.object("properties").text("TAGS", "")).isEqualTo("paid");
@@ -25,20 +28,21 @@ class MessageFormatTest {
     @Test
     void showsBytesAsHexAndAsBase64() {
         MessageView message = message(new byte[] {(byte) 0xFF, 0, 1});
-        assertThat(MessageFormat.line(message, false)).endsWith("  0xff0001");
-        assertThat(JsonObject.read(MessageFormat.json(message)).text("bodyBase64", ""))
+        assertThat(line(message, false)).endsWith("  0xff0001");
+        assertThat(JsonObject.read(
+                                JsonText.line(MessageFormat.fields(message, DecodedRecord.PLAIN, DecodedRecord.PLAIN)))
+                        .text("bodyBase64", ""))
                 .isEqualTo("/wAB");
     }
 
     @Test
     void showsTextAsHexWhenAsked() {
-        assertThat(MessageFormat.line(message(new byte[] {'a'}), true)).endsWith("  0x61");
+        assertThat(line(message(new byte[] {'a'}), true)).endsWith("  0x61");
     }
 
     @Test
     void keepsControlCharactersOffTheTerminal() {
-        assertThat(MessageFormat.line(message(new byte[] {27, '[', 'm'}), false))
-                .endsWith("  0x1b5b6d");
+        assertThat(line(message(new byte[] {27, '[', 'm'}), false)).endsWith("  0x1b5b6d");
     }
 
     @Test
@@ -50,8 +54,7 @@ class MessageFormatTest {
                         "keys=0xff0a",
                         Map.of("TAGS", "a\n"),
                         "tag=0x610a")
-                .forEach((properties, shown) -> assertThat(
-                                MessageFormat.line(message(properties, new byte[] {'a'}), false))
+                .forEach((properties, shown) -> assertThat(line(message(properties, new byte[] {'a'}), false))
                         .endsWith(shown + "  retries=1  a"));
     }
 
@@ -77,5 +80,17 @@ class MessageFormatTest {
                 body,
                 false,
                 null);
+    }
+
+    @Test
+    void decodedTextCannotControlTheTerminal() {
+        var decoded = new DecodedRecord(DecodedRecord.Outcome.DECODED, 1, null, "\"a" + (char) 0x9b + "2J\"", 0);
+
+        assertThat(MessageFormat.line(message(new byte[5]), false, DecodedRecord.PLAIN, decoded))
+                .endsWith("  \"a\\u009b2J\"");
+    }
+
+    private static String line(MessageView message, boolean hex) {
+        return MessageFormat.line(message, hex, DecodedRecord.PLAIN, DecodedRecord.PLAIN);
     }
 }

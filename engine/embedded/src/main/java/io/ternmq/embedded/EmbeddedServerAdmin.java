@@ -44,6 +44,11 @@ final class EmbeddedServerAdmin extends SingleShardAdmin {
     @Override
     public Set<Capability> capabilities() {
         return EnumSet.complementOf(EnumSet.of(
-                Capability.ALERTS, Capability.DEFINITIONS, Capability.HISTORY, Capability.MQTT, Capability.CLUSTER));
+                Capability.ALERTS,
+                Capability.DEFINITIONS,
+                Capability.HISTORY,
+                Capability.MQTT,
+                Capability.CLUSTER,
+                Capability.SCHEMAS));
     }
 }

@@ -7,6 +7,7 @@ import io.ternmq.kafka.KafkaSettings;
 import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.net.ProxyProtocol;
+import io.ternmq.server.schema.SchemaRegistrySettings;
 import io.ternmq.web.SecretKeyFile;
 import java.nio.file.Path;
 import org.agrona.concurrent.EpochClock;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param http null if HTTP is disabled
  * @param kafka null if Kafka is disabled
  * @param registration null without a service registry
+ * @param schemas null without a schema registry
  */
 public record NodePlan(
         Path dataDirectory,
@@ -43,7 +45,8 @@ public record NodePlan(
         GatewayPlan gateways,
         @Nullable HttpPlan http,
         @Nullable KafkaSettings kafka,
-        @Nullable RegistrationPlan registration) {
+        @Nullable RegistrationPlan registration,
+        @Nullable SchemaRegistrySettings schemas) {
 
     /** @throws SettingException if settings conflict, or one refers to a file or address that is unusable */
     public static NodePlan of(ServerConfig config) {
@@ -73,7 +76,8 @@ public record NodePlan(
                         ? HttpPlan.of(config, first.remoting().tls())
                         : null,
                 KafkaPlan.of(config, first.remoting()),
-                RegistrationPlan.of(config));
+                RegistrationPlan.of(config),
+                SchemaRegistryPlan.of(config));
     }
 
     public ProxyProtocol proxyProtocol(EpochClock clock) {

@@ -688,6 +688,24 @@ public final class ServerSetting {
             "15s",
             "How long a crashed server is still shown as ready in the registry.");
 
+    public static final Setting<String> SCHEMA_REGISTRY_URL = define(
+            "schema-registry.url",
+            Text.matching("(https?://\\S+)?", "an http or https address, or empty"),
+            "",
+            "Address of a schema registry, with which Avro, Protobuf and JSON Schema records are decoded for display.");
+
+    public static final Setting<String> SCHEMA_REGISTRY_CREDENTIALS_FILE = define(
+            "schema-registry.credentials-file",
+            Text.file().orEmpty(),
+            "",
+            "File whose only line is USER:PASSWORD for the schema registry.");
+
+    public static final Setting<String> SCHEMA_REGISTRY_TRUST = define(
+            "schema-registry.trust",
+            Text.file().orEmpty(),
+            "",
+            "PEM file with the CA certificates of the schema registry. If empty: those of the JVM.");
+
     public static final Setting<String> REGISTRY_CREDENTIALS_FILE = define(
             "registry.credentials-file",
             Text.file().orEmpty(),

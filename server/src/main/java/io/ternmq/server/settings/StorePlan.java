@@ -1,17 +1,20 @@
 package io.ternmq.server.settings;
 
+import io.ternmq.server.schema.SchemaRegistrySettings;
 import io.ternmq.web.Bcrypt;
 import io.ternmq.web.database.DatabaseBackend;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of a server for a queue in a database.
  *
  * @param url the database's JDBC URL, which may hold a password
  * @param definitionsFile empty for none
+ * @param schemas null without a schema registry
  */
 public record StorePlan(
         String url,
@@ -20,7 +23,8 @@ public record StorePlan(
         Path dataDirectory,
         String definitionsFile,
         HttpPlan http,
-        AccessPlan logins) {
+        AccessPlan logins,
+        @Nullable SchemaRegistrySettings schemas) {
 
     /** @throws SettingException if a setting is unusable, or does not apply to a database */
     public static StorePlan of(ServerConfig config) {
@@ -41,7 +45,8 @@ public record StorePlan(
                 directory,
                 config.get(ServerSetting.DEFINITIONS),
                 HttpPlan.of(config, EngineSettings.remoting(config).tls()),
-                AccessPlan.of(config));
+                AccessPlan.of(config),
+                SchemaRegistryPlan.of(config));
     }
 
     /**
@@ -54,7 +59,7 @@ public record StorePlan(
             boolean applies = setting.key()
                     .matches(
                             "(store|data|access|audit|oidc|tls|memory|logging)\\b.*|.*\\.(port|name)|server\\.(host|advertise)|http\\.(?!enabled).*"
-                                    + "|registry\\.(credentials|tls).*");
+                                    + "|registry\\.(credentials|tls).*|schema-registry\\..*");
             boolean isOffAnyway = setting.key().matches("(grpc|mqtt)\\.enabled");
             if (!applies
                     && !isOffAnyway

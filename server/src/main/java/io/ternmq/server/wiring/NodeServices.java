@@ -40,6 +40,7 @@ import io.ternmq.pubsub.UpgradeCheck;
 import io.ternmq.schedule.ScheduleService;
 import io.ternmq.server.oidc.OidcProvider;
 import io.ternmq.server.oidc.OidcSettings;
+import io.ternmq.server.schema.RegistryDecoder;
 import io.ternmq.server.settings.DataDirectory;
 import io.ternmq.server.settings.HttpPlan;
 import io.ternmq.server.settings.LiveSettingAdmin;
@@ -62,6 +63,7 @@ public final class NodeServices implements AutoCloseable {
     private final LiveSettings settings;
     private final @Nullable UpgradeCheck upgradeCheck;
     private final @Nullable OidcProvider provider;
+    private final @Nullable RegistryDecoder decoder;
     private final boolean hasMqtt;
     private final ShardMqtt mqtt = new ShardMqtt();
     private final PerShard<ShardBackups> backups;
@@ -105,6 +107,14 @@ public final class NodeServices implements AutoCloseable {
             node.authentication()
                     .trust(provider, () -> node.router().metadata().catalog().featureLevel());
             node.problems().watch(provider::problems);
+        }
+        this.decoder = plan.schemas() == null
+                ? null
+                : new RegistryDecoder(
+                        plan.schemas(), node.clock(), node.memory().limits());
+        if (decoder != null) {
+            admin.decodeWith(decoder);
+            node.problems().watch(decoder::problems);
         }
         Credentials lost = plan.logins().recovery();
         if (lost != null) {
@@ -205,6 +215,7 @@ public final class NodeServices implements AutoCloseable {
         if (provider != null) {
             provider.close();
         }
+        Optional.ofNullable(decoder).ifPresent(RegistryDecoder::close);
         admin.close();
         node.close();
     }

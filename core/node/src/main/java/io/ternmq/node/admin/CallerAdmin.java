@@ -40,6 +40,7 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
     private final AdminAreas mergedAsOwner;
     private final boolean isSharded;
     private final boolean hasMqtt;
+    private final @Nullable RecordDecoder decoder;
 
     CallerAdmin(
             Node node,
@@ -47,12 +48,14 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
             NodeProblems problems,
             AdminCaller caller,
             int portsApart,
-            boolean hasMqtt) {
+            boolean hasMqtt,
+            @Nullable RecordDecoder decoder) {
         this.router = node.router();
         this.dispatcher = dispatcher;
         this.caller = caller;
         this.limits = node.memory().limits();
         this.hasMqtt = hasMqtt;
+        this.decoder = decoder;
         this.push = new MetadataCoordinator(router, dispatcher);
         List<ShardHandle> shards = router.shards();
         this.isSharded = shards.size() > 1;
@@ -73,7 +76,9 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
 
     /** @param broker names the target in the audit entry; null if the target is every shard */
     private @Nullable Object invoke(AdminCall call, AdminAreas target, AdminAreas owner, @Nullable String broker) {
-        return AdminGuard.invoke(caller, call, target, owner, broker, limits, dispatcher::audit);
+        return RecordDecoder.handles(call)
+                ? RecordDecoder.invoke(decoder, caller.principal(), call)
+                : AdminGuard.invoke(caller, call, target, owner, broker, limits, dispatcher::audit);
     }
 
     @Override
@@ -84,6 +89,9 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
         }
         if (!dispatcher.hasKafkaTransactions()) {
             capabilities.remove(Capability.KAFKA_TRANSACTIONS);
+        }
+        if (decoder == null) {
+            capabilities.remove(Capability.SCHEMAS);
         }
         return capabilities;
     }

@@ -11,6 +11,7 @@ import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.node.admin.local.NodeProblems;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Runs admin requests for all protocols, on whichever shards they concern. One per node. Thread-safe. */
 public final class NodeAdmin implements AdminEntry, AutoCloseable {
@@ -24,6 +25,7 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
     private final NodeProblems problems;
     private final AdminDispatcher dispatcher;
     private final AdminThreads threads;
+    private volatile @Nullable RecordDecoder decoder;
 
     public NodeAdmin(Node node, AdminSettings settings, AdminServices services) {
         this.node = node;
@@ -45,6 +47,11 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
     public void recordHistory(LocalShard shard) {
         shard.adminExecutor()
                 .schedulePeriodic(History.EVERY_MS, service -> history.of(shard).sample(shard.broker(), service));
+    }
+
+    /** Must be called before the first client connects. */
+    public void decodeWith(RecordDecoder schemas) {
+        decoder = schemas;
     }
 
     public NodeProblems problems() {
@@ -81,7 +88,7 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
 
     @Override
     public ServerAdmin as(AdminCaller caller) {
-        return new CallerAdmin(node, dispatcher, problems, caller, settings.portsApart(), hasMqtt);
+        return new CallerAdmin(node, dispatcher, problems, caller, settings.portsApart(), hasMqtt, decoder);
     }
 
     @Override

@@ -66,7 +66,10 @@ export function editedKey({ key, binary }) {
 }
 
 /** The key for display. An ordered message may have only its ordering key. */
-export const keyOf = (message) => editedKey({ binary: message.binary, key: message.key ?? message.properties.__SHARDINGKEY });
+export const keyOf = (message) => message.decodedKey?.json ?? rawKeyOf(message);
+
+/** Like keyOf, for a key that is not decoded with its schema. */
+export const rawKeyOf = (message) => editedKey({ binary: message.binary, key: message.key ?? message.properties.__SHARDINGKEY });
 
 /** The headers for display, as pairs; null if the properties show them all. */
 export function headersOf(message) {
@@ -89,6 +92,7 @@ export function failureOf(failure) {
 
 /** The body in one line, for lists. */
 export function preview(message) {
+  if (message.decodedBody?.json) return message.decodedBody.json.slice(0, 300);
   if (message.encoding === 'base64') return null;
   return message.body.slice(0, 300).replace(/\s+/g, ' ');
 }

@@ -84,7 +84,7 @@ export const DeadLetters = defineComponent(() => {
       h('div', { class: ['split wide-list', { choosing: dead }] }, [
         h('div', { class: 'list' }, card(null, null, selection(), ...table(t('Dead letters'), columns(chosen, summaries.length > 1 && !group()), list, {
           key: (one) => one.message.offsetId, chosen: (one) => one.message.offsetId === at, foot: pager(list),
-          none: empty(t('No matching dead letters'), null, button(t('Show all'), () => change({ text: '', sql: '', cursor: '' }))),
+          none: empty(route.query.cursor ? t('No further matches') : t('No matching dead letters'), null, button(t('Show all'), () => change({ text: '', sql: '', cursor: '' }))),
         }))),
         h('div', { class: 'side' }, [
           dead ? h('section', { class: 'card detail', key: at, 'aria-label': t('Message') }, [

@@ -2,13 +2,13 @@
 import { defineComponent, h, onUnmounted, watch } from '../lib/vue.js';
 import { get, path } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
-import { base64Of, headersOf, keyOf, preview, propertiesOf } from '../core/message.js';
+import { base64Of, headersOf, keyOf, preview, propertiesOf, rawKeyOf } from '../core/message.js';
 import { partitionOf, placeOf } from '../core/partition.js';
 import { change, route, to } from '../core/route.js';
 import { hasRole, may } from '../core/session.js';
 import { fullTime, number, phrase, t } from '../core/text.js';
 import { button, card, clock, empty, facts, link, mono, problemBox, tag, waiting } from '../parts/basics.js';
-import { Body, SHOWN_BYTES_MAX } from '../parts/body.js';
+import { Body, schemaOf, SHOWN_BYTES_MAX } from '../parts/body.js';
 import { exportMessages } from '../parts/export.js';
 import { filterChoice, filterField } from '../parts/filter.js';
 import { sendTo } from '../parts/send.js';
@@ -17,13 +17,14 @@ import { pager, table } from '../parts/table.js';
 const PREVIEW_BYTES = 400;
 const PAGE_COUNT = 50;
 const SEARCH_MS = 3000;
+const ENOUGH_MATCHES = 20;
 const PARTITIONS_LISTED_MAX = 256;
 const LIVE_MAX = 200;
 const FOLLOWED = { text: 1, key: 1, 'ordering-key': 1, tag: 1, sql: 1 };
 
 /** The label of each search mode. */
-const BY = { text: phrase('Body contains'), field: phrase('JSON field'), key: phrase('Key'), 'ordering-key': phrase('Ordering key'), 'binary-key': phrase('Binary key'), tag: phrase('Tag'), id: phrase('Message ID'), sql: phrase('SQL filter') };
-const HINTS = { text: 'paid', field: 'customer.id=42', key: '42', 'ordering-key': 'customer-7', 'binary-key': '0x00ff', tag: 'paid', id: 'AC11…', sql: "region = 'north' AND amount > 100" };
+const BY = { text: phrase('Body contains'), field: phrase('JSON field'), 'key-field': phrase('Field of the key'), key: phrase('Key'), 'ordering-key': phrase('Ordering key'), 'binary-key': phrase('Binary key'), tag: phrase('Tag'), id: phrase('Message ID'), sql: phrase('SQL filter') };
+const HINTS = { text: 'paid', field: 'customer.id=42', 'key-field': 'id=42', key: '42', 'ordering-key': 'customer-7', 'binary-key': '0x00ff', tag: 'paid', id: 'AC11…', sql: "region = 'north' AND amount > 100" };
 
 /** The search as a parameter of the REST API. */
 function filterOf(by, q) {
@@ -54,17 +55,19 @@ async function find(topic, query, signal) {
   const until = Date.now() + SEARCH_MS;
   let page = await get(where, wanted, signal);
   const items = [...page.items];
-  while (page.next && items.length < 20 && Date.now() < until) {
+  let undecoded = page.undecoded ?? 0;
+  while (page.next && items.length < ENOUGH_MATCHES && Date.now() < until) {
     page = await get(where, { ...wanted, cursor: page.next }, signal);
     items.push(...page.items);
+    undecoded += page.undecoded ?? 0;
   }
-  return { items, next: page.next };
+  return { items, next: page.next, paused: page.paused && items.length < ENOUGH_MATCHES, undecoded };
 }
 
 export const Messages = defineComponent({
   props: { topic: String, partitions: Number },
   setup(props) {
-    const mayFollow = () => (hasRole('reader') || !props.topic.startsWith('%')) && !(route.query.by === 'field' && route.query.q);
+    const mayFollow = () => (hasRole('reader') || !props.topic.startsWith('%')) && !(['field', 'key-field'].includes(route.query.by) && route.query.q);
     const isLive = () => mayFollow() && route.query.live && !route.query.cursor;
     const shown = () => {
       const { at, tab, live, ...query } = route.query;
@@ -84,7 +87,7 @@ export const Messages = defineComponent({
       const source = new EventSource('api/v1/events?' + new URLSearchParams({ tail: props.topic, ...(by in FOLLOWED ? filterOf(by, q) : {}) }));
       source.addEventListener('messages', (event) => {
         const news = JSON.parse(event.data).reverse()
-          .filter((message) => by !== 'binary-key' || !q || keyOf(message) === '0x' + q.trim().toLowerCase().replace(/^0x/, ''));
+          .filter((message) => by !== 'binary-key' || !q || rawKeyOf(message) === '0x' + q.trim().toLowerCase().replace(/^0x/, ''));
         if (list.data) list.data = { items: [...news, ...list.data.items].slice(0, LIVE_MAX) };
       });
       return source;
@@ -131,7 +134,7 @@ export const Messages = defineComponent({
           h('div', { class: 'list' }, card(t('Messages'), tools(), ...table(t('Messages'), columns(props.topic), list, {
             key: place, chosen: (message) => place(message) === at, foot: pager(list, keyLimitNotice()),
             none: isFiltered
-              ? empty(t('No matching messages'), null, [
+              ? empty(route.query.cursor ? t('No further matches') : t('No matching messages'), null, [
                 q && by === 'key' && button(t('Search by ordering key'), () => change({ by: 'ordering-key', cursor: '' })), ' ',
                 button(t('Show all'), () => change({ q: '', from: '', to: '', number: '', partition: '', broker: '', offset: '', cursor: '' })),
               ])
@@ -156,7 +159,7 @@ function columns(topic) {
     { title: t('Body'), class: 'text', cell: (message) => {
       const text = preview(message);
       return h('a', { class: 'body', href: opened(message) },
-        text?.trim() ? mono(text) : h('span', { class: 'muted' }, t('{n} byte{n:s}', { n: message.bodyBytes })));
+        text?.trim() ? mono(text) : h('span', { class: 'muted' }, [t('{n} byte{n:s}', { n: message.bodyBytes }), schemaOf(message.decodedBody)].filter(Boolean).join(' · ')));
     } },
     { title: t('Partition : offset'), num: true, class: 'secondary keep', cell: (message) => h('span', { class: 'muted', title: t('Partition {partition}, offset {offset}', placeOf(message)) }, partitionOf(message) + ' : ' + number(message.offset)) },
   ];
@@ -209,6 +212,7 @@ export function messageView(message, topic, { actions, more = [] } = {}) {
       [t('Original message'), origin(message)],
       [t('Message ID'), keyOf(message) && mono(message.id)],
       [t('Key'), keyOf(message) && mono(keyOf(message))],
+      [t('Schema of the key'), schemaOf(message.decodedKey)],
       [t('Tag'), message.tag && tag(message.tag)],
       [t('Retries'), message.attempts > 0 && number(message.attempts)],
       ...(headersOf(message) ?? own).map(([name, value]) => [mono(name), mono(value)]),

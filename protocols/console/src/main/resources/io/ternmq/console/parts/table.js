@@ -16,7 +16,8 @@ export function table(name, columns, list, { key, chosen, none, sort, foot } = {
   if (!items) return [list.problem ? problemBox(list.problem, list.reload) : waiting()];
   return [
     problemBox(list.problem, list.reload),
-    items.length === 0 && !list.data.next ? none || empty(t('No data')) : h('div', { class: 'scroll', tabindex: 0, role: 'region', 'aria-label': name }, h('table', [
+    ...searchNotices(list.data),
+    items.length === 0 && list.data.paused ? null : items.length === 0 && !list.data.next ? none || empty(t('No data')) : h('div', { class: 'scroll', tabindex: 0, role: 'region', 'aria-label': name }, h('table', [
       h('caption', { class: 'unseen' }, name),
       h('thead', h('tr', columns.map((column) => head(column, sort)))),
       h('tbody', items.map((row) => h('tr', { key: key(row), class: { chosen: chosen && chosen(row) } },
@@ -24,6 +25,28 @@ export function table(name, columns, list, { key, chosen, none, sort, foot } = {
     ])),
     foot,
   ];
+}
+
+/** Says that a search is incomplete, because a short list would otherwise pass for the whole result. */
+function searchNotices({ items, next, paused, undecoded }) {
+  return [
+    paused && h('div', { class: 'selection', role: 'status' }, [
+      h('b', t('The search is paused.')),
+      items.length === 0 ? t('It has found nothing so far, but has not examined all messages.') : t('It has not examined all messages.'),
+      button(t('Continue the search'), () => turnForward(next), { kind: 'primary', isSmall: true }),
+    ]),
+    undecoded > 0 && h('p', { class: 'pad muted' }, t('The search skipped {n} record{n:s} that it could not decode.', { n: undecoded })),
+  ];
+}
+
+function turn(to) {
+  change({ cursor: to });
+  document.querySelector('main').scrollIntoView({ block: 'start' });
+}
+
+function turnForward(next) {
+  before.set(next, route.query.cursor || '');
+  turn(next);
 }
 
 /** The broker column, shown only with several shards. */
@@ -52,17 +75,10 @@ export function pager(list, text) {
   const next = list.data && list.data.next;
   const cursor = route.query.cursor || '';
   if (!next && !cursor) return text ? h('div', { class: 'pager' }, text) : null;
-  function turn(to) {
-    change({ cursor: to });
-    document.querySelector('main').scrollIntoView({ block: 'start' });
-  }
   return h('nav', { class: 'pager', 'aria-label': t('Pagination') }, [
     text && h('span', text),
     button(t('First page'), () => turn(''), { isSmall: true, isDisabled: !cursor }),
     button(t('Previous'), () => turn(before.get(cursor)), { isSmall: true, isDisabled: !before.has(cursor) }),
-    button(t('Next'), () => {
-      before.set(next, cursor);
-      turn(next);
-    }, { isSmall: true, isDisabled: !next }),
+    button(t('Next'), () => turnForward(next), { isSmall: true, isDisabled: !next }),
   ]);
 }

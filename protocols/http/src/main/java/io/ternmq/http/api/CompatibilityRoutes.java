@@ -101,7 +101,9 @@ public final class CompatibilityRoutes {
     private static List<MessageJson> messages(HttpCall call, AdminAreas admin) {
         var query = new MessageQuery(
                 call.require(TOPIC), null, true, null, null, null, MessageQuery.Filter.ALL, Integer.MAX_VALUE);
-        return MessageResource.json(admin.messages().browse(query, Page.Request.first(SHOWN_MAX)), null)
+        return admin.messages()
+                .browse(query, Page.Request.first(SHOWN_MAX))
+                .map(message -> MessageJson.of(message, null))
                 .items();
     }
 

@@ -47,9 +47,9 @@ public final class DeadLetterResource {
             @Nullable String reason,
             boolean redriven,
             @Nullable String broker) {
-        static DeadLetterJson of(DeadLetterAdmin.DeadLetter dead, BodyText.@Nullable Encoding encoding) {
+        static DeadLetterJson of(DeadLetterAdmin.DeadLetter dead, MessageJson message) {
             return new DeadLetterJson(
-                    MessageJson.of(dead.message(), encoding),
+                    message,
                     dead.group(),
                     dead.originTopic(),
                     dead.message().properties().get(PropertyNames.FAILURE),
@@ -88,7 +88,10 @@ public final class DeadLetterResource {
                                 "Browses the dead letters of all groups, newest first.")
                         .with(GROUP, TAG, SQL, TEXT, ENCODING)
                         .requires(RequiredRole.LOGIN)
-                        .returnsPage(DeadLetterJson.class, DeadLetterResource::search),
+                        .with(HttpCall.CURSOR, HttpCall.LIMIT)
+                        .responds(
+                                ResponseSchema.search(DeadLetterJson.class),
+                                MessageDecoding.responding(DeadLetterResource::search)),
                 Operation.get(
                                 HttpCall.BASE + "/dead-letters/export",
                                 "Exports the dead letters of all groups or of one group to a file, newest first.")
@@ -98,11 +101,14 @@ public final class DeadLetterResource {
                 Operation.get(OF_GROUP, "Browses the dead letters of a group.")
                         .with(ORDER, TAG, SQL, TEXT, BODY_MAX, ENCODING)
                         .requires(RequiredRole.LOGIN)
-                        .returnsPage(DeadLetterJson.class, DeadLetterResource::list),
+                        .with(HttpCall.CURSOR, HttpCall.LIMIT)
+                        .responds(
+                                ResponseSchema.search(DeadLetterJson.class),
+                                MessageDecoding.responding(DeadLetterResource::list)),
                 Operation.get(OF_GROUP + "/{id}", "Shows a dead letter.")
                         .with(ENCODING)
                         .requires(RequiredRole.LOGIN)
-                        .returns(DeadLetterJson.class, DeadLetterResource::get),
+                        .responds(DeadLetterJson.class, MessageDecoding.responding(DeadLetterResource::get)),
                 Operation.post(
                                 OF_GROUP + "/{id}/retry",
                                 "Delivers a dead letter again to this group only, with optional changes.")
@@ -165,35 +171,41 @@ public final class DeadLetterResource {
         return new MessageQuery.Filter(call.get(TAG), call.get(SQL), call.get(TEXT));
     }
 
-    private static Page<DeadLetterJson> search(HttpCall call, AdminAreas admin) {
-        return json(call, admin.deadLetters().search(call.get(GROUP), filter(call), call.page()));
+    private static SearchPage<DeadLetterJson> search(HttpCall call, AdminAreas admin, MessageDecoding decoding) {
+        return json(
+                call,
+                admin.deadLetters().search(call.get(GROUP), filter(call), call.page()),
+                decoding,
+                Integer.MAX_VALUE);
     }
 
-    private static Page<DeadLetterJson> list(HttpCall call, AdminAreas admin) {
+    private static SearchPage<DeadLetterJson> list(HttpCall call, AdminAreas admin, MessageDecoding decoding) {
         boolean newestFirst = call.get(ORDER) != MessageResource.Order.OLDEST;
         int bodyMax = call.get(BODY_MAX, Integer.MAX_VALUE);
-        return json(
-                call, admin.deadLetters().list(call.path("group"), newestFirst, filter(call), call.page(), bodyMax));
+        Page<DeadLetterAdmin.DeadLetter> found = admin.deadLetters()
+                .list(call.path("group"), newestFirst, filter(call), call.page(), decoding.bytesToRead(bodyMax));
+        return json(call, found, decoding, bodyMax);
     }
 
-    private static Page<DeadLetterJson> json(HttpCall call, Page<DeadLetterAdmin.DeadLetter> found) {
+    private static SearchPage<DeadLetterJson> json(
+            HttpCall call, Page<DeadLetterAdmin.DeadLetter> found, MessageDecoding decoding, int bodyMax) {
         BodyText.Encoding encoding = call.get(ENCODING);
-        return found.map(dead -> DeadLetterJson.of(dead, encoding));
+        return SearchPage.of(found, call.page(), !filter(call).equals(MessageQuery.Filter.ALL), 0)
+                .map(dead -> DeadLetterJson.of(dead, decoding.json(dead.message(), encoding, bodyMax)));
     }
 
-    private static DeadLetterJson get(HttpCall call, AdminAreas admin) {
-        return DeadLetterJson.of(admin.deadLetters().get(call.path("group"), call.path("id")), call.get(ENCODING));
+    private static DeadLetterJson get(HttpCall call, AdminAreas admin, MessageDecoding decoding) {
+        DeadLetterAdmin.DeadLetter dead = admin.deadLetters().get(call.path("group"), call.path("id"));
+        return DeadLetterJson.of(dead, decoding.json(dead.message(), call.get(ENCODING)));
     }
 
     private static void export(HttpCall call) {
         String group = call.get(GROUP);
         MessageQuery.Filter filter = filter(call);
-        new MessageExport(
-                        call,
-                        (admin, page) -> admin.deadLetters()
-                                .search(group, filter, page)
-                                .map(DeadLetterAdmin.DeadLetter::message))
-                .start("dead-letters");
+        MessageExport.Pages pages = (admin, decoding, page) -> SearchPage.of(
+                        admin.deadLetters().search(group, filter, page), page, false, 0)
+                .map(DeadLetterAdmin.DeadLetter::message);
+        new MessageExport(call, pages).start("dead-letters");
     }
 
     private static void onJob(HttpCall call, BiFunction<JobAdmin, Long, ?> request) {
@@ -213,7 +225,7 @@ public final class DeadLetterResource {
         MessageAdmin.Edit edit = call.body(EditBody.class, EditBody.NOTHING).edit();
         call.execute(
                 admin -> resend.apply(admin.deadLetters(), call.path("group"), call.path("id"), edit),
-                dead -> call.json(DeadLetterJson.of(dead, null)));
+                dead -> call.json(DeadLetterJson.of(dead, MessageJson.of(dead.message(), null))));
     }
 
     private static void start(HttpCall call, Start start) {

@@ -5,6 +5,7 @@ import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.NameEscaping;
+import io.ternmq.admin.Page;
 import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.Limits;
@@ -23,6 +24,7 @@ import io.vertx.core.http.HttpServerResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -180,29 +182,36 @@ public final class EventResource {
         }
 
         private void pollMessages(MessageQuery query) {
-            call.execute(admin -> admin.messages().tail(query, cursor, MESSAGES_MAX), this::onMessages, problem -> {
-                isPolling = false;
-                emitProblem(problem);
-            });
+            MessageDecoding.run(
+                    call,
+                    (same, admin, decoding) -> {
+                        MessageAdmin.Tail read = admin.messages().tail(query, cursor, MESSAGES_MAX);
+                        return new Page<>(read.items(), read.cursor()).map(message -> json(message, decoding));
+                    },
+                    this::onMessages,
+                    problem -> {
+                        isPolling = false;
+                        emitProblem(problem);
+                    });
         }
 
-        private void onMessages(MessageAdmin.Tail tail) {
+        private void onMessages(Page<MessageJson> news) {
             isPolling = false;
-            cursor = tail.cursor();
-            if (!tail.items().isEmpty()) {
-                write("messages", tail.items().stream().map(this::json).toList());
+            cursor = Objects.requireNonNull(news.next());
+            if (!news.items().isEmpty()) {
+                write("messages", news.items());
             }
         }
 
         /** A line break would end the event, so a body is embedded as JSON only if it is a single line. */
-        private MessageJson json(MessageView message) {
+        private MessageJson json(MessageView message, MessageDecoding decoding) {
             boolean isMultiline = encoding == BodyText.Encoding.JSON
                     && new String(message.body(), StandardCharsets.UTF_8)
                                     .strip()
                                     .lines()
                                     .count()
                             > 1;
-            return MessageJson.of(message, isMultiline ? null : encoding);
+            return decoding.json(message, isMultiline ? null : encoding, BODY_BYTES_MAX);
         }
 
         private void emit(String event, Function<AdminAreas, Object> query) {

@@ -19,19 +19,29 @@ record JsonField(List<String> path, String value) {
     private static final Pattern DECIMAL = Pattern.compile("-?[0-9]++\\.[0-9]++");
 
     static JsonField parse(String condition) {
+        return parse("field", condition);
+    }
+
+    private static JsonField parse(String parameter, String condition) {
         int equals = condition.indexOf('=');
         String names = condition.substring(0, Math.max(0, equals)).strip();
         if (ARRAY_INDEX.matcher(names).find()) {
-            throw AdminException.invalid(
-                    "field: " + condition + " (expected: a path without brackets; any element of an array can match)");
+            throw AdminException.invalid(parameter + ": " + condition
+                    + " (expected: a path without brackets; any element of an array can match)");
         }
         List<String> path = List.of(names.replaceFirst("^\\$\\.", "").split("\\.", -1));
         if (path.contains("")) {
-            throw AdminException.invalid("field: " + condition + " (expected: PATH=VALUE, such as customer.id=42)");
+            throw AdminException.invalid(
+                    parameter + ": " + condition + " (expected: PATH=VALUE, such as customer.id=42)");
         }
         String value = condition.substring(equals + 1).strip();
         boolean isQuoted = value.length() >= 2 && value.startsWith("\"") && value.endsWith("\"");
         return new JsonField(path, isQuoted ? value.substring(1, value.length() - 1) : value);
+    }
+
+    /** A key may be a single string or number, so a condition without a path is on the whole key. */
+    static JsonField parseForKey(String condition) {
+        return condition.contains("=") ? parse("key-field", condition) : new JsonField(List.of(), condition.strip());
     }
 
     /** Returns a text that the engine can search for first, or null. JSON writers escape none of its characters. */

@@ -4,6 +4,7 @@ import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
+import io.ternmq.http.call.DecodedJson;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.MessageJson;
@@ -14,7 +15,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,7 +43,7 @@ final class MessageExport {
     private static final String FORMULA_STARTS = "=+-@\t\r\n\uff1d\uff0b\uff0d\uff20";
 
     private final HttpCall call;
-    private final BiFunction<AdminAreas, Page.Request, Page<MessageView>> pages;
+    private final Pages pages;
     private final boolean hasBrokerColumn;
     private final Format format;
     private long remaining;
@@ -53,7 +53,12 @@ final class MessageExport {
         CSV
     }
 
-    MessageExport(HttpCall call, BiFunction<AdminAreas, Page.Request, Page<MessageView>> pages) {
+    /** Reads pages on an admin thread. */
+    interface Pages {
+        SearchPage<MessageView> read(AdminAreas admin, MessageDecoding decoding, Page.Request page);
+    }
+
+    MessageExport(HttpCall call, Pages pages) {
         this.call = call;
         this.hasBrokerColumn = call.hasShards();
         this.pages = pages;
@@ -66,6 +71,8 @@ final class MessageExport {
      * error response.
      */
     void start(String name) {
+        String unusedBroker = call.get(HttpCall.BROKER); // each page reads it again
+        call.requireParametersRead();
         next("", page -> {
             boolean isCsv = format == Format.CSV;
             call.response()
@@ -92,11 +99,12 @@ final class MessageExport {
      * Reads the next page. Fails if a shard is unreachable, because the file would otherwise look complete without
      * that shard's messages.
      */
-    private void next(String cursor, Consumer<Page<MessageJson>> then) {
+    private void next(String cursor, Consumer<SearchPage<MessageJson>> then) {
         int limit = (int) Math.max(1, Math.min(PAGE, remaining));
-        call.execute(
-                admin -> pages.apply(admin, new Page.Request(cursor, limit))
-                        .map(message -> MessageJson.of(message, null)),
+        MessageDecoding.run(
+                call,
+                (same, admin, decoding) -> pages.read(admin, decoding, new Page.Request(cursor, limit))
+                        .map(message -> decoding.json(message, null)),
                 page -> {
                     if (!call.missingShards().isEmpty()) {
                         throw new AdminException(
@@ -105,11 +113,12 @@ final class MessageExport {
                                 "missing: " + call.missingShards() + "; try again in a moment");
                     }
                     then.accept(page);
-                });
+                },
+                call::problem);
     }
 
     /** @param cursor the cursor that the page was read with */
-    private void write(String cursor, Page<MessageJson> page, String head) {
+    private void write(String cursor, SearchPage<MessageJson> page, String head) {
         HttpServerResponse response = call.response();
         if (response.closed() || response.ended()) {
             return;
@@ -146,17 +155,21 @@ final class MessageExport {
                         message.partition(),
                         message.offset(),
                         message.id(),
-                        message.key(),
+                        decodedOr(message.decodedKey(), message.key()),
                         message.tag(),
                         message.properties().entrySet().stream()
                                 .map(property -> property.getKey() + "=" + property.getValue())
                                 .collect(Collectors.joining("; ")),
-                        message.body(),
+                        decodedOr(message.decodedBody(), message.body()),
                         message.broker(),
                         message.partitionNumber())
                 .limit(hasBrokerColumn ? COLUMNS + 2 : COLUMNS)
                 .map(MessageExport::cell)
                 .collect(Collectors.joining(","));
+    }
+
+    private static @Nullable Object decodedOr(@Nullable DecodedJson decoded, @Nullable Object raw) {
+        return decoded == null || decoded.json() == null ? raw : decoded.json();
     }
 
     /** Formats a CSV cell, escaping text that a spreadsheet would treat as a formula. */

@@ -14,10 +14,11 @@ import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.RequiredRole;
+import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.protocol.message.KeyLookup;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for browsing and looking up the messages of a topic. */
@@ -54,13 +55,15 @@ public final class MessageResource {
             Parameter.text("sql", "Only messages whose properties match this SQL92 expression.");
     static final Parameter<String> TEXT = Parameter.text("text", "Only messages whose body contains this text.");
     private static final Parameter<String> FIELD = Parameter.text(
-            "field", "Only messages whose JSON body has this value at this path, such as customer.id=42.");
+            "field", "Only messages whose JSON or decoded body has this value at this path, such as customer.id=42.");
+    private static final Parameter<String> KEY_FIELD = Parameter.text(
+            "key-field", "Like field, for a JSON or decoded key. Without a path, the value is the whole key.");
     static final Parameter<Integer> BODY_MAX =
             Parameter.number("body-max", 0, BODY_BYTES_MAX, "Truncates each body to this many bytes.");
 
     /** If any of these parameters is present, a search by key scans the topic instead of using the key index. */
-    private static final List<Parameter<?>> SCANNING =
-            List.of(ORDER, PARTITION, PARTITION_NUMBER, OFFSET, FROM, TO, TAG, SQL, TEXT, FIELD, HttpCall.CURSOR);
+    private static final List<Parameter<?>> SCANNING = List.of(
+            ORDER, PARTITION, PARTITION_NUMBER, OFFSET, FROM, TO, TAG, SQL, TEXT, FIELD, KEY_FIELD, HttpCall.CURSOR);
 
     private MessageResource() {}
 
@@ -73,8 +76,8 @@ public final class MessageResource {
         return List.of(
                 Operation.get(
                                 MESSAGES,
-                                "Browses the messages of a topic. With a filter, a page may be empty and still have a "
-                                        + "next page, because each request scans a limited number of messages.")
+                                "Browses the messages of a topic. Each request scans a limited number of messages, "
+                                        + "so a search may respond with paused and a next page before it has a match.")
                         .with(
                                 ORDER,
                                 PARTITION,
@@ -89,12 +92,17 @@ public final class MessageResource {
                                 BODY_MAX,
                                 ENCODING,
                                 BINARY_KEY,
-                                FIELD)
+                                FIELD,
+                                KEY_FIELD,
+                                HttpCall.CURSOR,
+                                HttpCall.LIMIT)
                         .requires(RequiredRole.LOGIN)
-                        .returnsPage(MessageJson.class, MessageResource::browse),
+                        .responds(
+                                ResponseSchema.search(MessageJson.class),
+                                MessageDecoding.responding(MessageResource::browse)),
                 Operation.get(MESSAGES + "/export", "Exports the matching messages of a topic to a file, in order.")
                         .with(ORDER, PARTITION, PARTITION_NUMBER, OFFSET, FROM, TO, KEY, TAG, SQL, TEXT)
-                        .with(MessageExport.FORMAT, MessageExport.COUNT_MAX, BINARY_KEY, FIELD)
+                        .with(MessageExport.FORMAT, MessageExport.COUNT_MAX, BINARY_KEY, FIELD, KEY_FIELD)
                         .requires(RequiredRole.LOGIN)
                         .responds(MessageExport.SHAPE, MessageResource::export),
                 Operation.post(
@@ -108,17 +116,20 @@ public final class MessageResource {
                 Operation.get(MESSAGES + "/{id}", "Shows a message by its message id or offset id.")
                         .with(ENCODING)
                         .requires(RequiredRole.LOGIN)
-                        .returns(MessageJson.class, MessageResource::get));
+                        .responds(MessageJson.class, MessageDecoding.responding(MessageResource::get)));
     }
 
-    private static Page<MessageJson> browse(HttpCall call, AdminAreas admin) {
+    private static SearchPage<MessageJson> browse(HttpCall call, AdminAreas admin, MessageDecoding decoding) {
         Page.Request page = call.page();
         int bodyMax = call.get(BODY_MAX, BODY_BYTES_MAX);
+        int readMax = decoding.bytesToRead(bodyMax);
         String key = key(call);
-        Page<MessageView> found = key != null && SCANNING.stream().noneMatch(call::has)
-                ? new Page<>(admin.messages().byKey(call.path("topic"), key, page.limit(), bodyMax), null)
-                : pages(call, bodyMax).apply(admin, page);
-        return json(found, call.get(ENCODING));
+        SearchPage<MessageView> found = key != null && SCANNING.stream().noneMatch(call::has)
+                ? new SearchPage<>(
+                        admin.messages().byKey(call.path("topic"), key, page.limit(), readMax), null, null, null)
+                : pages(call, readMax).read(admin, decoding, page);
+        BodyText.Encoding encoding = call.get(ENCODING);
+        return found.map(message -> decoding.json(message, encoding, bodyMax));
     }
 
     private static @Nullable String key(HttpCall call) {
@@ -143,25 +154,24 @@ public final class MessageResource {
                 sent -> call.json(201, sent));
     }
 
-    private static BiFunction<AdminAreas, Page.Request, Page<MessageView>> pages(HttpCall call, int bodyMax) {
+    private static MessageExport.Pages pages(HttpCall call, int bodyMax) {
         var choice = new PartitionChoice(call.get(PARTITION), call.get(PARTITION_NUMBER));
-        String condition = call.get(FIELD);
-        JsonField field = condition == null ? null : JsonField.parse(condition);
-        String text = call.has(TEXT) || field == null ? call.get(TEXT) : field.plainText();
-        MessageQuery query = query(call, choice.given(), text, field == null ? bodyMax : BODY_BYTES_MAX);
-        return (admin, page) -> {
-            Page<MessageView> found = choice.apply(
+        JsonField inBody = call.has(FIELD) ? JsonField.parse(call.require(FIELD)) : null;
+        JsonField inKey = call.has(KEY_FIELD) ? JsonField.parseForKey(call.require(KEY_FIELD)) : null;
+        MessageQuery plain = query(call, choice.given(), call.get(TEXT), inBody == null ? bodyMax : BODY_BYTES_MAX);
+        String value = inBody == null || call.has(TEXT) ? null : inBody.plainText();
+        MessageQuery narrowed = value == null ? null : query(call, choice.given(), value, BODY_BYTES_MAX);
+        return (admin, decoding, page) -> {
+            // The engine can look for the value's text in JSON, but Avro and Protobuf store numbers in binary.
+            boolean isNarrowed = narrowed != null && !decoding.hasRegistry();
+            MessageQuery query = narrowed != null && isNarrowed ? narrowed : plain;
+            Function<Page.Request, Page<MessageView>> source = part -> choice.apply(
                     admin,
                     query.topic(),
-                    (shard, queueId) -> shard.messages().browse(query.inPartition(queueId), page));
-            return field == null
-                    ? found
-                    : new Page<>(
-                            found.items().stream()
-                                    .filter(message -> field.matches(message.body()))
-                                    .map(message -> message.truncatedTo(bodyMax))
-                                    .toList(),
-                            found.next());
+                    (shard, queueId) -> shard.messages().browse(query.inPartition(queueId), part));
+            return inBody == null && inKey == null
+                    ? SearchPage.of(source.apply(page), page, !query.filter().equals(MessageQuery.Filter.ALL), 0)
+                    : new FieldSearch(inBody, inKey, decoding).find(source, isNarrowed, page);
         };
     }
 
@@ -180,11 +190,7 @@ public final class MessageResource {
                 bodyMax);
     }
 
-    static Page<MessageJson> json(Page<MessageView> found, BodyText.@Nullable Encoding encoding) {
-        return found.map(message -> MessageJson.of(message, encoding));
-    }
-
-    private static MessageJson get(HttpCall call, AdminAreas admin) {
-        return MessageJson.of(admin.messages().get(call.path("topic"), call.path("id")), call.get(ENCODING));
+    private static MessageJson get(HttpCall call, AdminAreas admin, MessageDecoding decoding) {
+        return decoding.json(admin.messages().get(call.path("topic"), call.path("id")), call.get(ENCODING));
     }
 }

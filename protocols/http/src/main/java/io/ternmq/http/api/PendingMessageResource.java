@@ -1,6 +1,7 @@
 package io.ternmq.http.api;
 
 import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.Page;
 import io.ternmq.admin.TimerAdmin;
 import io.ternmq.admin.TransactionAdmin;
 import io.ternmq.http.call.HttpCall;
@@ -29,12 +30,12 @@ public final class PendingMessageResource {
             Instant deliverAt,
             MessageJson message,
             @Nullable String broker) {
-        static TimedJson of(TimerAdmin.TimedMessage timed) {
+        static TimedJson of(TimerAdmin.TimedMessage timed, MessageDecoding decoding) {
             return new TimedJson(
                     timed.handle(),
                     timed.topic(),
                     timed.deliverAt(),
-                    MessageJson.of(timed.message(), null),
+                    decoding.json(timed.message(), null),
                     timed.message().broker());
         }
     }
@@ -53,14 +54,14 @@ public final class PendingMessageResource {
             @Nullable String topic,
             @Nullable MessageJson message,
             @Nullable String broker) {
-        static TransactionJson of(TransactionAdmin.Transaction half) {
+        static TransactionJson of(TransactionAdmin.Transaction half, MessageDecoding decoding) {
             return new TransactionJson(
                     half.id(),
                     half.producerGroup(),
                     half.checks(),
                     half.nextCheck(),
                     half.topic(),
-                    half.message() == null ? null : MessageJson.of(half.message(), null),
+                    half.message() == null ? null : decoding.json(half.message(), null),
                     half.broker());
         }
     }
@@ -70,7 +71,9 @@ public final class PendingMessageResource {
                 Operation.get(TIMED, "Lists the scheduled messages that are due next.")
                         .with(TOPIC, HttpCall.LIMIT)
                         .requires(RequiredRole.LOGIN)
-                        .returnsList(TimedJson.class, PendingMessageResource::timed),
+                        .responds(
+                                ResponseSchema.list(TimedJson.class),
+                                MessageDecoding.responding(PendingMessageResource::timed)),
                 Operation.get(TIMED + "/counts", "Counts scheduled messages by topic.")
                         .requires(RequiredRole.LOGIN)
                         .returnsList(
@@ -90,7 +93,9 @@ public final class PendingMessageResource {
                 Operation.get(TRANSACTIONS, "Lists pending transactions in the order of their next check.")
                         .with(HttpCall.LIMIT)
                         .requires(RequiredRole.LOGIN)
-                        .returnsList(TransactionJson.class, PendingMessageResource::transactions),
+                        .responds(
+                                ResponseSchema.list(TransactionJson.class),
+                                MessageDecoding.responding(PendingMessageResource::transactions)),
                 Operation.post(
                                 TRANSACTIONS + "/{transaction}/commit",
                                 "Commits a transaction, making its message visible to consumers.")
@@ -105,10 +110,13 @@ public final class PendingMessageResource {
                         .responds(ResponseSchema.NOTHING, call -> end(call, TransactionAdmin::rollBack)));
     }
 
-    private static List<TimedJson> timed(HttpCall call, AdminAreas admin) {
-        return admin.timers().next(call.get(TOPIC, ""), "", call.page().limit()).messages().stream()
-                .map(TimedJson::of)
-                .toList();
+    private static Page<TimedJson> timed(HttpCall call, AdminAreas admin, MessageDecoding decoding) {
+        return new Page<>(
+                        admin.timers()
+                                .next(call.get(TOPIC, ""), "", call.page().limit())
+                                .messages(),
+                        null)
+                .map(timed -> TimedJson.of(timed, decoding));
     }
 
     private static void move(HttpCall call) {
@@ -116,10 +124,9 @@ public final class PendingMessageResource {
         call.respondNoContent(admin -> admin.timers().move(call.path("handle"), deliverAt));
     }
 
-    private static List<TransactionJson> transactions(HttpCall call, AdminAreas admin) {
-        return admin.transactions().list(call.page().limit()).stream()
-                .map(TransactionJson::of)
-                .toList();
+    private static Page<TransactionJson> transactions(HttpCall call, AdminAreas admin, MessageDecoding decoding) {
+        return new Page<>(admin.transactions().list(call.page().limit()), null)
+                .map(half -> TransactionJson.of(half, decoding));
     }
 
     private static void end(HttpCall call, BiConsumer<TransactionAdmin, Long> decision) {

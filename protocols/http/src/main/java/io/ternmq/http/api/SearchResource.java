@@ -33,7 +33,9 @@ public final class SearchResource {
         if (text.isEmpty()) {
             throw ProblemException.invalid("text", "missing", "a message's id or key");
         }
-        call.respond(admin ->
-                MessageResource.json(new Page<>(admin.messages().search(text, FOUND_MAX, BODY_BYTES_MAX), null), null));
+        MessageDecoding.responding((same, admin, decoding) -> new Page<>(
+                                admin.messages().search(text, FOUND_MAX, BODY_BYTES_MAX), null)
+                        .map(message -> decoding.json(message, null, BODY_BYTES_MAX)))
+                .accept(call);
     }
 }

@@ -24,12 +24,12 @@ public final class TraceResource {
                         "Traces a message: its producer, and the outcome and delivery attempts in each group.")
                 .with(MessageResource.ENCODING)
                 .requires(RequiredRole.LOGIN)
-                .returns(TraceJson.class, TraceResource::trace));
+                .responds(TraceJson.class, MessageDecoding.responding(TraceResource::trace)));
     }
 
-    private static TraceJson trace(HttpCall call, AdminAreas admin) {
+    private static TraceJson trace(HttpCall call, AdminAreas admin, MessageDecoding decoding) {
         MessageTrace trace = admin.messages().trace(call.path("topic"), call.path("id"));
-        MessageJson message = MessageJson.of(trace.message(), call.get(MessageResource.ENCODING));
+        MessageJson message = decoding.json(trace.message(), call.get(MessageResource.ENCODING));
         return new TraceJson(message, trace.groups(), trace.reports(), trace.isReported());
     }
 }

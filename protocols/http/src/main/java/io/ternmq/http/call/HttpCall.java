@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -276,6 +277,16 @@ public final class HttpCall {
         Function<ServerAdmin, T> scoped = onShard(request);
         requireParametersRead();
         submit(isRead(), scoped, next, otherwise);
+    }
+
+    /**
+     * Like {@link #execute}, for a GET whose request may read query parameters. The request gets the whole server, and
+     * the shards that the call addresses.
+     */
+    public <T> void read(
+            BiFunction<ServerAdmin, AdminAreas, T> request, Consumer<T> next, Consumer<Problem> otherwise) {
+        Function<ServerAdmin, AdminAreas> addressed = onShard(areas -> areas);
+        submit(true, all -> request.apply(EscapingAdmin.of(all), addressed.apply(all)), next, otherwise);
     }
 
     private boolean isRead() {

@@ -31,10 +31,20 @@ public record MessageJson(
         int bodyBytes,
         boolean truncated,
         BodyText.Encoding encoding,
-        Object body) {
+        Object body,
+        @Nullable DecodedJson decodedKey,
+        @Nullable DecodedJson decodedBody) {
 
     /** Converts a message, using the preferred body encoding if possible. */
     public static MessageJson of(MessageView message, BodyText.@Nullable Encoding preferred) {
+        return of(message, preferred, null, null);
+    }
+
+    public static MessageJson of(
+            MessageView message,
+            BodyText.@Nullable Encoding preferred,
+            @Nullable DecodedJson decodedKey,
+            @Nullable DecodedJson decodedBody) {
         boolean isTruncated = message.body().length < message.bodyBytes();
         // A truncated body is never embedded as JSON, because a truncated number would still be valid JSON but have a
         // different value.
@@ -60,7 +70,9 @@ public record MessageJson(
                 message.bodyBytes(),
                 isTruncated,
                 body.encoding(),
-                body.value());
+                body.value(),
+                decodedKey,
+                decodedBody);
     }
 
     private static Map<String, String> shown(Map<String, String> properties) {

@@ -20,6 +20,8 @@ public record ResponseSchema(Class<?> type, Form form, List<String> mediaTypes) 
         LIST,
         /** An object with {@code items}, and {@code next} if there are more. */
         PAGE,
+        /** A page that also tells whether its search has paused. */
+        SEARCH,
         TEXT
     }
 
@@ -33,6 +35,10 @@ public record ResponseSchema(Class<?> type, Form form, List<String> mediaTypes) 
 
     public static ResponseSchema page(Class<?> type) {
         return new ResponseSchema(type, Form.PAGE);
+    }
+
+    public static ResponseSchema search(Class<?> type) {
+        return new ResponseSchema(type, Form.SEARCH);
     }
 
     /** Describes a body of one of these media types that is not a single JSON document. */

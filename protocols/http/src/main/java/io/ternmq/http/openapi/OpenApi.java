@@ -181,10 +181,28 @@ public final class OpenApi {
         if (response.form() != ResponseSchema.Form.ONE) {
             Map<String, Object> members = new LinkedHashMap<>();
             members.put("items", Map.of("type", "array", "items", schema, "description", "The results."));
-            if (response.form() == ResponseSchema.Form.PAGE) {
+            if (response.form() != ResponseSchema.Form.LIST) {
                 members.put(
                         "next",
                         Map.of("type", "string", "description", "The cursor of the next page; none on the last"));
+            }
+            if (response.form() == ResponseSchema.Form.SEARCH) {
+                members.put(
+                        "paused",
+                        Map.of(
+                                "type",
+                                "boolean",
+                                "description",
+                                "True if the search has stopped before the end. Continue it with next."));
+                members.put(
+                        "undecoded",
+                        Map.of(
+                                "type",
+                                "integer",
+                                "format",
+                                "int32",
+                                "description",
+                                "How many records a search by field has skipped, because they cannot be decoded."));
             }
             schema = Map.of("type", "object", "properties", members, "required", List.of("items"));
         }

@@ -23,6 +23,7 @@ import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.AdminEntry;
 import io.ternmq.node.admin.AdminGuard;
 import io.ternmq.node.admin.AdminThreads;
+import io.ternmq.node.admin.RecordDecoder;
 import io.ternmq.node.admin.history.History;
 import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.protocol.access.IdentityProvider;
@@ -78,6 +79,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
     private final Supplier<List<HealthProblem>> ownProblems = this::ownProblems;
     private volatile long refreshedMs;
     private volatile boolean notifies;
+    private volatile @Nullable RecordDecoder decoder;
 
     /**
      * @param name the server's name in notifications
@@ -149,6 +151,11 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
         services.accounts().trust(provider);
     }
 
+    /** Must be called before the first client connects. */
+    public void decodeWith(RecordDecoder schemas) {
+        decoder = schemas;
+    }
+
     /** Returns a secret shared by all servers. The first server to ask for it generates and stores it. */
     private static String sharedSecret(SharedState state, String name) {
         return state.update("http", name, key -> key.or(() -> Optional.of(ServerToken.randomText())))
@@ -206,7 +213,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
 
     @Override
     public ServerAdmin as(AdminCaller caller) {
-        return new DatabaseCallerAdmin(services, engine.serverAdmin(), caller);
+        return new DatabaseCallerAdmin(services, engine.serverAdmin(), caller, decoder);
     }
 
     @Override

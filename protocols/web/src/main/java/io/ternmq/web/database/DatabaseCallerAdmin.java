@@ -13,6 +13,7 @@ import io.ternmq.alert.Alerts;
 import io.ternmq.node.account.DatabaseAccounts;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.AdminGuard;
+import io.ternmq.node.admin.RecordDecoder;
 import io.ternmq.node.admin.history.History;
 import io.ternmq.node.admin.local.AuditReader;
 import io.ternmq.node.admin.local.DefinitionsWithAlerts;
@@ -30,6 +31,7 @@ final class DatabaseCallerAdmin extends SingleShardAdmin {
     private final Services services;
     private final ServerAdmin database;
     private final AdminCaller caller;
+    private final @Nullable RecordDecoder decoder;
 
     /** @param history null if none is recorded */
     record Services(
@@ -40,15 +42,19 @@ final class DatabaseCallerAdmin extends SingleShardAdmin {
             Supplier<List<MetricsSnapshot.Family>> processMetrics,
             @Nullable History history) {}
 
-    DatabaseCallerAdmin(Services services, ServerAdmin database, AdminCaller caller) {
+    DatabaseCallerAdmin(Services services, ServerAdmin database, AdminCaller caller, @Nullable RecordDecoder decoder) {
         super(database.shards().get(0));
         this.services = services;
         this.database = database;
         this.caller = caller;
+        this.decoder = decoder;
     }
 
     @Override
     protected @Nullable Object invoke(AdminCall call) {
+        if (RecordDecoder.handles(call)) {
+            return RecordDecoder.invoke(decoder, caller.principal(), call);
+        }
         return AdminGuard.invoke(
                 caller,
                 call,
@@ -109,6 +115,9 @@ final class DatabaseCallerAdmin extends SingleShardAdmin {
         all.addAll(database.capabilities());
         if (services.history != null) {
             all.add(Capability.HISTORY);
+        }
+        if (decoder != null) {
+            all.add(Capability.SCHEMAS);
         }
         return all;
     }

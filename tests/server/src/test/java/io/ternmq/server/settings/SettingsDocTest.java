@@ -116,6 +116,7 @@ class SettingsDocTest {
             entry("Cluster", "(cluster|node)\\..*"),
             entry("Registry", "registry\\..*"),
             entry("Kafka", "kafka\\..*"),
+            entry("Schema registry", "schema-registry\\..*"),
             entry("HTTP", "http\\..*"),
             entry("MQTT", "mqtt\\..*"));
 
