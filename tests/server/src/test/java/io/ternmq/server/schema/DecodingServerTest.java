@@ -6,6 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.jdbc.server.DatabaseKind;
+import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.server.DatabaseServers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpRequest;
+import java.net.URI;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.client.json.JsonObject;
@@ -108,6 +114,61 @@ class DecodingServerTest {
         }
         assertThat(Collections.frequency(registry.requests(), "/schemas/ids/" + id))
                 .isOne();
+    }
+
+    @Test
+    void deadLettersDelayedMessagesAndTheLiveViewAreDecoded() throws Exception {
+        registry = new MockSchemaRegistry();
+        start("schema-registry.url=" + registry.url());
+        showsFailedAndWaitingMessagesDecoded();
+        assertThat(tern(server.address(), "dlq show billing")).contains("{\"customer\":42");
+
+        var events = HttpRequest.newBuilder(
+                URI.create("http://127.0.0.1:" + http.port() + "/api/v1/events?tail=orders"));
+        try (Stream<String> lines =
+                http.client().send(events.build(), BodyHandlers.ofLines()).body()) {
+            var seen = lines.limit(1_000).iterator();
+            for (String line = ""; !line.contains("\\\"note\\\":\\\"live"); line = seen.next()) {
+                if (line.equals("event: stats")) { // the stream may not have found its start before
+                    send(MESSAGES, order(1, 7, "live"));
+                }
+            }
+        }
+    }
+
+    @Test
+    void aServerOverADatabaseDecodesToo() throws Exception {
+        registry = new MockSchemaRegistry();
+        try (var servers = new DatabaseServers(DatabaseServer.shared(DatabaseKind.POSTGRESQL), folder)) {
+            http = new HttpApi(
+                    servers.start("schema-registry.url=" + registry.url()).httpPorts().get(0), "");
+            http.text("PUT", "topics/orders", "{\"partitions\": 1}");
+            showsFailedAndWaitingMessagesDecoded();
+            assertThat(search("field=customer=42")).containsExactly("0");
+        }
+    }
+
+    private void showsFailedAndWaitingMessagesDecoded() throws Exception {
+        byte[] order = order(registry.register("orders-value", "AVRO", ORDER), 42, "long ".repeat(2_000));
+        http.text("PUT", "groups/billing", "{\"retriesMax\": 0}");
+        send(MESSAGES, order);
+        send(MESSAGES + "?delay=1h", order(1, 42, "later"));
+        String lease = http.json("POST", "groups/billing/take?topic=orders&wait=20s", "")
+                .at("/items/0/lease")
+                .asText();
+        http.text("POST", "leases/" + URLEncoder.encode(lease, UTF_8) + "/give-back", "");
+
+        for (String path : List.of(
+                MESSAGES + "?body-max=20",
+                "groups/billing/dead-letters?body-max=20",
+                "dead-letters/messages",
+                "timed-messages")) {
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(
+                                    http.get(path).findPath("decodedBody").path("json").asText())
+                            .as(path)
+                            .startsWith("{\"customer\":42"));
+        }
     }
 
     @Test
