@@ -22,6 +22,19 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
+      <!-- The manual, laid out as in the repository, so that the links between its pages work. -->
+      <directory>${project.basedir}/..</directory>
+      <outputDirectory/>
+      <includes>
+        <include>README.md</include>
+        <include>README.zh-CN.md</include>
+        <include>CONTRIBUTING.md</include>
+        <include>docs/**</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
       <!-- A file set, because an offline build has no SBOM. -->
       <directory>${packages.directory}</directory>
       <outputDirectory/>

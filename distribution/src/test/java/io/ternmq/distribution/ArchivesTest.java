@@ -3,6 +3,7 @@ package io.ternmq.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ternmq.fixtures.ManualSection;
@@ -73,6 +74,19 @@ class ArchivesTest {
         }
         assertThat(digests).isEqualTo(tarball).containsKeys("bin/tern", "bin/tern.cmd", "LICENSE", "ternmq.service");
         assertThat(Files.size(Packages.file(".zip"))).isLessThan(BYTES_MAX);
+    }
+
+    @Test
+    void theTarballHasTheWholeManual() throws IOException {
+        assertThat(tarball).containsKeys("README.md", "README.zh-CN.md", "docs/README.md");
+        try (Stream<Path> files = Files.walk(Packages.ROOT.resolve("docs"))) {
+            for (Path page : files.filter(file -> file.toString().matches(".*\\.(md|png|json)")).toList()) {
+                assertThat(tarball)
+                        .containsEntry(
+                                Packages.ROOT.relativize(page).toString().replace('\\', '/'),
+                                DigestUtils.sha256Hex(Files.readAllBytes(page)));
+            }
+        }
     }
 
     @Test
