@@ -3,7 +3,6 @@ package io.ternmq.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ternmq.fixtures.ManualSection;
@@ -17,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -80,7 +80,8 @@ class ArchivesTest {
     void theTarballHasTheWholeManual() throws IOException {
         assertThat(tarball).containsKeys("README.md", "README.zh-CN.md", "docs/README.md");
         try (Stream<Path> files = Files.walk(Packages.ROOT.resolve("docs"))) {
-            for (Path page : files.filter(file -> file.toString().matches(".*\\.(md|png|json)")).toList()) {
+            for (Path page : files.filter(file -> file.toString().matches(".*\\.(md|png|json)"))
+                    .toList()) {
                 assertThat(tarball)
                         .containsEntry(
                                 Packages.ROOT.relativize(page).toString().replace('\\', '/'),

@@ -6,26 +6,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.jdbc.server.DatabaseKind;
-import io.ternmq.jdbc.server.DatabaseServer;
-import io.ternmq.server.DatabaseServers;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.net.http.HttpRequest;
-import java.net.URI;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.fixtures.MockSchemaRegistry;
+import io.ternmq.jdbc.server.DatabaseKind;
+import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.pem.PemIdentity;
 import io.ternmq.pem.TlsCredentials;
+import io.ternmq.server.DatabaseServers;
 import io.ternmq.server.HttpApi;
 import io.ternmq.server.ServerFixture;
 import io.ternmq.server.cli.CommandRun;
 import io.ternmq.tls.PemFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.URI;
 import java.net.URLEncoder;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -123,8 +123,8 @@ class DecodingServerTest {
         showsFailedAndWaitingMessagesDecoded();
         assertThat(tern(server.address(), "dlq show billing")).contains("{\"customer\":42");
 
-        var events = HttpRequest.newBuilder(
-                URI.create("http://127.0.0.1:" + http.port() + "/api/v1/events?tail=orders"));
+        var events =
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + http.port() + "/api/v1/events?tail=orders"));
         try (Stream<String> lines =
                 http.client().send(events.build(), BodyHandlers.ofLines()).body()) {
             var seen = lines.limit(1_000).iterator();
@@ -141,7 +141,10 @@ class DecodingServerTest {
         registry = new MockSchemaRegistry();
         try (var servers = new DatabaseServers(DatabaseServer.shared(DatabaseKind.POSTGRESQL), folder)) {
             http = new HttpApi(
-                    servers.start("schema-registry.url=" + registry.url()).httpPorts().get(0), "");
+                    servers.start("schema-registry.url=" + registry.url())
+                            .httpPorts()
+                            .get(0),
+                    "");
             http.text("PUT", "topics/orders", "{\"partitions\": 1}");
             showsFailedAndWaitingMessagesDecoded();
             assertThat(search("field=customer=42")).containsExactly("0");
@@ -164,8 +167,10 @@ class DecodingServerTest {
                 "dead-letters/messages",
                 "timed-messages")) {
             await().atMost(Duration.ofMinutes(1))
-                    .untilAsserted(() -> assertThat(
-                                    http.get(path).findPath("decodedBody").path("json").asText())
+                    .untilAsserted(() -> assertThat(http.get(path)
+                                    .findPath("decodedBody")
+                                    .path("json")
+                                    .asText())
                             .as(path)
                             .startsWith("{\"customer\":42"));
         }

@@ -4,26 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.LimitKind.Effect;
+import io.ternmq.server.MainSources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Keeps the limits, their settings and their page in step. Run with {@code -Dtern.docs.write=true} to write the page. */
 class LimitsDocTest {
     private static final Path ROOT = Path.of("..", "..");
     private static final Path PAGE = ROOT.resolve("docs/reference/limits.md");
-    private static final List<String> SOURCE_FOLDERS =
-            List.of("admin", "core", "engine", "integrations", "protocols", "server");
 
     /** A use of a constant other than for reading its size. */
     private static final Pattern USE = Pattern.compile("LimitKind\\s*\\.([A-Z_]+)\\b(?!\\s*\\.max\\()");
@@ -140,28 +136,11 @@ class LimitsDocTest {
     @Test
     void everyLimitIsReportedSomewhere() throws IOException {
         Set<String> used = new HashSet<>();
-        for (Path source : mainSources()) {
+        for (Path source : MainSources.all()) {
             USE.matcher(Files.readString(source)).results().forEach(use -> used.add(use.group(1)));
         }
 
         assertThat(Arrays.stream(LimitKind.values()).map(LimitKind::name).filter(name -> !used.contains(name)))
                 .isEmpty();
-    }
-
-    private static List<Path> mainSources() throws IOException {
-        List<Path> sources = new ArrayList<>();
-        for (String folder : SOURCE_FOLDERS) {
-            List<Path> roots;
-            try (Stream<Path> found =
-                    Files.find(ROOT.resolve(folder), 4, (path, attributes) -> path.endsWith("src/main/java"))) {
-                roots = found.toList();
-            }
-            for (Path root : roots) {
-                try (Stream<Path> files = Files.walk(root)) {
-                    files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
-                }
-            }
-        }
-        return sources;
     }
 }
