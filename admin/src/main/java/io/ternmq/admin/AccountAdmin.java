@@ -121,6 +121,41 @@ public interface AccountAdmin {
         throw AdminException.unsupported("SCRAM credentials");
     }
 
+    /**
+     * Returns the default quota, and then the users that a quota applies to, sorted by name. A caller without the admin
+     * role sees no user but itself.
+     */
+    @Requires(Role.APPLICATION)
+    default List<QuotaView> quotas() {
+        throw AdminException.unsupported("quotas");
+    }
+
+    /**
+     * Returns one quota. The caller needs the admin role for that of another user.
+     *
+     * @param name a user's, or {@link Quota#DEFAULT_USER}
+     */
+    @Requires(Role.APPLICATION)
+    default QuotaView quota(String name) {
+        throw AdminException.unsupported("quotas");
+    }
+
+    /**
+     * Changes a quota, which all nodes enforce within a few seconds. No connection is closed, and nothing is deleted.
+     *
+     * @param name a user's, or {@link Quota#DEFAULT_USER}
+     * @param limits those that are null keep their values
+     * @param removed the limits that are removed before the others are set
+     * @param createsUser whether a missing user is created without credentials, instead of being rejected
+     */
+    @Audited(
+            value = "user quota",
+            parameters = {"subject", "what", "removed"})
+    @Requires(Role.ADMIN)
+    default QuotaView changeQuota(String name, Quota limits, List<Quota.Kind> removed, boolean createsUser) {
+        throw AdminException.unsupported("quotas");
+    }
+
     /** Deletes a user and the user's tokens, and returns the deleted user. */
     @Audited("user delete")
     @Requires(Role.ADMIN)

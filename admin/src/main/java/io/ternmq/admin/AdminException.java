@@ -8,6 +8,9 @@ public final class AdminException extends RuntimeException {
     /** The error code used when an operation needs a shard that has no reachable leader. */
     public static final String SHARD_UNREACHABLE = "shard-silent";
 
+    /** The code of a request that the caller's quota forbids. */
+    public static final String OVER_QUOTA = "over-quota";
+
     /** The error code used when only some shards have applied a change. */
     public static final String PARTLY_DONE = "partly-done";
 

@@ -36,5 +36,7 @@ public enum Capability {
     CLUSTER,
     KAFKA_TRANSACTIONS,
     /** Decoding records. Only a server with a schema registry has this capability. */
-    SCHEMAS
+    SCHEMAS,
+    /** Quotas for each user, which only a server enforces. */
+    QUOTAS
 }

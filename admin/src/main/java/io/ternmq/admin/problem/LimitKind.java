@@ -270,9 +270,9 @@ public enum LimitKind {
             Effect.SHARED,
             Unit.COUNT,
             "users",
-            Size.fixed(10_000),
+            Size.ofHeap(16, 10_000, 40_000),
             "New users are rejected.",
-            "delete users that are no longer needed, or log devices in by certificate"),
+            "raise TERN_HEAP, delete users that are no longer needed, or log devices in by certificate"),
     TOKENS(
             Effect.SHARED,
             Unit.COUNT,
@@ -301,6 +301,41 @@ public enum LimitKind {
             Size.fixed(100),
             "The user's new schedules are rejected. So are bodies beyond 1 MiB in all.",
             "delete schedules, or create the schedule as an operator"),
+    USER_BYTES_IN(
+            Effect.PAUSES_CLIENT,
+            Unit.BYTES,
+            "the bytes per second that one user sends",
+            Size.described("the user's quota; none by default"),
+            "The user's senders are slowed down. Sends that are over 2 s ahead are rejected as busy, except in Kafka and MQTT.",
+            "raise the limit with tern user quota, or make the user send less"),
+    USER_BYTES_OUT(
+            Effect.PAUSES_CLIENT,
+            Unit.BYTES,
+            "the bytes per second that one user consumes",
+            Size.described("the user's quota; none by default"),
+            "The user's consumers get their messages later.",
+            "raise the limit with tern user quota if the user's lag grows"),
+    USER_CONNECTIONS(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "connections of one user",
+            Size.described("the user's quota; none by default"),
+            "The user's further connections are rejected.",
+            "raise the limit with tern user quota, or make the user share its connections"),
+    USER_PARTITIONS(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "partitions that one user has created",
+            Size.described("the user's quota; none by default"),
+            "The user cannot create topics or add partitions.",
+            "raise the limit with tern user quota, or delete topics that the user has created"),
+    USER_STORED_BYTES(
+            Effect.REJECTS_CLIENT,
+            Unit.BYTES,
+            "the size of one user's stored messages",
+            Size.described("the user's quota; none by default"),
+            "The user's sends are rejected.",
+            "raise the limit with tern user quota, or purge the user's topics or shorten their retention"),
     FAILED_LOGINS(
             Effect.REJECTS_CLIENT,
             Unit.COUNT,
@@ -349,9 +384,9 @@ public enum LimitKind {
             Effect.REJECTS_CLIENT,
             Unit.COUNT,
             "the size of one Kafka group",
-            Size.described("1,000 members, 1 MiB of subscriptions or assignments, 4 MiB of state"),
+            Size.described("follows the heap: 1,000 to 8,000 members, and 1 to 3 MiB of subscriptions or assignments"),
             "Joins fail with GROUP_MAX_SIZE_REACHED.",
-            "split the group"),
+            "raise TERN_HEAP, or split the group"),
     KAFKA_FETCH_SESSIONS(
             Effect.PAUSES_CLIENT,
             Unit.BYTES,
@@ -363,9 +398,9 @@ public enum LimitKind {
             Effect.REJECTS_CLIENT,
             Unit.COUNT,
             "partitions of one member of a Kafka share group",
-            Size.fixed(16_384),
-            "Fetches fail with SHARE_SESSION_LIMIT_REACHED. A subscription to over 1,024 topics is rejected.",
-            "subscribe to fewer topics in one consumer"),
+            Size.ofHeap(8, 16_384, 1_000_000),
+            "Fetches fail with SHARE_SESSION_LIMIT_REACHED. A subscription to more topics than that is rejected.",
+            "raise TERN_HEAP, or subscribe to fewer topics in one consumer"),
     KAFKA_PATTERNS(
             Effect.OVERLOAD,
             Unit.COUNT,
@@ -391,16 +426,16 @@ public enum LimitKind {
             Effect.SHARED,
             Unit.COUNT,
             "Kafka's open transactions",
-            Size.fixed(10_000),
+            Size.ofHeap(16, 10_000, 50_000),
             "New transactions wait.",
-            "make the producers commit sooner"),
+            "make the producers commit sooner, or raise TERN_HEAP"),
     KAFKA_TRANSACTION_PARTITIONS(
             Effect.REJECTS_CLIENT,
             Unit.COUNT,
             "partitions in one Kafka transaction",
-            Size.fixed(10_000),
+            Size.ofHeap(16, 10_000, 50_000),
             "Further partitions are rejected.",
-            "use smaller transactions"),
+            "use smaller transactions, or raise TERN_HEAP"),
 
     // gRPC and HTTP
     GRPC_CALLS(
@@ -621,7 +656,11 @@ public enum LimitKind {
     }
 
     /** Where the size of a limit comes from.  */
-    private record Size(String setting, int fixed, String text) {
+    private record Size(String setting, int fixed, String text, int heapKibEach, int least, int most) {
+        Size(String setting, int fixed, String text) {
+            this(setting, fixed, text, 0, 0, 0);
+        }
+
         static Size setting(String key) {
             return new Size(key, 0, "");
         }
@@ -635,6 +674,11 @@ public enum LimitKind {
             return new Size("", max, "");
         }
 
+        /** One for each so many KiB of heap, within the bounds. */
+        static Size ofHeap(int kibEach, int min, int max) {
+            return new Size("", followHeap(kibEach * KIB, min, max), "", kibEach, min, max);
+        }
+
         static Size described(String text) {
             return new Size("", 0, text);
         }
@@ -646,9 +690,10 @@ public enum LimitKind {
     private final Effect effect;
     private final Unit unit;
     private final String description;
-    private final String setting;
-    private final int fixedMax;
-    private final String sizeText;
+
+    @SuppressWarnings("ImmutableEnumChecker") // a record of strings and numbers
+    private final Size size;
+
     private final String consequence;
     private final String remedy;
 
@@ -667,11 +712,14 @@ public enum LimitKind {
         this.effect = effect;
         this.unit = unit;
         this.description = description;
-        this.setting = size.setting();
-        this.fixedMax = size.fixed();
-        this.sizeText = size.text();
+        this.size = size;
         this.consequence = consequence;
         this.remedy = remedy;
+    }
+
+    /** Returns the size of a limit that allows one unit for each so many bytes of this JVM's heap, within the bounds. */
+    public static int followHeap(int heapBytesEach, int min, int max) {
+        return (int) Math.max(min, Math.min(max, Runtime.getRuntime().maxMemory() / heapBytesEach));
     }
 
     public String code() {
@@ -688,20 +736,24 @@ public enum LimitKind {
 
     /** Returns the key of the setting that changes the limit; empty if there is none. */
     public String setting() {
-        return setting;
+        return size.setting;
     }
 
-    /** Returns the size of a limit that is one fixed number. The code that enforces the limit takes it from here. */
+    /** Returns the size of a limit that is one number for the life of the process. The code that enforces the limit takes it from here. */
     public int max() {
-        if (fixedMax == 0) {
+        if (size.fixed == 0) {
             throw new IllegalStateException(code() + " has no fixed size");
         }
-        return fixedMax;
+        return size.fixed;
     }
 
     /** Returns the size for the manual; empty if the default of the {@link #setting} tells it. */
     public String sizeText() {
-        return fixedMax == 0 ? sizeText : format(fixedMax);
+        if (size.heapKibEach > 0) {
+            return "one for each " + size.heapKibEach + " KiB of heap, from " + format(size.least) + " to "
+                    + format(size.most);
+        }
+        return size.fixed == 0 ? size.text : format(size.fixed);
     }
 
     /** Returns sentences that say what happens at the limit. */

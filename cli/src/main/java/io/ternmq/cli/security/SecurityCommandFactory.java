@@ -9,7 +9,7 @@ public final class SecurityCommandFactory {
     private SecurityCommandFactory() {}
 
     public static CommandLine user(CommandContext context) {
-        return new CommandLine(new UserCommands(context));
+        return new CommandLine(new UserCommands(context)).addSubcommand(new QuotaCommand(context));
     }
 
     public static CommandLine grant(CommandContext context) {

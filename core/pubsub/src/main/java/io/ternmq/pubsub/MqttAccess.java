@@ -3,6 +3,7 @@ package io.ternmq.pubsub;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.account.Authorizer;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.access.Quotas;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -22,6 +23,10 @@ public final class MqttAccess {
         this.authorizer = authentication.authorizer();
         this.authentication = authentication;
         this.isExposed = isExposed;
+    }
+
+    public Quotas quotas() {
+        return authentication.quotas();
     }
 
     public Principal refresh(Principal login) {

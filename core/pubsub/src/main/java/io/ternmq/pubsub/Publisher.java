@@ -3,6 +3,8 @@ package io.ternmq.pubsub;
 import io.ternmq.broker.admin.MetadataReplicator;
 import io.ternmq.node.messaging.MqttRecords;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.access.UserQuota;
+import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.protocol.partition.PartitionMap;
@@ -138,10 +140,14 @@ public final class Publisher {
 
     /** Auto-creates the topic if needed. Fails if a publication to the topic would be rejected. */
     public void requireWritable(String topic, Callback<Topic> callback) {
+        requireWritable(topic, Principal.OWNER, callback);
+    }
+
+    private void requireWritable(String topic, Principal creator, Callback<Topic> callback) {
         try {
             context.messaging()
                     .findOrCreateTopic(
-                            context, context.shard(), topic, PublicationRequest.QUEUES_OF_NEW_TOPIC, callback);
+                            context, creator, context.shard(), topic, PublicationRequest.QUEUES_OF_NEW_TOPIC, callback);
         } catch (RejectedException rejection) {
             callback.onRejected(rejection);
         }
@@ -168,18 +174,39 @@ public final class Publisher {
         String clientId = isWill ? "" : publisherId;
         try {
             requirePermission(user, publisherId, publication);
+            chargeQuota(user, isWill, publication);
         } catch (RejectedException denied) {
             callback.onRejected(denied);
             return;
         }
         Topic topic = context.catalog().topic(publication.topic());
         homes.update();
-        if (topic == null && !links.isEmpty()) {
+        if (topic == null && (!links.isEmpty() || !user.name().isEmpty())) {
             requireWritable(
                     publication.topic(),
+                    isWill ? Principal.OWNER : user,
                     callback.after(created -> append(created, clientId, publication, isNew, callback)));
         } else {
             append(topic, clientId, publication, isNew, callback);
+        }
+    }
+
+    private @Nullable UserQuota quotaOf(Principal user) {
+        return context.broker().authentication().quotas().of(user);
+    }
+
+    /** A will was accepted with its connection, and an empty message deletes a retained one, so neither is rejected. */
+    private void chargeQuota(Principal user, boolean isWill, Publication publication) {
+        UserQuota quota = quotaOf(user);
+        if (quota != null) {
+            if (!isWill && !(publication.retains() && publication.payload().length == 0)) {
+                quota.requireSpace(publication.topic());
+            }
+            quota.onSent(
+                    publication.topic(),
+                    (long) MessageRecordLayout.RECORD_BYTES_MIN
+                            + publication.name().length()
+                            + publication.payload().length);
         }
     }
 
@@ -196,7 +223,7 @@ public final class Publisher {
      */
     public @Nullable PublicationBatch newBatch(Principal user, String publisherId, Publication common) {
         Topic topic = context.catalog().topic(common.topic());
-        if (topic == null || topic.isCompacted() || home(topic, common.name()) > 0) {
+        if (topic == null || topic.isCompacted() || home(topic, common.name()) > 0 || quotaOf(user) != null) {
             return null;
         }
         try {

@@ -46,7 +46,7 @@ final class ApiExceptions {
                         : new InvalidRequestException(detail);
             case BUSY -> new BusyException(detail);
             case STALE_ROUTE -> new StaleRouteException(detail);
-            case DISK_FULL, READ_ONLY, FAILED -> new UnavailableException(detail);
+            case DISK_FULL, READ_ONLY, OVER_QUOTA, FAILED -> new UnavailableException(detail);
             case STOPPED -> new ClosedException(detail);
         };
     }

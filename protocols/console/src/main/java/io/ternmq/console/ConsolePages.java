@@ -72,6 +72,7 @@ public final class ConsolePages implements Pages {
             "parts/jobs.js",
             "parts/login.js",
             "parts/problems.js",
+            "parts/quotas.js",
             "parts/rates.js",
             "parts/search.js",
             "parts/send.js",

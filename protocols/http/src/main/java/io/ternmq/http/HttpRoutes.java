@@ -16,6 +16,8 @@ import io.ternmq.http.call.RequestOrigin;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.page.PageRoute;
 import io.ternmq.node.Caller;
+import io.ternmq.protocol.access.CountedConnection;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -182,6 +184,7 @@ final class HttpRoutes {
             if (operation.requiredRole() != RequiredRole.NOTHING) {
                 caller.principal().get().requireAuthenticated();
                 bytesMax = BODY_BYTES_MAX;
+                countAsConnection(context, caller.principal().get());
             }
             HttpMemory.Reservation memory = clientMemory.newReservation(
                     new Owner(caller.principal().get().name(), origin.address(), ""));
@@ -203,6 +206,13 @@ final class HttpRoutes {
         } catch (ProblemException invalid) {
             problem(context, invalid.problem());
         }
+    }
+
+    /** Counts a request in progress, and not its connection, which a proxy may share among users. */
+    private void countAsConnection(RoutingContext context, Principal user) {
+        var counted = new CountedConnection(access.authenticator.quotas());
+        counted.admit(user);
+        context.addEndHandler(ended -> counted.close());
     }
 
     static void problem(RoutingContext context, Problem problem) {

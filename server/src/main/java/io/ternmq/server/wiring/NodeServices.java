@@ -34,6 +34,7 @@ import io.ternmq.node.discovery.ListenerDirectory;
 import io.ternmq.node.discovery.NodeStorage;
 import io.ternmq.node.gateway.Tunnels;
 import io.ternmq.node.messaging.Messaging;
+import io.ternmq.node.quota.QuotaExchange;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.pubsub.PubSub;
 import io.ternmq.pubsub.UpgradeCheck;
@@ -87,6 +88,7 @@ public final class NodeServices implements AutoCloseable {
         CoordinatedTransactions.register(messaging, plan.kafkaTransactions());
         Tunnels.register(node);
         NodeStorage.register(node);
+        QuotaExchange.start(node);
         this.listeners = new ListenerDirectory(node, nanoClock);
         this.backups =
                 new PerShard<>(shard -> new ShardBackups(shard, plan.backups(), () -> admin().as(AdminCaller.OWNER)));

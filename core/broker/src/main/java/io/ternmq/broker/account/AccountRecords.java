@@ -5,14 +5,17 @@ import static java.util.Objects.requireNonNullElse;
 import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.Acl;
 import io.ternmq.admin.Grant;
+import io.ternmq.admin.Quota;
 import io.ternmq.admin.Role;
 import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.Limits;
 import io.ternmq.broker.legacy.AccessTokenText;
 import io.ternmq.broker.legacy.AccountText;
+import io.ternmq.protocol.access.IdentityProvider;
 import io.ternmq.protocol.access.PasswordHashing;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.access.Quotas;
 import io.ternmq.protocol.access.SecretKeys;
 import io.ternmq.protocol.access.SettingStore;
 import io.ternmq.protocol.access.UserNames;
@@ -46,7 +49,7 @@ public final class AccountRecords {
     public static final StateType<AccessToken> TOKENS =
             StateType.of(StateKind.ACCESS_TOKEN, AccessToken.class, new AccessTokenText());
 
-    /** The maximum number of users. The same limit applies separately to tokens. */
+    /** The maximum number of users. */
     public static final int COUNT_MAX = LimitKind.USERS.max();
 
     private final Limits limits;
@@ -342,6 +345,46 @@ public final class AccountRecords {
         return store(edit, before.withScram(scram));
     }
 
+    /** See {@link io.ternmq.admin.AccountAdmin#changeQuota}. Returns the new quota. */
+    public Quota changeQuota(
+            SettingStore.Edit edit, String name, Quota added, List<Quota.Kind> removed, boolean createsUser) {
+        edit.featureLevel().require(Feature.USER_QUOTAS, "setting a quota");
+        if (!edit.table().contains(Authentication.HAS_USERS)) {
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL, "users: none (expected: at least one, since a quota applies to users)");
+        }
+        Quota before = edit.table().getOrDefault(Quotas.ROWS.key(name), Quota.NONE);
+        Quota after = added.orElse(Quota.of(kind -> removed.contains(kind) ? null : before.get(kind)));
+        edit.requireSpace();
+        if (!name.equals(Quota.DEFAULT_USER)) {
+            Account user = createsUser ? existingOrNew(edit, name) : requireExisting(edit, name);
+            requireApplicable(user, added);
+            if (find(edit, name) == null && !after.equals(Quota.NONE)) {
+                store(edit, user);
+            }
+        }
+        if (after.equals(Quota.NONE)) {
+            edit.delete(Quotas.ROWS.key(name));
+        } else {
+            edit.put(Quotas.ROWS.key(name), after);
+        }
+        return after;
+    }
+
+    private static void requireApplicable(Account user, Quota added) {
+        if (user.name().startsWith(IdentityProvider.GROUP_PREFIX) && !added.equals(Quota.NONE)) {
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL,
+                    "user: " + user.name() + " (expected: a single user; a group's members have the default quota)");
+        }
+        if (user.role() == Role.ADMIN && requireNonNullElse(added.connections(), 0L) > 0) {
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL,
+                    "connections: " + added.connections()
+                            + " (expected: no limit, since an administrator must always be able to connect)");
+        }
+    }
+
     private Account existingOrNew(SettingStore.Edit edit, String name) {
         Account account = find(edit, name);
         if (account != null) {
@@ -351,12 +394,15 @@ public final class AccountRecords {
         return Account.empty(name, edit.nowMs());
     }
 
-    /** Deletes a user and the user's tokens. */
+    /** Deletes a user with its tokens and its quota. */
     public Account delete(SettingStore.Edit edit, String name) {
         Account before = requireExisting(edit, name);
         requireAdministrator(edit, name, null);
         edit.requireSpace();
         edit.delete(USERS.key(name));
+        if (!name.equals(Quota.DEFAULT_USER) && edit.table().contains(Quotas.ROWS.key(name))) {
+            edit.delete(Quotas.ROWS.key(name));
+        }
         edit.table().all(TOKENS).forEach((key, token) -> {
             if (token.user().equals(name)) {
                 edit.delete(key);

@@ -9,6 +9,7 @@ import io.ternmq.protocol.access.Authenticator;
 import io.ternmq.protocol.access.IdentityProvider;
 import io.ternmq.protocol.access.PasswordHashing;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.access.Quotas;
 import io.ternmq.protocol.access.ScramProof;
 import io.ternmq.protocol.access.SecretKeys;
 import io.ternmq.protocol.access.UserNames;
@@ -70,6 +71,7 @@ public final class Authentication implements Authenticator {
     private final Supplier<StateTable> state;
     private final EpochClock clock;
     private final Limits limits;
+    private final Quotas quotas;
     private final LoginThrottle loginThrottle;
     private final VerifiedPasswords verifiedPasswords;
     private final Authorizer authorizer = new Authorizer(this);
@@ -89,6 +91,7 @@ public final class Authentication implements Authenticator {
         this.state = state;
         this.clock = clock;
         this.limits = new Limits(clock::time);
+        this.quotas = new Quotas(state, clock, limits);
         this.loginThrottle = new LoginThrottle(clock, limits.get(LimitKind.FAILED_LOGINS));
         AccountRecords.measure(limits, state);
         this.providerUsers = new ProviderUsers(state);
@@ -104,7 +107,12 @@ public final class Authentication implements Authenticator {
         return authorizer;
     }
 
-    /** Returns the limits on users, tokens and logins. */
+    @Override
+    public Quotas quotas() {
+        return quotas;
+    }
+
+    /** Returns the limits on users, tokens, logins and quotas. */
     public Limits limits() {
         return limits;
     }

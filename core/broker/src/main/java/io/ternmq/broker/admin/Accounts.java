@@ -4,7 +4,10 @@ import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.AccountView;
 import io.ternmq.admin.Acl;
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Grant;
+import io.ternmq.admin.Quota;
+import io.ternmq.admin.QuotaView;
 import io.ternmq.admin.Role;
 import io.ternmq.admin.ScramCredential;
 import io.ternmq.admin.TokenView;
@@ -17,14 +20,18 @@ import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.account.Revocations;
 import io.ternmq.broker.account.ScramKeys;
 import io.ternmq.broker.account.Secrets;
+import io.ternmq.protocol.access.IdentityProvider;
 import io.ternmq.protocol.access.MqttRights;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.access.Quotas;
 import io.ternmq.protocol.access.SettingStore;
 import io.ternmq.protocol.access.UserNames;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateTable;
+import io.ternmq.shard.command.UserPartitions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -216,6 +223,72 @@ public final class Accounts implements AccountAdmin {
         UserNames.check(name);
         List<ScramKeys> keys = added.stream().map(ScramKeys::of).toList();
         store.change(edit -> records.changeScram(edit, name, keys, removedHashBits));
+    }
+
+    @Override
+    public List<QuotaView> quotas() {
+        Stream<QuotaView> users = caller.role() == Role.ADMIN
+                ? all().filter(user -> !user.name().startsWith(IdentityProvider.GROUP_PREFIX)
+                                && !user.name().equals(UserNames.EVERYONE))
+                        .map(user -> quotaView(user.name(), user.role()))
+                : Stream.of(quotaView(caller.name(), caller.role()));
+        return Stream.concat(
+                        Stream.of(quota(Quota.DEFAULT_USER)),
+                        users.filter(view ->
+                                !view.own().equals(Quota.NONE) || !view.limits().equals(Quota.NONE)))
+                .toList();
+    }
+
+    @Override
+    public QuotaView quota(String name) {
+        if (name.equals(Quota.DEFAULT_USER)) {
+            return quotaView(name, Role.APPLICATION);
+        }
+        return quotaView(
+                name, name.equals(caller.name()) ? caller.role() : get(name).role());
+    }
+
+    @Override
+    public QuotaView changeQuota(String name, Quota limits, List<Quota.Kind> removed, boolean createsUser) {
+        caller.requireAdmin();
+        Quotas.Meter unused = meter();
+        limits.checkLimits();
+        boolean isDefault = name.equals(Quota.DEFAULT_USER);
+        if (!isDefault) {
+            UserNames.check(name);
+        }
+        store.change(edit -> records.changeQuota(edit, name, limits, removed, createsUser));
+        Account user = isDefault ? null : store.committed().get(AccountRecords.USERS.key(name));
+        return quotaView(name, user == null ? Role.APPLICATION : user.role());
+    }
+
+    private Quotas.Meter meter() {
+        Quotas.Meter meter = authentication.quotas().meter();
+        if (meter == null) {
+            throw AdminException.unsupported("quotas: not enforced here; use a server");
+        }
+        return meter;
+    }
+
+    private QuotaView quotaView(String name, Role role) {
+        Quotas.Meter meter = meter();
+        StateTable table = store.committed();
+        Quota own = table.getOrDefault(Quotas.ROWS.key(name), Quota.NONE);
+        Quota limits = Quotas.limitsOf(own, table.getOrDefault(Quotas.ROWS.key(Quota.DEFAULT_USER), Quota.NONE), role);
+        if (name.equals(Quota.DEFAULT_USER) || limits.equals(Quota.NONE)) {
+            return new QuotaView(name, own, limits, Quota.NONE);
+        }
+        Quota measured = meter.used(name);
+        return new QuotaView(
+                name,
+                own,
+                limits,
+                new Quota(
+                        measured.bytesIn(),
+                        measured.bytesOut(),
+                        measured.connections(),
+                        UserPartitions.count(table, name),
+                        limits.storedBytes() == null ? null : measured.storedBytes()));
     }
 
     @Override

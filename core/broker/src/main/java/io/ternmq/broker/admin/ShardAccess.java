@@ -6,6 +6,7 @@ import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.access.UserQuota;
 import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.request.ErrorCode;
@@ -19,6 +20,7 @@ import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.command.UserPartitions;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.ShardState;
 import java.util.Objects;
@@ -226,9 +228,14 @@ public final class ShardAccess {
     }
 
     /** Executes a command that requires the manage right on the topic. */
-    <T> T changeTopic(String name, Function<Outcome<T>, Command> command) {
+    <T> T changeTopic(String name, Function<Outcome<T>, StateCommand<T>> command) {
         principal.requireManageTopic(name);
-        return execute(command, true);
+        return executeWithinQuota(name, command);
+    }
+
+    private <T> T executeWithinQuota(String topic, Function<Outcome<T>, StateCommand<T>> command) {
+        UserQuota quota = broker.authentication().quotas().of(principal);
+        return execute(outcome -> UserPartitions.charge(command.apply(outcome), topic, principal, quota), true);
     }
 
     /** Executes a command that deletes the topic or its messages. */
@@ -243,9 +250,9 @@ public final class ShardAccess {
     }
 
     /** Executes a command that creates the topic, and changes no existing one. */
-    <T> T createTopic(String name, Function<Outcome<T>, Command> command) {
+    <T> T createTopic(String name, Function<Outcome<T>, StateCommand<T>> command) {
         principal.requireCreateTopic(name);
-        return execute(command, true);
+        return executeWithinQuota(name, command);
     }
 
     /** Executes a command that requires the manage right on the group. */

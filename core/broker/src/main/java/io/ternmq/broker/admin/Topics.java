@@ -22,7 +22,6 @@ import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
@@ -203,7 +202,9 @@ public final class Topics implements TopicAdmin {
     }
 
     private TopicView create(
-            String name, Change change, BiFunction<TopicConfig, Outcome<Optional<Topic>>, Command> command) {
+            String name,
+            Change change,
+            BiFunction<TopicConfig, Outcome<Optional<Topic>>, StateCommand<Optional<Topic>>> command) {
         if (shard.find(name) != null) {
             throw alreadyExists(name);
         }
@@ -462,6 +463,36 @@ public final class Topics implements TopicAdmin {
             }
         }
         return all;
+    }
+
+    /**
+     * The retained part of a topic in one shard.
+     *
+     * @param begin the sum of its queues' first offsets
+     * @param end the sum of their end offsets
+     * @param compactedBytes the estimated size of a compacted topic, which its offsets do not tell; otherwise 0
+     */
+    public record TopicExtent(long begin, long end, long compactedBytes) {
+        public static final TopicExtent EMPTY = new TopicExtent(0, 0, 0);
+
+        public TopicExtent plus(TopicExtent other) {
+            return new TopicExtent(begin + other.begin, end + other.end, compactedBytes + other.compactedBytes);
+        }
+    }
+
+    /** Returns an empty extent if this shard lacks the topic. Requires the reader role. */
+    public TopicExtent extent(String name) {
+        Topic topic = shard.catalog().topic(name);
+        return topic == null
+                ? TopicExtent.EMPTY
+                : new TopicExtent(
+                        IntStream.of(topic.queueNos())
+                                .mapToLong(shard.queues()::minOffset)
+                                .sum(),
+                        IntStream.of(topic.queueNos())
+                                .mapToLong(shard.queues()::maxOffset)
+                                .sum(),
+                        topic.isCompacted() ? bytes(topic, queueId -> 0) : 0);
     }
 
     private long bytes(Topic topic, IntToLongFunction fromOffset) {

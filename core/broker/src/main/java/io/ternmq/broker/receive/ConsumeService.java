@@ -5,6 +5,7 @@ import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopCallback;
+import io.ternmq.broker.traffic.ConsumeLimiter;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.MemoryLimit;
@@ -91,13 +92,21 @@ public final class ConsumeService {
                     request,
                     callback,
                     topic.queueNo(request.queueId()),
-                    broker.throttles().limiter(group, client.throttles()),
+                    callback.chargesQuota()
+                            ? broker.throttles().limiter(group, client.throttles())
+                            : limiter(group, client),
                     claim);
         } catch (RejectedException rejection) {
             callback.onRejected(rejection);
             return;
         }
         job.start();
+    }
+
+    private ConsumeLimiter limiter(GroupConfig group, Client client) {
+        return broker.throttles()
+                .limiter(group, client.throttles())
+                .with(broker.authentication().quotas(), client.principal());
     }
 
     private void commit(Client client, OffsetReadRequest request, @Nullable QueueClaim claim) {
@@ -122,13 +131,7 @@ public final class ConsumeService {
             client.principal().requireReceive(request.topic(), request.group());
             GroupConfig group = rules.group(client::owner, request.group());
             Topic unused = topic(request.topic(), request.queueId());
-            job = new ReceiveJob(
-                    this,
-                    client,
-                    request,
-                    callback,
-                    group.retryMax(),
-                    broker.throttles().limiter(group, client.throttles()));
+            job = new ReceiveJob(this, client, request, callback, group.retryMax(), limiter(group, client));
         } catch (RejectedException rejection) {
             callback.onRejected(rejection);
             return;

@@ -274,12 +274,11 @@ final class ReadJob implements LongPoll.Requester<Boolean> {
         retryLater(ConsumeService.MEMORY_RETRY_MS, OffsetReadResult.Kind.PASSED_OVER);
     }
 
-    /** Delays the read if the group is over its rate limit. Returns whether it may proceed now. */
+    /** Delays the read if the group or the user is over its rate. Returns whether it may proceed now. */
     private boolean isAdmitted() {
         long nowMs = nowMs();
-        long holdMs = consumeLimiter.delayMs(nowMs);
+        long holdMs = consumeLimiter.delayMs(nowMs, broker().memory().limits(), request.group());
         if (holdMs > 0) {
-            broker().memory().limits().hit(LimitKind.GROUP_RATE, request.group());
             retryLater(holdMs, OffsetReadResult.Kind.PASSED_OVER);
             return false;
         }

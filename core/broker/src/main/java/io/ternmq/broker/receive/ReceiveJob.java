@@ -109,10 +109,11 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
 
     private void receive() {
         long nowMs = nowMs();
-        long holdMs = consumeLimiter.isUnlimited() ? 0 : consumeLimiter.delayMs(nowMs);
+        long holdMs = consumeLimiter.isUnlimited()
+                ? 0
+                : consumeLimiter.delayMs(nowMs, broker().memory().limits(), request.group());
         long availableBytes = client.memory().availableBytes();
         if (holdMs > 0) {
-            broker().memory().limits().hit(LimitKind.GROUP_RATE, request.group());
             hold(nowMs, holdMs);
         } else if (availableBytes == 0 || (refusedBytes > 0 && !client.memory().fits(refusedBytes))) {
             broker().memory().limits().hit(LimitKind.RESPONSE_MEMORY, client.name());
@@ -130,7 +131,7 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
         }
     }
 
-    /** Delays the request because of the group's rate limit or a slow client. */
+    /** Delays the request because of a rate limit or a slow client. */
     private void hold(long nowMs, long holdMs) {
         if (heldUntilMs == 0) {
             heldUntilMs = deadlineMs == 0 ? nowMs + ConsumeLimiter.DELAY_MS_MAX : deadlineMs;

@@ -9,6 +9,8 @@ import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.broker.send.SendCommand.Request;
 import io.ternmq.log.append.CommandLimits;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.access.Quotas;
+import io.ternmq.protocol.access.UserQuota;
 import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.batch.BatchSummary;
@@ -34,10 +36,11 @@ import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.catalog.TopicTemplate;
-import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.command.TopicTotals;
+import io.ternmq.shard.command.UserPartitions;
 import io.ternmq.shard.copy.ForwardQueues;
 import io.ternmq.shard.record.MessageId;
 import io.ternmq.shard.retry.ResendRule;
@@ -73,6 +76,7 @@ public final class ProduceService {
     private final Placement placement;
     private final Supplier<Arrivals> arrivals;
     private final RouteCheck routes;
+    private final @Nullable Quotas quotas;
     private final RoundRobin rotation = new RoundRobin();
     // encoder state, one per sending thread
     @SuppressWarnings("ThreadLocalUsage")
@@ -92,7 +96,8 @@ public final class ProduceService {
                 duplicates,
                 broker::arrivals,
                 broker::recentPeerShards,
-                broker.membership()::requireJoin);
+                broker.membership()::requireJoin,
+                broker.authentication().quotas());
     }
 
     /** @param consumesInOrder tests whether a group is currently consuming in order */
@@ -107,7 +112,8 @@ public final class ProduceService {
                 DuplicateLookup.NONE,
                 Arrivals::never,
                 List::of,
-                Principal::requireReceive);
+                Principal::requireReceive,
+                null);
     }
 
     private ProduceService(
@@ -119,7 +125,9 @@ public final class ProduceService {
             DuplicateLookup duplicates,
             Supplier<Arrivals> arrivals,
             Supplier<List<PeerShard>> peers,
-            BiConsumer<Principal, String> requireJoin) {
+            BiConsumer<Principal, String> requireJoin,
+            @Nullable Quotas quotas) {
+        this.quotas = quotas;
         this.requireJoin = requireJoin;
         this.arrivals = arrivals;
         this.routes = new RouteCheck(shard, peers);
@@ -139,6 +147,7 @@ public final class ProduceService {
     public void send(Client client, ProduceRequest produceRequest, ProduceCallback answer) {
         try {
             client.principal().requireSendOrSendBack(produceRequest.topic());
+            requireQuota(client.principal(), produceRequest);
             Topic topic = topic(produceRequest.topic());
             if (topic == null || !isForwardable(produceRequest)) {
                 requirePartitions(produceRequest, topic);
@@ -157,6 +166,21 @@ public final class ProduceService {
             answer.onRejected(e);
         } catch (MalformedMessageException | InvalidBatchException e) {
             answer.onRejected(new RejectedException(ErrorCode.BAD_MESSAGE, String.valueOf(e.getMessage())));
+        }
+    }
+
+    private @Nullable UserQuota quotaOf(Principal user) {
+        return quotas == null ? null : quotas.of(user);
+    }
+
+    /** A Kafka producer is only ever slowed down, as by Kafka. */
+    private void requireQuota(Principal sender, ProduceRequest request) {
+        UserQuota quota = quotaOf(sender);
+        if (quota != null) {
+            quota.requireSpace(request.topic());
+            if (!request.isAppend() && !(request instanceof AtomicProduceRequest)) {
+                quota.requireSendRate();
+            }
         }
     }
 
@@ -184,11 +208,13 @@ public final class ProduceService {
     /**
      * Returns the topic that a send would go to, auto-creating it as that send would.
      *
+     * @param creator the user for whose quota a new topic counts
      * @param isTotal whether {@code queues} counts the partitions of all shards together, not those of each
      * @throws RejectedException if the send would be rejected for its topic
      */
     public void findOrCreateTopic(
             Client client,
+            Principal creator,
             String name,
             @Nullable String template,
             int queues,
@@ -200,7 +226,7 @@ public final class ProduceService {
             callback.onSuccess(topic);
             return;
         }
-        Command create;
+        StateCommand<?> create;
         if (isTotal) {
             // The result is empty if another request has created the topic since.
             Callback<Optional<Topic>> created = callback.after(result -> callback.onSuccess(
@@ -211,7 +237,7 @@ public final class ProduceService {
             create = StateCommands.putTopicIfAbsent(
                     newTopic(client, name, template, queues), new LoopCallback<>(client, callback));
         }
-        if (!client.submit(create)) {
+        if (!client.submit(UserPartitions.charge(create, name, creator, quotaOf(creator)))) {
             throw RejectedException.busy();
         }
     }
@@ -268,7 +294,9 @@ public final class ProduceService {
     private void createTopicAndSend(
             TopicConfig config, Client client, ProduceRequest produceRequest, ProduceCallback answer) {
         SendAfterTopicCreation pending = new SendAfterTopicCreation(this, client, produceRequest.retain(), answer);
-        client.submit(StateCommands.putTopicIfAbsent(config, new LoopCallback<>(client, pending)), pending);
+        StateCommand<Topic> create = StateCommands.putTopicIfAbsent(config, new LoopCallback<>(client, pending));
+        Principal creator = client.principal();
+        client.submit(UserPartitions.charge(create, config.name(), creator, quotaOf(creator)), pending);
     }
 
     private void sendOne(Client client, ProduceRequest produceRequest, Topic topic, ProduceCallback answer) {
@@ -565,6 +593,10 @@ public final class ProduceService {
                     }));
         } else if (!client.submit(command)) {
             throw RejectedException.busy();
+        }
+        UserQuota quota = quotaOf(client.principal());
+        if (quota != null) {
+            quota.onSent(produceRequest.topic(), command.recordBytes());
         }
         client.onSent(command.messageCount(), command.recordBytes(), nowMs);
     }

@@ -41,7 +41,8 @@ public final class GroupThrottles {
                 ? ConsumeLimiter.UNLIMITED
                 : new ConsumeLimiter(
                         found.throttle(),
-                        client.receiving(group.name(), found.rates().client(), clock.time()));
+                        client.receiving(group.name(), found.rates().client(), clock.time()),
+                        null);
     }
 
     int count() {

@@ -3,6 +3,7 @@ package io.ternmq.broker.traffic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.admin.problem.Limits;
 import io.ternmq.protocol.limit.ClientThrottles;
 import io.ternmq.protocol.limit.Rate;
 import io.ternmq.protocol.limit.Throttle;
@@ -90,7 +91,8 @@ class ThrottleTest {
         ConsumeLimiter second = groups.limiter(group, other);
         assertThat(first.messagesMax(32, START_MS)).isEqualTo(4);
         first.charge(4, 400, START_MS);
-        assertThat(groups.limiter(group, client).delayMs(START_MS)).isPositive();
+        assertThat(groups.limiter(group, client).delayMs(START_MS, new Limits(() -> START_MS), "group"))
+                .isPositive();
         assertThat(second.messagesMax(32, START_MS)).isEqualTo(4);
         second.charge(4, 400, START_MS);
         ConsumeLimiter third = groups.limiter(group, new ClientThrottles(Rate.UNLIMITED, START_MS));
@@ -101,9 +103,10 @@ class ThrottleTest {
     void otherSettingsMakeAnotherThrottle() {
         ConsumeLimiter limited = groups.limiter(group(Map.of(GroupRates.MESSAGES, "1")), client);
         limited.charge(100, 0, START_MS);
-        assertThat(limited.delayMs(START_MS)).isPositive();
+        assertThat(limited.delayMs(START_MS, new Limits(() -> START_MS), "group"))
+                .isPositive();
         assertThat(groups.limiter(group(Map.of(GroupRates.MESSAGES, "5")), client)
-                        .delayMs(START_MS))
+                        .delayMs(START_MS, new Limits(() -> START_MS), "group"))
                 .isZero();
         assertThat(groups.limiter(group(Map.of("team", "billing")), client).isUnlimited())
                 .isTrue();

@@ -52,6 +52,9 @@ final class AdminDispatcher implements AutoCloseable {
     private static final Set<String> UNKNOWN_TO_VERSION_0_3 = Set.of(
             "accounts.addDenial",
             "accounts.changePassword",
+            "accounts.changeQuota",
+            "accounts.quota",
+            "accounts.quotas",
             "accounts.removeDenial",
             "deadLetters.resendAt",
             "deadLetters.startResend",

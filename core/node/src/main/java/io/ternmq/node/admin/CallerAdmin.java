@@ -41,6 +41,7 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
     private final boolean isSharded;
     private final boolean hasMqtt;
     private final @Nullable RecordDecoder decoder;
+    private final boolean hasQuotas;
 
     CallerAdmin(
             Node node,
@@ -56,6 +57,7 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
         this.limits = node.memory().limits();
         this.hasMqtt = hasMqtt;
         this.decoder = decoder;
+        this.hasQuotas = node.authentication().quotas().meter() != null;
         this.push = new MetadataCoordinator(router, dispatcher);
         List<ShardHandle> shards = router.shards();
         this.isSharded = shards.size() > 1;
@@ -84,6 +86,9 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
     @Override
     public Set<Capability> capabilities() {
         Set<Capability> capabilities = EnumSet.allOf(Capability.class);
+        if (!hasQuotas) {
+            capabilities.remove(Capability.QUOTAS);
+        }
         if (!hasMqtt) {
             capabilities.remove(Capability.MQTT);
         }

@@ -21,6 +21,7 @@ record FindOrCreateTopic(String topic, @Nullable String template, int partitions
                 .produce
                 .findOrCreateTopic(
                         client,
+                        client.principal(),
                         topic,
                         template,
                         partitions,

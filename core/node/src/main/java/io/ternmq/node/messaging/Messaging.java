@@ -16,6 +16,7 @@ import io.ternmq.node.ShardRequest;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.node.legacy.AppendLinkedMessages;
 import io.ternmq.node.legacy.AppendMessages;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.attribute.SendRules;
 import io.ternmq.protocol.attribute.ShareGroupAttributes;
@@ -264,12 +265,22 @@ public final class Messaging {
         return new RoutedSend(router, chooser, caller, named, callback);
     }
 
-    /** Returns the topic that a send would go to, and auto-creates it as that send would. */
+    /**
+     * Returns the topic that a send would go to, and auto-creates it as that send would.
+     *
+     * @param creator the user for whose quota a new topic counts
+     */
     public void findOrCreateTopic(
-            Caller caller, LocalShard shard, String topic, int partitions, Callback<Topic> callback) {
+            Caller caller,
+            Principal creator,
+            LocalShard shard,
+            String topic,
+            int partitions,
+            Callback<Topic> callback) {
         BrokerServices.of(shard)
                 .produce
-                .findOrCreateTopic(shard.client(caller), topic, Names.TEMPLATE_TOPIC, partitions, false, callback);
+                .findOrCreateTopic(
+                        shard.client(caller), creator, topic, Names.TEMPLATE_TOPIC, partitions, false, callback);
     }
 
     /** Call once per connection. */
@@ -505,6 +516,7 @@ public final class Messaging {
     /**
      * Reads many partitions by offset, in one long poll. It ends as soon as any partition has a message or an error. The
      * byte limit skips no record: each partition's result continues at the first record that was left out.
+     * The caller charges its user's quota for the records that it passes on, because it may fetch some of them twice.
      *
      * @return an action that cancels the fetch; the callback does not run afterwards
      */

@@ -143,6 +143,11 @@ record ReadPartitions(
         }
 
         @Override
+        public boolean chargesQuota() {
+            return true;
+        }
+
+        @Override
         public void discard() {
             ByteBuffer unused = takeRecords();
             markers = List.of();

@@ -3,6 +3,8 @@ package io.ternmq.node.messaging;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.broker.send.ProduceService;
+import io.ternmq.node.Caller;
+import io.ternmq.node.DetachedCaller;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.protocol.limit.MemoryUse;
@@ -38,7 +40,12 @@ final class TopicCreations {
     /** Each list is confined to its event loop. */
     private final Map<Key, List<WaitingSend>> waiting = new ConcurrentHashMap<>();
 
-    private record Key(LoopReplies loop, String topic) {}
+    /** Includes the user, because one user's quota must not reject the sends of another. */
+    private record Key(LoopReplies loop, String topic, String user) {
+        Key(Client client, String topic) {
+            this(client.replies(), topic, client.principal().name());
+        }
+    }
 
     private record WaitingSend(Client client, ProduceRequest request, ProduceCallback callback, long bytes) {}
 
@@ -49,7 +56,7 @@ final class TopicCreations {
     }
 
     void send(Client client, ProduceRequest request, ProduceCallback callback) {
-        List<WaitingSend> earlier = waiting.isEmpty() ? null : waiting.get(new Key(client.replies(), request.topic()));
+        List<WaitingSend> earlier = waiting.isEmpty() ? null : waiting.get(new Key(client, request.topic()));
         String template = earlier == null && isMissing(request.topic()) ? request.template() : null;
         if (earlier == null && template == null) {
             produce.send(client, request, callback);
@@ -62,10 +69,10 @@ final class TopicCreations {
             callback.onRejected(rejection);
             return;
         }
-        var key = new Key(client.replies(), request.topic());
+        var key = new Key(client, request.topic());
         waiting.computeIfAbsent(key, absent -> new ArrayList<>()).add(send);
         if (template != null) {
-            create(key, new FindOrCreateTopic(request.topic(), template, request.templateQueues(), false));
+            create(key, client, new FindOrCreateTopic(request.topic(), template, request.templateQueues(), false));
         }
     }
 
@@ -82,20 +89,21 @@ final class TopicCreations {
         return new WaitingSend(client, request.retain(), callback, bytes);
     }
 
-    private void create(Key key, FindOrCreateTopic request) {
-        var unused = node.callAsync(node.router().metadata(), node.internalCaller(), request)
-                .whenComplete((created, failure) -> {
-                    if (failure == null) {
-                        awaitReplication(key, POLLS_MAX);
-                    } else if (node.router().metadata().isLeaderOutdated()
-                            || (failure instanceof RejectedException rejection && rejection.isUnknownRequest())) {
-                        end(key, null); // this shard then answers as in the older version
-                    } else if (failure instanceof RejectedException rejection && !isTransient(rejection.errorCode())) {
-                        end(key, rejection);
-                    } else {
-                        end(key, notYet(key));
-                    }
-                });
+    private void create(Key key, Client sender, FindOrCreateTopic request) {
+        Caller own = node.internalCaller();
+        var creator = new DetachedCaller("", sender.principal(), sender.address(), own.memory(), own.callerLoop());
+        var unused = node.callAsync(node.router().metadata(), creator, request).whenComplete((created, failure) -> {
+            if (failure == null) {
+                awaitReplication(key, POLLS_MAX);
+            } else if (node.router().metadata().isLeaderOutdated()
+                    || (failure instanceof RejectedException rejection && rejection.isUnknownRequest())) {
+                end(key, null); // this shard then answers as in the older version
+            } else if (failure instanceof RejectedException rejection && !isTransient(rejection.errorCode())) {
+                end(key, rejection);
+            } else {
+                end(key, notYet(key));
+            }
+        });
     }
 
     /** These codes describe the metadata shard. The send itself has had no effect, and this shard is running. */

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 public interface Authenticator {
     boolean isRequired();
 
+    /** Returns the quotas of the users that this authenticator admits. */
+    Quotas quotas();
+
     /** Returns the principal of a client that presents no credentials. */
     Principal anonymous();
 

@@ -33,6 +33,11 @@ public interface ResponseCollector<S, T> extends Callback<T> {
         return false;
     }
 
+    /** Returns whether the client of a read by offset applies its user's quota itself, so that the read must not. */
+    default boolean chargesQuota() {
+        return false;
+    }
+
     void discard();
 
     /**

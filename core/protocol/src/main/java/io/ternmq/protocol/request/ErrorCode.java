@@ -50,6 +50,8 @@ public enum ErrorCode {
      * must accept the corruption before writes resume.
      */
     READ_ONLY(Kind.READ_ONLY),
+    /** The caller's partitions or stored messages have reached its quota. It can still consume and delete. */
+    OVER_QUOTA(Kind.READ_ONLY),
     /** Not a rejection: the log failed during the request, which may or may not have taken effect. */
     OUTCOME_UNKNOWN(Kind.UNAVAILABLE),
     /** An internal error, which is logged for operators. */

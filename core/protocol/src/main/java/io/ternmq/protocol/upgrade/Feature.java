@@ -58,6 +58,9 @@ public enum Feature {
     /** A message of another protocol can set an MQTT retained message. */
     RETAIN_REQUESTS(FeatureLevel.V0_4),
 
+    /** Users have quotas, and the state table records what counts against them. */
+    USER_QUOTAS(FeatureLevel.V0_4),
+
     /** An alert rule can watch the list of problems. */
     HEALTH_RULES(FeatureLevel.V0_4);
 

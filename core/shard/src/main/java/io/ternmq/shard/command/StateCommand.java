@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A command that reads or changes state through a function and completes with its result. See {@link StateCommands}.
  */
 public final class StateCommand<T> extends OutcomeCommand<T> {
-    private final Function<Decision, T> rule;
+    private Function<Decision, T> rule;
     private final boolean writes;
     private @Nullable T result;
 
@@ -22,7 +22,7 @@ public final class StateCommand<T> extends OutcomeCommand<T> {
      * Returns a command that may change state. To reject it, the rule throws {@link RejectedException}, which discards
      * the rule's appends.
      */
-    public static <T> Command write(Outcome<T> outcome, Function<Decision, T> rule) {
+    public static <T> StateCommand<T> write(Outcome<T> outcome, Function<Decision, T> rule) {
         return new StateCommand<>(true, rule, outcome);
     }
 
@@ -30,6 +30,22 @@ public final class StateCommand<T> extends OutcomeCommand<T> {
         super(outcome);
         this.writes = writes;
         this.rule = rule;
+    }
+
+    /**
+     * Adds steps around the rule, and returns this command. Call it before the command is submitted.
+     *
+     * @param before runs first, and returns the step that runs last. Either may reject the command.
+     */
+    Command surroundedBy(Function<Decision, Runnable> before) {
+        Function<Decision, T> inner = rule;
+        rule = decision -> {
+            Runnable after = before.apply(decision);
+            T value = inner.apply(decision);
+            after.run();
+            return value;
+        };
+        return this;
     }
 
     @Override

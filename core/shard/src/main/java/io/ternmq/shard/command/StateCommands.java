@@ -48,12 +48,12 @@ public final class StateCommands {
     private StateCommands() {}
 
     /** Creates or updates a topic. The result is the current topic. */
-    public static Command putTopic(TopicConfig config, Outcome<Topic> outcome) {
+    public static StateCommand<Topic> putTopic(TopicConfig config, Outcome<Topic> outcome) {
         return StateCommand.write(outcome, d -> putTopic(d, config));
     }
 
     /** Creates a topic unless it exists. The result is the new topic; empty if one existed. */
-    public static Command createTopic(TopicConfig config, Outcome<Optional<Topic>> outcome) {
+    public static StateCommand<Optional<Topic>> createTopic(TopicConfig config, Outcome<Optional<Topic>> outcome) {
         return StateCommand.write(
                 outcome,
                 d -> d.state().topics().get(config.name()) == null
@@ -62,7 +62,7 @@ public final class StateCommands {
     }
 
     /** Creates a topic unless it exists. The result is the current topic. */
-    public static Command putTopicIfAbsent(TopicConfig config, Outcome<Topic> outcome) {
+    public static StateCommand<Topic> putTopicIfAbsent(TopicConfig config, Outcome<Topic> outcome) {
         return StateCommand.write(outcome, d -> {
             Topic existing = d.state().topics().get(config.name());
             return existing == null ? putTopic(d, config) : existing;

@@ -59,6 +59,7 @@ public final class TopicDeletion {
         Topic topic = Objects.requireNonNull(state.topics().get(deleted.topic()));
         state.topics().legacy().delete(topic).forEach(decision::append);
         FormerPlacement.remember(decision, topic);
+        UserPartitions.remove(decision, deleted.topic());
         decision.append(deleted);
         long position = decision.lastRecordPosition();
         forgetOldest(decision, DeletedTopics.key(deleted.topic()));

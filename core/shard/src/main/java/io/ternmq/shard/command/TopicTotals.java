@@ -24,16 +24,18 @@ public final class TopicTotals {
      *
      * @param config its queue counts are ignored
      */
-    public static Command create(TopicConfig config, int total, Outcome<Optional<Topic>> outcome) {
+    public static StateCommand<Optional<Topic>> create(
+            TopicConfig config, int total, Outcome<Optional<Topic>> outcome) {
         return create(config, decision -> placed(decision, config, total), outcome);
     }
 
     /** Like {@link #create(TopicConfig, int, Outcome)}, with the {@linkplain PartitionFormula#text text} of a list. */
-    public static Command create(TopicConfig config, int total, String map, Outcome<Optional<Topic>> outcome) {
+    public static StateCommand<Optional<Topic>> create(
+            TopicConfig config, int total, String map, Outcome<Optional<Topic>> outcome) {
         return create(config, decision -> parsed(decision, map, total), outcome);
     }
 
-    private static Command create(
+    private static StateCommand<Optional<Topic>> create(
             TopicConfig config, Function<Decision, PartitionMap> map, Outcome<Optional<Topic>> outcome) {
         return StateCommand.write(
                 outcome,
@@ -71,7 +73,7 @@ public final class TopicTotals {
     }
 
     /** Adds active partitions to a topic, retired ones first. The result is the changed topic. */
-    public static Command grow(String name, int total, Outcome<Topic> outcome) {
+    public static StateCommand<Topic> grow(String name, int total, Outcome<Topic> outcome) {
         return StateCommand.write(outcome, decision -> {
             requireSharded(name);
             Topic topic = decision.state().topics().get(name);

@@ -1,12 +1,13 @@
-// Users, their grants and API tokens.
+// Users, their grants, quotas and API tokens.
 import { defineComponent, h, reactive } from '../lib/vue.js';
 import { del, get, path, post, put, server } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
-import { session } from '../core/session.js';
+import { has, session } from '../core/session.js';
 import { phrase, t } from '../core/text.js';
 import { button, card, clock, copy, empty, head, mono, tag } from '../parts/basics.js';
 import { ask, say } from '../parts/dialog.js';
 import { checkedGrants, grantForm, grantSummary, rightsSummary } from '../parts/grants.js';
+import { editQuota, quotaCard } from '../parts/quotas.js';
 import { table } from '../parts/table.js';
 
 const ROLES = {
@@ -16,13 +17,19 @@ const ROLES = {
   admin: [phrase('admin'), phrase('full access')],
 };
 
+const QUOTAS_REFRESH_MS = 5000;
+
+const useQuotas = () => useLoaded(() => 0, (signal) => has('quotas') && get('quotas', {}, signal), { every: QUOTAS_REFRESH_MS });
+
 export const Users = defineComponent(() => {
   const users = useLoaded(() => 0, (signal) => get('users', {}, signal));
   const tokens = useLoaded(() => 0, (signal) => get('tokens', {}, signal));
+  const quotas = useQuotas();
 
   function reload() {
     users.reload({ isQuiet: true });
     tokens.reload({ isQuiet: true });
+    quotas.reload({ isQuiet: true });
   }
 
   return () => {
@@ -38,6 +45,7 @@ export const Users = defineComponent(() => {
           t('Creating the first administrator turns on authentication for all clients and for this console.'),
           button(t('Create administrator'), () => edit(null, reload, true), { kind: 'primary' })),
       })),
+      hasUsers && has('quotas') && quotaCard(quotas, reload),
       hasUsers && card(t('API tokens'), null, ...table(t('API tokens'), tokenColumns(reload), tokens, {
         key: (token) => token.id,
         none: empty(t('No tokens yet'), t('Programs use a token instead of a password to call the REST API.')),
@@ -46,10 +54,12 @@ export const Users = defineComponent(() => {
   };
 });
 
-/** The signed-in user's own rights, password and tokens. */
+/** The signed-in user's own rights, quota, password and tokens. */
 export const Account = defineComponent(() => {
   const { name, role, grants, hasPassword } = session.value;
   const tokens = useLoaded(() => 0, (signal) => hasPassword && get('tokens', { user: name }, signal));
+  const quotas = useQuotas();
+  const ownQuota = () => (quotas.data ? quotas.data.items.filter(({ user }) => user === name) : []);
   const reload = () => tokens.reload({ isQuiet: true });
   return () => [
     head(name, tag(t(ROLES[role][0])), hasPassword && [
@@ -57,6 +67,7 @@ export const Account = defineComponent(() => {
       button(t('Change password'), changePassword),
     ]),
     card(t('Grants'), null, h('div', { class: 'pad' }, grants.length > 0 ? grants.map(grantSummary) : t(ROLES[role][1]))),
+    ownQuota().length > 0 && quotaCard({ data: { items: ownQuota() } }),
     hasPassword && card(t('API tokens'), null, ...table(t('API tokens'), tokenColumns(reload), tokens, {
       key: (token) => token.id,
       none: empty(t('No tokens yet'), t('Programs use a token instead of a password to call the REST API.')),
@@ -87,9 +98,15 @@ function columns(done) {
     { title: t('Grants'), class: 'wrap', cell: rightsSummary },
     { title: t('Created at'), class: 'keep', cell: (user) => clock(user.createdAt) },
     { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (user) => [
-      button(t('Edit'), () => edit(user, done), { isSmall: true }), ' ', button(t('Delete'), () => remove(user, done), { isSmall: true }),
+      button(t('Edit'), () => edit(user, done), { isSmall: true }), ' ',
+      has('quotas') && [button(t('Set quota'), () => setQuota(user, done), { isSmall: true }), ' '],
+      button(t('Delete'), () => remove(user, done), { isSmall: true }),
     ] },
   ];
+}
+
+function setQuota({ name }, done) {
+  get(path`users/${name}/quota`).then((quota) => editQuota(quota, done), (failure) => say(failure.message));
 }
 
 function tokenColumns(done) {

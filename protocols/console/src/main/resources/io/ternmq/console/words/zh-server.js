@@ -3,6 +3,7 @@
 export default {
   // problem titles
   'Invalid request': '请求无效',
+  'Quota exceeded': '超出配额',
   'Permission denied': '没有权限',
   'Cross-site request rejected': '跨站请求被拒绝',
   'Not found': '不存在',
@@ -120,6 +121,7 @@ export default {
   'transaction commit': '提交事务',
   'transaction resume': '恢复事务回查',
   'transaction rollback': '回滚事务',
+  'user quota': '设置配额',
   'user rotate': '轮换密钥',
   'user delete': '删除用户',
   'user grant': '授予权限',

@@ -784,6 +784,20 @@ export default {
   'Committed': '已提交',
   'Rolled back': '已回滚',
 
+  // parts/quotas.js
+  'Bytes in per second': '每秒写入字节数',
+  'Bytes out per second': '每秒读取字节数',
+  'Connections': '连接数',
+  'Stored bytes': '存储字节数',
+  'Default quota': '默认配额',
+  'Set quota': '设置配额',
+  'Quotas': '配额',
+  'Quota of {user}': '{user} 的配额',
+  'These limits apply to each user who has none of their own, except administrators. An empty field means no limit.': '这些上限适用于每个未单独设置的用户，管理员除外。留空表示不限制。',
+  'An empty field takes the default quota, and 0 means no limit.': '留空则使用默认配额，0 表示不限制。',
+  'Saved the quota': '已保存配额',
+  '{label}: {typed} (expected: a whole number, or for bytes a size such as 10MiB)': '{label}：{typed}（应为整数，字节数也可写作 10MiB）',
+
   // pages/users.js
   'application': '应用',
   'granted topics and groups only': '仅限已授权的主题和消费组',

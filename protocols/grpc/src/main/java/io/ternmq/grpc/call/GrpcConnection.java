@@ -8,13 +8,16 @@ import io.ternmq.admin.problem.Limits;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.node.gateway.ShardDialer;
 import io.ternmq.protocol.access.Authenticator;
+import io.ternmq.protocol.access.CountedConnection;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.access.Quotas;
 import io.ternmq.protocol.limit.ClientThrottles;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.net.ProxyProtocol;
 import io.ternmq.protocol.net.UnreadResponses;
+import io.ternmq.protocol.request.RejectedException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 
@@ -33,6 +36,8 @@ public final class GrpcConnection {
     private final MemoryLimit.Share memory;
     private final Authenticator authentication;
     private final Limits limits;
+    private final CountedConnection counted;
+    private boolean isCounted;
 
     public GrpcConnection(
             Channel channel,
@@ -47,6 +52,7 @@ public final class GrpcConnection {
             unread.markAsTunnel();
         }
         this.authentication = authentication;
+        this.counted = new CountedConnection(authentication.quotas());
         this.memory = memory;
         this.channel = channel;
         this.loop = loop;
@@ -98,7 +104,25 @@ public final class GrpcConnection {
                         signature.signature(),
                         mac -> mac.update(signature.dateTime().getBytes(StandardCharsets.UTF_8)));
         principal.requireAuthenticated();
+        count(principal);
         return principal;
+    }
+
+    private void count(Principal user) {
+        if (!isCounted) {
+            isCounted = true;
+            var unused = channel.closeFuture().addListener(closed -> counted.close());
+        }
+        try {
+            counted.admit(user);
+        } catch (RejectedException tooMany) {
+            channel.eventLoop().execute(this::goAway); // after this call's response
+            throw tooMany;
+        }
+    }
+
+    public Quotas quotas() {
+        return authentication.quotas();
     }
 
     /** Callable from any thread. */

@@ -31,7 +31,7 @@ public final class Statuses {
             case BAD_MESSAGE -> Code.MESSAGE_CORRUPTED;
             case WRONG_KIND -> Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE;
             case UNAUTHENTICATED -> Code.UNAUTHORIZED;
-            case NOT_PERMITTED -> Code.FORBIDDEN;
+            case NOT_PERMITTED, OVER_QUOTA -> Code.FORBIDDEN;
             case BUSY, STALE_ROUTE -> Code.TOO_MANY_REQUESTS;
             case DISK_FULL, READ_ONLY, OUTCOME_UNKNOWN, FAILED, STOPPED -> Code.INTERNAL_SERVER_ERROR;
         };

@@ -30,15 +30,20 @@ final class SendRateLimiter {
         }
     }
 
-    /** Responds as soon as the connection is within its rate again. */
+    /** Responds as soon as the connection and its user are within their rates again. */
     <R> void respond(GrpcCall<R> grpcCall, R response) {
 
-        long waitMs = waitMs(grpcCall);
+        long waitMs = Math.max(waitMs(grpcCall), userWaitMs(grpcCall));
         if (waitMs > 0) {
             grpcCall.later(waitMs, () -> grpcCall.respond(response));
         } else {
             grpcCall.respond(response);
         }
+    }
+
+    /** A response after the call's deadline would make the client send the stored messages again. */
+    private static long userWaitMs(GrpcCall<?> grpcCall) {
+        return Math.min(grpcCall.connection().quotas().sendWaitMs(grpcCall.principal()), grpcCall.remainingMs() / 2);
     }
 
     private long waitMs(GrpcCall<?> grpcCall) {

@@ -5,6 +5,8 @@ import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.AccountView;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Grant;
+import io.ternmq.admin.Quota;
+import io.ternmq.admin.QuotaView;
 import io.ternmq.admin.Right;
 import io.ternmq.admin.Role;
 import io.ternmq.admin.TokenView;
@@ -19,13 +21,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** REST resource for users, grants and API tokens. */
+/** REST resource for users, grants, quotas and API tokens. */
 public final class UserResource {
     private static final String USERS = HttpCall.BASE + "/users";
     private static final String USER = USERS + "/{user}";
     private static final String GRANTS = USER + "/grants";
+    private static final String QUOTAS = HttpCall.BASE + "/quotas";
     private static final String TOKENS = HttpCall.BASE + "/tokens";
     private static final Parameter<Grant.Kind> KIND = Parameter.oneOf(
                     "kind",
@@ -164,6 +168,31 @@ public final class UserResource {
                             call.respond(admin ->
                                     admin.accounts().revoke(call.path("user"), new Grant.Resource(kind, pattern)));
                         }),
+                Operation.get(
+                                QUOTAS,
+                                "Lists the default quota, as the user *, and the users that a quota applies to, with "
+                                        + "their use. Only an administrator sees other users.")
+                        .requires(RequiredRole.LOGIN)
+                        .returnsList(
+                                QuotaView.class,
+                                (call, admin) -> admin.accounts().quotas()),
+                Operation.put(QUOTAS + "/default", "Replaces the quota of the users who have no limits of their own.")
+                        .accepts(Quota.class)
+                        .requires(RequiredRole.ADMIN)
+                        .audited()
+                        .responds(QuotaView.class, call -> putQuota(call, Quota.DEFAULT_USER)),
+                Operation.get(USER + "/quota", "Shows a user's quota and use; every user may view their own.")
+                        .requires(RequiredRole.LOGIN)
+                        .returns(
+                                QuotaView.class,
+                                (call, admin) -> admin.accounts().quota(call.path("user"))),
+                Operation.put(
+                                USER + "/quota",
+                                "Replaces a user's quota. For a limit that is left out, the default applies.")
+                        .accepts(Quota.class)
+                        .requires(RequiredRole.ADMIN)
+                        .audited()
+                        .responds(QuotaView.class, call -> putQuota(call, call.path("user"))),
                 Operation.put(
                                 HttpCall.BASE + "/login/password",
                                 "Changes the caller's own password, and ends its sessions.")
@@ -199,6 +228,14 @@ public final class UserResource {
             call.checkCreateOnly(() -> admin.accounts().get(call.path("user")));
             return admin.accounts().put(call.path("user"), change, AccountAdmin.Mode.PUT);
         });
+    }
+
+    private static void putQuota(HttpCall call, String user) {
+        Quota limits = call.body(Quota.class);
+        List<Quota.Kind> others = Stream.of(Quota.Kind.values())
+                .filter(kind -> limits.get(kind) == null)
+                .toList();
+        call.respond(admin -> admin.accounts().changeQuota(user, limits, others, false));
     }
 
     private static void rotate(HttpCall call) {

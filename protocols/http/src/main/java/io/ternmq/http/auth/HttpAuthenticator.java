@@ -4,6 +4,7 @@ import io.ternmq.http.call.CallerIdentity;
 import io.ternmq.http.call.Problem;
 import io.ternmq.protocol.access.Authenticator;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.access.Quotas;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.request.RejectedException;
 import io.vertx.core.http.HttpServerRequest;
@@ -42,6 +43,10 @@ public final class HttpAuthenticator {
         return new CallerIdentity(
                 () -> cookies.hasExpired(session) ? anonymous() : authentication.current(login),
                 displayName(login, session.name()));
+    }
+
+    public Quotas quotas() {
+        return authentication.quotas();
     }
 
     /** A typed name proves nothing, so it only follows that of the setup token. */

@@ -91,6 +91,9 @@ public record Problem(
         if (rejection.code().equals(EXISTS)) {
             return 412;
         }
+        if (rejection.code().equals(AdminException.OVER_QUOTA)) {
+            return 507;
+        }
         if (rejection.code().equals("too-large")) {
             return 413;
         }
@@ -109,6 +112,9 @@ public record Problem(
     private static String title(AdminException rejection) {
         if (rejection.code().equals(AdminException.SHARD_UNREACHABLE)) {
             return "Part of the cluster is unreachable";
+        }
+        if (rejection.code().equals(AdminException.OVER_QUOTA)) {
+            return "Quota exceeded";
         }
         if (rejection.code().equals(AdminException.PARTLY_DONE)) {
             return "Only part of the cluster applied the change; retry the request";

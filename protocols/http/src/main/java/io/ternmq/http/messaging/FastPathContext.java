@@ -58,7 +58,7 @@ public final class FastPathContext {
 
     /**
      * Returns the principal of the client that sends. Returns null if the request must take the regular path, which
-     * reports any rejection.
+     * reports any rejection, and counts the request as a connection.
      */
     @Nullable
     Principal authenticate(Caller client, FastPathHeaders headers) {
@@ -67,7 +67,9 @@ public final class FastPathContext {
         }
         try {
             Principal principal = authenticator.authenticateBearer(client.address(), headers.authorization());
-            return principal.isAuthenticated() ? principal : null;
+            return principal.isAuthenticated() && !authenticator.quotas().limitsConnections(principal)
+                    ? principal
+                    : null;
         } catch (RejectedException wrongToken) {
             return null;
         }

@@ -28,7 +28,10 @@ public final class AdminRejection extends RuntimeException {
             case INVALID -> rejection.code().equals("unsupported") ? KafkaError.UNSUPPORTED_VERSION : ifInvalid;
             case FORBIDDEN -> KafkaError.TOPIC_AUTHORIZATION_FAILED;
             case NOT_FOUND -> KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
-            case READ_ONLY -> KafkaError.KAFKA_STORAGE_ERROR;
+            case READ_ONLY ->
+                rejection.code().equals(AdminException.OVER_QUOTA)
+                        ? KafkaError.POLICY_VIOLATION
+                        : KafkaError.KAFKA_STORAGE_ERROR;
             case BUSY, UNAVAILABLE -> KafkaError.REQUEST_TIMED_OUT;
         };
         return new AdminRejection(error, NameEscaping.unescape(rejection.detail()));

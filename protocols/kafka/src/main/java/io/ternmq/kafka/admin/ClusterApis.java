@@ -1,16 +1,13 @@
 package io.ternmq.kafka.admin;
 
 import io.ternmq.kafka.api.AlterPartitionReassignmentsApi;
-import io.ternmq.kafka.api.DescribeClientQuotasApi;
 import io.ternmq.kafka.api.DescribeLogDirsApi;
 import io.ternmq.kafka.api.DescribeQuorumApi;
 import io.ternmq.kafka.api.ListPartitionReassignmentsApi;
-import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.connection.ApiTable;
 import io.ternmq.kafka.metadata.KafkaBrokers;
 import io.ternmq.kafka.metadata.KafkaTopics;
 import io.ternmq.node.discovery.NodeStorage;
-import java.util.List;
 import org.agrona.concurrent.EpochClock;
 
 /** Connects the APIs with which tools inspect the cluster to their handlers. */
@@ -24,10 +21,5 @@ public final class ClusterApis {
         table.add(DescribeQuorumApi.API, new DescribeQuorumHandler(brokers, clock));
         table.add(ListPartitionReassignmentsApi.API, reassignments::list);
         table.add(AlterPartitionReassignmentsApi.API, reassignments::alter);
-        // Kafka's quotas cannot be set, so there are none.
-        table.add(
-                DescribeClientQuotasApi.API,
-                (request, exchange) ->
-                        exchange.respond(new DescribeClientQuotasApi.Response(0, KafkaError.NONE, null, List.of())));
     }
 }

@@ -126,6 +126,7 @@ public enum KafkaError {
             case TOO_LARGE -> MESSAGE_TOO_LARGE;
             case NOT_PERMITTED, UNAUTHENTICATED -> TOPIC_AUTHORIZATION_FAILED;
             case DISK_FULL, READ_ONLY -> KAFKA_STORAGE_ERROR;
+            case OVER_QUOTA -> POLICY_VIOLATION;
             case OUTCOME_UNKNOWN -> REQUEST_TIMED_OUT;
             case BUSY, STALE_ROUTE, FAILED, STOPPED -> NOT_LEADER_OR_FOLLOWER;
         };

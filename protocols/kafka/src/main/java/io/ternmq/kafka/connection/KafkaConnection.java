@@ -11,7 +11,11 @@ import io.ternmq.kafka.codec.MalformedRequestException;
 import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.node.ShardBindings;
+import io.ternmq.protocol.access.CountedConnection;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.access.QuotaPause;
+import io.ternmq.protocol.access.Quotas;
+import io.ternmq.protocol.access.UserQuota;
 import io.ternmq.protocol.limit.ClientThrottles;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.message.HostAddress;
@@ -53,6 +57,9 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private final RequestPipeline pipeline;
     private final MemoryLimit.Share outbound;
     private final ClientThrottles throttles;
+    private final CountedConnection counted;
+    private final QuotaPause sendPause;
+    private final QuotaPause fetchPause;
     private final ShardBindings bindings = new ShardBindings();
     private final UnreadResponses unread;
     private final Map<Class<?>, Object> attachments = new HashMap<>();
@@ -88,6 +95,12 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         this.throttles = new ClientThrottles(context.limits().sends(), 0);
         this.unread = UnreadResponses.watch(channel, context.readers, this::name);
         this.pipeline = new RequestPipeline(this, channel, context);
+        Quotas quotas = context.authenticator.quotas();
+        this.counted = new CountedConnection(quotas);
+        this.sendPause =
+                new QuotaPause(() -> isClosed ? 0 : quotas.sendWaitMs(principal), this::later, pipeline::advance);
+        this.fetchPause =
+                new QuotaPause(() -> isClosed ? 0 : quotas.deliveryWaitMs(principal), this::later, pipeline::advance);
     }
 
     public boolean isExternal() {
@@ -226,6 +239,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     /** Throttles a client that sends too fast by delaying its next request. */
     @Override
     public void onSent(int messages, long bytes, long nowMs) {
+        int unused = throttleSends();
         throttles.setSendRate(context.limits().sends(), nowMs);
         if (throttles.limitsSends()) {
             throttles.chargeSend(messages, bytes, nowMs);
@@ -235,6 +249,31 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
                 pipeline.pause(Math.min(waitMs, KafkaLimits.SEND_PAUSE_MS_MAX));
             }
         }
+    }
+
+    /** Returns null if the client's user has no quota. */
+    public @Nullable UserQuota quota() {
+        return context.authenticator.quotas().of(principal);
+    }
+
+    /** Mutes the connection while its user is ahead of its rate for sending. Returns the response's throttle time. */
+    public int throttleSends() {
+        return (int) Math.min(sendPause.begin(), Integer.MAX_VALUE);
+    }
+
+    /** Like {@link #throttleSends}, for consuming. */
+    public int throttleFetches() {
+        return (int) Math.min(fetchPause.begin(), Integer.MAX_VALUE);
+    }
+
+    /** A muted connection's requests stay in its socket, where they take none of the server's memory. */
+    boolean isMuted() {
+        return sendPause.isActive() || fetchPause.isActive();
+    }
+
+    /** @throws RejectedException if the user has too many connections, which closes this one */
+    void requireAdmission() {
+        counted.admit(principal);
     }
 
     /** Reports that a limit has rejected or paused this client. */
@@ -372,6 +411,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
             sweeps.cancel(false);
         }
         pipeline.close();
+        counted.close();
         closeActions.forEach(Runnable::run);
         outbound.close();
     }

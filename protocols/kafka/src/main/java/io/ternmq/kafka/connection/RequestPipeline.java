@@ -115,7 +115,7 @@ final class RequestPipeline {
     }
 
     boolean hasIncompleteRequest() {
-        return reader.isIncomplete();
+        return reader.isIncomplete() && !connection.isMuted();
     }
 
     /** Loops instead of recursing, because a handler may respond before it returns. */
@@ -141,7 +141,7 @@ final class RequestPipeline {
     }
 
     private boolean startNext() {
-        if (closeReason != null || (next == null && !mayRead())) {
+        if (closeReason != null || connection.isMuted() || (next == null && !mayRead())) {
             return false;
         }
         if (next == null) {
@@ -228,6 +228,9 @@ final class RequestPipeline {
             connection.close(
                     api.name() + " requires a login, since this server has users; " + connection.loginAdvice());
         } else if (api.serves(version)) {
+            if (entry.mode() != ApiTable.Mode.PUBLIC) {
+                connection.requireAdmission();
+            }
             connection.beginRequest(Objects.requireNonNullElse(in.string(false), ""));
             dispatch(entry, in, version, correlationId, request.length);
         } else if (key == ApiVersionsApi.API.key()) {

@@ -17,6 +17,7 @@ import io.ternmq.node.messaging.Fetched;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.TopicPartitions;
+import io.ternmq.protocol.access.UserQuota;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.receive.OffsetReadResult;
 import io.ternmq.protocol.receive.ResponseMemory;
@@ -29,6 +30,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** One Fetch request. Confined to the connection's event loop. */
 final class PendingFetch {
@@ -59,6 +61,7 @@ final class PendingFetch {
     private final List<TopicData> responses = new ArrayList<>();
     private final List<Source> sources = new ArrayList<>();
     private final FetchReadAhead readAhead;
+    private final @Nullable UserQuota quota;
     private long leaderOverlapMs;
 
     /** A partition that is read, and its place in the response. */
@@ -96,6 +99,7 @@ final class PendingFetch {
         this.request = request;
         this.exchange = exchange;
         this.client = exchange.connection();
+        this.quota = client.quota();
         this.readAhead = client.attachment(
                 FetchReadAhead.class,
                 () -> new FetchReadAhead(messaging, exchange.connection(), topics.directory()::isCompacted));
@@ -133,6 +137,10 @@ final class PendingFetch {
         }
         if (sources.isEmpty()) {
             client.later(hasErrors ? 0 : remainingMs(), this::respond);
+        } else if (quota != null && quota.deliveryWaitMs() > UserQuota.AHEAD_MS_MAX) {
+            rotate();
+            Fetch ranges = fetch(positions(), 0, 0);
+            call(ranges, ResponseMemory.HEAP, parts -> onFetched(parts, () -> encode(ranges, parts), false));
         } else {
             rotate();
             readOrTakePrepared(hasErrors ? 0 : remainingMs());
@@ -162,7 +170,11 @@ final class PendingFetch {
     }
 
     private int bytesMax() {
-        return Math.max(1, request.maxBytes());
+        return (int) Math.max(1, Math.min(request.maxBytes(), quotaBytesMax()));
+    }
+
+    private long quotaBytesMax() {
+        return quota == null ? UserQuota.UNLIMITED : quota.deliveryBytesMax();
     }
 
     private List<Fetch.Position> positions() {
@@ -235,7 +247,13 @@ final class PendingFetch {
                 Source source = sources.get(i);
                 source.siblings.set(source.index, partitionData(source, parts.get(i), records.get(i)));
             }
-            predictNext(parts);
+            if (quota != null) {
+                quota.onDelivered(
+                        parts.stream().mapToLong(Fetched.Part::sizeBytes).sum());
+            }
+            if (quotaBytesMax() == UserQuota.UNLIMITED) {
+                predictNext(parts);
+            }
             respond();
         }
     }
@@ -308,6 +326,7 @@ final class PendingFetch {
     }
 
     private void respond() {
-        exchange.respond(response.apply(responses));
+        Response body = response.apply(responses);
+        exchange.respond(new Response(client.throttleFetches(), body.errorCode(), body.sessionId(), body.responses()));
     }
 }

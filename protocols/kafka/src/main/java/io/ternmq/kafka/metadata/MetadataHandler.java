@@ -149,14 +149,13 @@ public final class MetadataHandler implements ApiHandler<Request, Response> {
                             client.warn(
                                     "topic creation", "the topic '" + name + "' was not created: " + failure.detail());
                         }
-                        result.accept(failed(
-                                isDisabled
-                                        ? KafkaError.UNKNOWN_TOPIC_OR_PARTITION
-                                        : failure.errorCode() == ErrorCode.ILLEGAL
-                                                ? KafkaError.INVALID_TOPIC_EXCEPTION
-                                                : KafkaError.LEADER_NOT_AVAILABLE,
-                                name,
-                                NO_ID));
+                        KafkaError error = switch (failure.errorCode()) {
+                            case UNKNOWN_TOPIC -> KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
+                            case ILLEGAL -> KafkaError.INVALID_TOPIC_EXCEPTION;
+                            case OVER_QUOTA -> KafkaError.POLICY_VIOLATION;
+                            default -> KafkaError.LEADER_NOT_AVAILABLE;
+                        };
+                        result.accept(failed(error, name, NO_ID));
                     });
             topics.directory().createOnUse(client, NameEscaping.escape(name), newTopicPartitions, callback);
         }

@@ -228,7 +228,9 @@ final class AppendQueue {
             waiting.add(queued);
             return;
         }
-        boolean isRetriable = kind != ErrorCode.Kind.INVALID && kind != ErrorCode.Kind.FORBIDDEN;
+        boolean isRetriable = kind != ErrorCode.Kind.INVALID
+                && kind != ErrorCode.Kind.FORBIDDEN
+                && failure.errorCode() != ErrorCode.OVER_QUOTA;
         if (isRetriable && !queued.batch.isIdempotent()) {
             // Without sequence numbers, the producer's retry looks like the later batches that are already on their
             // way.

@@ -121,8 +121,9 @@ public final class ProduceHandler implements ApiHandler<Request, Response> {
     }
 
     private static void respond(KafkaExchange<Response> exchange, short acks, List<TopicResponse> responses) {
+        int throttleMs = exchange.connection().throttleSends();
         if (acks != 0) {
-            exchange.respond(new Response(responses, 0));
+            exchange.respond(new Response(responses, throttleMs));
             return;
         }
         // Without responses, a closed connection is the only way to make the producer refresh its metadata.

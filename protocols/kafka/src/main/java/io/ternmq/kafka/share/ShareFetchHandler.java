@@ -55,7 +55,7 @@ final class ShareFetchHandler implements ApiHandler<Request, Response> {
                 session.close();
             }
             session.updateCharge();
-            exchange.respond(response.build());
+            exchange.respond(response.build(client.throttleFetches()));
         });
     }
 

@@ -174,7 +174,7 @@ final class ShareFetchResponse {
         }
     }
 
-    Response build() {
+    Response build(int throttleMs) {
         Map<UUID, List<PartitionData>> byTopic = new LinkedHashMap<>();
         parts.forEach((partition, part) -> {
             ShareException failure = part.acquired.isEmpty() ? part.failure : null;
@@ -192,6 +192,6 @@ final class ShareFetchResponse {
         List<TopicData> topics = byTopic.entrySet().stream()
                 .map(topic -> new TopicData(topic.getKey(), topic.getValue()))
                 .toList();
-        return new Response(0, KafkaError.NONE, null, session.leaseMs(), topics, List.of());
+        return new Response(throttleMs, KafkaError.NONE, null, session.leaseMs(), topics, List.of());
     }
 }

@@ -152,6 +152,12 @@ final class ConnectHandler implements Callback<MqttSessions.ConnectResult> {
             return;
         }
         client.setAuthenticated(clientId, user, keepAliveS());
+        try {
+            client.countForUser();
+        } catch (RejectedException tooMany) {
+            onRejected(tooMany);
+            return;
+        }
         Will will = packet.will();
         if (will != null) {
             try {

@@ -10,7 +10,10 @@ import io.ternmq.mqtt.session.MqttDelivery;
 import io.ternmq.mqtt.session.MqttSession;
 import io.ternmq.mqtt.session.SessionConnection;
 import io.ternmq.node.gateway.Tunnels;
+import io.ternmq.protocol.access.CountedConnection;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.access.Quotas;
+import io.ternmq.protocol.access.UserQuota;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.limit.Owner;
@@ -71,6 +74,8 @@ final class MqttConnection implements SessionConnection {
     private @Nullable MqttSession session;
     private @Nullable LastWill will;
     private @Nullable TopicAliases aliases;
+    private @Nullable CountedConnection counted;
+    private @Nullable ConnectionQuota quota;
 
     MqttConnection(Channel channel, MqttConnections connections, PacketReader reader) {
         this.reader = reader;
@@ -204,6 +209,40 @@ final class MqttConnection implements SessionConnection {
         keepAliveS = newKeepAliveS;
     }
 
+    /**
+     * Counts this connection for its user. A device that reconnects is admitted although its old connection lingers.
+     *
+     * @throws RejectedException if the user has too many connections
+     */
+    void countForUser() {
+        if (!login.name().isEmpty()) {
+            counted = new CountedConnection(quotas());
+            counted.admit(login, connections.sessions().isConnectedAs(id, login));
+        }
+    }
+
+    private Quotas quotas() {
+        return connections.pubSub().access().quotas();
+    }
+
+    /** Allocates it on first use, because most users have no quota. */
+    private ConnectionQuota quota() {
+        if (quota == null) {
+            quota = new ConnectionQuota(this, quotas(), reader::resume);
+        }
+        return quota;
+    }
+
+    /** Returns false if the next PUBLISH must wait for the user's rate. Reading then resumes by itself. */
+    boolean admitsPublish() {
+        return (quota == null && (!quotas().exist() || quotas().sendWaitMs(principal()) == 0))
+                || quota().admitsPublish();
+    }
+
+    private boolean holdsDeliveries() {
+        return quota != null && quota.holdsDeliveries();
+    }
+
     /** Sends the successful CONNACK, which precedes every other packet. */
     void accept(byte[] connAck) {
         isAccepted = true;
@@ -334,7 +373,7 @@ final class MqttConnection implements SessionConnection {
 
     @Override
     public boolean isReady() {
-        return isAccepted && !isEnded && writer.isReady();
+        return isAccepted && !isEnded && writer.isReady() && !holdsDeliveries();
     }
 
     @Override
@@ -377,6 +416,10 @@ final class MqttConnection implements SessionConnection {
             return false;
         }
         connections.traffic().publishSent(packetBytes, payloadBytes);
+        UserQuota ofUser = quotas().exist() ? quotas().of(principal()) : null;
+        if (ofUser != null) {
+            quota().onDelivered(ofUser, packetBytes);
+        }
         return true;
     }
 
@@ -494,7 +537,8 @@ final class MqttConnection implements SessionConnection {
 
     /** Call while memory is tight. A client that has stopped reading then gets no QoS 0 messages until it reads. */
     void dropIfStopped() {
-        if (session != null && unread != null && unread.stoppedMs() >= DeliveryMemory.STOPPED_MS_MIN) {
+        boolean hasStopped = unread != null && unread.stoppedMs() >= DeliveryMemory.STOPPED_MS_MIN;
+        if (session != null && (hasStopped || holdsDeliveries())) {
             long bytesBefore = session.deliveryBytes();
             session.dropUntilRead();
             reportShed(session, bytesBefore);
@@ -607,6 +651,9 @@ final class MqttConnection implements SessionConnection {
         isEnded = true;
         connections.closed(this);
         membership.end();
+        if (counted != null) {
+            counted.close();
+        }
         writer.close();
         reader.release();
         releaseSuspension();

@@ -56,6 +56,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
     private long readMs;
     private long waitingSinceMs = Long.MAX_VALUE;
     private boolean isRetryScheduled;
+    private boolean isRateChecked;
     private boolean isReading;
     private boolean isInputClosed;
 
@@ -188,6 +189,12 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
             if (!isComplete && isInputClosed) {
                 return false;
             }
+            if (!isRateChecked && PacketType.of(buffer.getUnsignedByte(buffer.readerIndex())) == PacketType.PUBLISH) {
+                if (!client.admitsPublish()) {
+                    return true;
+                }
+                isRateChecked = true;
+            }
             if (!admit(header.heapBytes(), isComplete)) {
                 return true;
             }
@@ -195,6 +202,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
                 return false;
             }
             admittedBytes = 0;
+            isRateChecked = false;
             connections.traffic().packetReceived(header.packetBytes());
             ClientPacket packet = decoder.decode(buffer.readSlice(header.packetBytes()));
             client.setOptions(decoder.options());

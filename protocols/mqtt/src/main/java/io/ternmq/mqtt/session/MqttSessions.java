@@ -198,6 +198,12 @@ public final class MqttSessions {
         return fleet;
     }
 
+    /** Returns whether this user is connected with this client id. */
+    public boolean isConnectedAs(String clientId, Principal user) {
+        MqttSession session = resident(clientId);
+        return session != null && session.connection() != null && user.hasIdentity(session.owner());
+    }
+
     public long expirySMax() {
         return limits.expirySMax();
     }

@@ -1,5 +1,6 @@
 package io.ternmq.remoting.connection;
 
+import io.ternmq.protocol.access.Quotas;
 import io.ternmq.protocol.access.Authenticator;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.RateLimitedLog;
@@ -21,12 +22,18 @@ public final class Dispatcher {
 
     private final Int2ObjectHashMap<RemotingHandler> handlers = new Int2ObjectHashMap<>();
     private final RateLimitedLog warnings;
+    private final Quotas quotas;
     private final SignatureAuthenticator signatureAuthenticator;
 
     public Dispatcher(Map<Integer, RemotingHandler> handlers, Authenticator authentication, RateLimitedLog warnings) {
         this.signatureAuthenticator = new SignatureAuthenticator(authentication);
         this.handlers.putAll(handlers);
         this.warnings = warnings;
+        this.quotas = authentication.quotas();
+    }
+
+    Quotas quotas() {
+        return quotas;
     }
 
     RateLimitedLog warnings() {
@@ -54,6 +61,7 @@ public final class Dispatcher {
             Principal principal = signatureAuthenticator.signer(connection, request);
             if (!isRoute) {
                 principal.requireAuthenticated();
+                connection.admit(principal);
             }
             return principal;
         } catch (RejectedException authFailure) {

@@ -10,7 +10,9 @@ import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.node.ShardBindings;
 import io.ternmq.node.gateway.ShardDialer;
+import io.ternmq.protocol.access.CountedConnection;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.access.Quotas;
 import io.ternmq.protocol.limit.ClientThrottles;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.limit.Owner;
@@ -21,6 +23,7 @@ import io.ternmq.protocol.remoting.HeaderFormat;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
 import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.remoting.body.QueueName;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -53,6 +56,9 @@ public final class RemotingConnection implements Caller {
     /** The memory overhead of a queued call, excluding its body. */
     private static final int CALL_BYTES = 1024;
 
+    /** Lets the requests that are on their way get a rejection, instead of an unknown outcome. */
+    private static final long REJECTED_LINGER_MS = 1_000;
+
     private final Channel channel;
     private final LoopContext loop;
     private HostAddress peer;
@@ -63,6 +69,8 @@ public final class RemotingConnection implements Caller {
     private final RemotingMember member;
     private final ShardBindings bindings = new ShardBindings();
     private final ClientThrottles throttles;
+    private final Quotas quotas;
+    private final CountedConnection counted;
     private final MemoryLimit.Share outbound;
     private final BiConsumer<RemotingConnection, RemotingFrame> receiver;
     private @Nullable ByteBuf buffer;
@@ -110,6 +118,8 @@ public final class RemotingConnection implements Caller {
         this.remoteAddress = peer.toString();
         this.origin = ShardDialer.Origin.of(channel);
         this.throttles = new ClientThrottles(loop.admission().limits().sends(), 0);
+        this.quotas = loop.dispatcher().quotas();
+        this.counted = new CountedConnection(quotas);
         this.outbound = loop.admission().outbound().newShare();
         this.sender = Owner.of(peer);
         this.unread = UnreadResponses.watch(
@@ -258,13 +268,13 @@ public final class RemotingConnection implements Caller {
     @Override
     public void onSent(int messages, long bytes, long nowMs) {
         throttles.setSendRate(loop.admission().limits().sends(), nowMs);
-        if (!throttles.limitsSends()) {
-            return;
-        }
         throttles.chargeSend(messages, bytes, nowMs);
-        long waitMs = throttles.sendWaitMs(nowMs);
-        if (waitMs > 0) {
+        long ownWaitMs = throttles.sendWaitMs(nowMs);
+        if (ownWaitMs > 0) {
             hit(LimitKind.CONNECTION_SEND_RATE);
+        }
+        long waitMs = Math.max(ownWaitMs, quotas.sendWaitMs(principal));
+        if (waitMs > 0) {
             pauseReading();
             endSendPause();
             long pauseMs = Math.min(waitMs, loop.admission().limits().sendPauseMsMax());
@@ -295,6 +305,19 @@ public final class RemotingConnection implements Caller {
     /** Sets the principal of the request being dispatched. Event loop only. */
     void setPrincipal(Principal newPrincipal) {
         principal = newPrincipal;
+    }
+
+    /** @throws RejectedException if the user has too many connections; this one then closes shortly */
+    void admit(Principal user) {
+        boolean wasRejected = counted.isRejected();
+        try {
+            counted.admit(user);
+        } catch (RejectedException tooMany) {
+            if (!wasRejected) {
+                later(REJECTED_LINGER_MS, this::close);
+            }
+            throw tooMany;
+        }
     }
 
     /** Sets the client id reported by the client. Event loop only. */
@@ -520,6 +543,7 @@ public final class RemotingConnection implements Caller {
     void closed() {
         disconnected = true;
         loop.admission().releaseRequest(sender, requestBytes);
+        counted.close();
         outbound.close();
         endSendPause();
         deferredFrames.forEach(RemotingFrame::release);

@@ -27,7 +27,7 @@ public final class RemotingErrorCodes {
             case NOT_PERMITTED, UNAUTHENTICATED -> ResponseCode.NO_PERMISSION;
             case BUSY -> ResponseCode.SYSTEM_BUSY;
             case STALE_ROUTE -> ResponseCode.STALE_ROUTE;
-            case DISK_FULL, READ_ONLY, STOPPED -> ResponseCode.SERVICE_NOT_AVAILABLE;
+            case DISK_FULL, READ_ONLY, OVER_QUOTA, STOPPED -> ResponseCode.SERVICE_NOT_AVAILABLE;
         };
     }
 }

@@ -588,7 +588,7 @@ abstract class ConsoleScenarios {
         }
     }
 
-    private void signIn(String user, String password) {
+    void signIn(String user, String password) {
         page.sees("Sign in to TernMQ");
         page.fill("User", user);
         page.fill("Password", password);

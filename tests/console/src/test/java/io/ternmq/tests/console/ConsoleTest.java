@@ -64,6 +64,37 @@ class ConsoleTest extends ConsoleScenarios {
     }
 
     @Test
+    void anAdministratorSetsQuotasAndSeesTheirUse(@TempDir Path other) throws Exception {
+        try (Console own = Console.start(setup(), other)) {
+            page.go(own.page("users"));
+            page.click("Create administrator");
+            page.fill("Name", "ada");
+            page.fill("Password", "lovelace");
+            page.click("Create");
+            signIn("ada", "lovelace");
+            page.sees("Default quota");
+
+            page.click("Set quota");
+            page.sees("Quota of ada");
+            page.fill("Stored bytes", "lots");
+            page.click("Save");
+            page.sees("Stored bytes: lots (expected: a whole number");
+            page.fill("Stored bytes", "2 GiB");
+            page.fill("Partitions", "40");
+            page.click("Save");
+
+            page.sees("0 / 40");
+            page.sees("0 B / 2.1 GB");
+            page.click("Set quota");
+            page.sees("Quota of ada");
+            assertThat(page.eval("[...document.querySelectorAll('dialog input')].map((input) => input.value).join()")
+                            .asText())
+                    .isEqualTo(",,,40,2GiB");
+            page.leave();
+        }
+    }
+
+    @Test
     void aTopicNamesTheTransactionThatHoldsItBackAndAnOperatorAbortsIt() throws Exception {
         Map<String, Object> settings = Map.of(
                 "bootstrap.servers",

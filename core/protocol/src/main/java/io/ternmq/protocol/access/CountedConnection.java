@@ -1,0 +1,55 @@
+package io.ternmq.protocol.access;
+
+import io.ternmq.protocol.request.RejectedException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts one connection against the quota of the first user who logs in on it. Confined to the connection's event loop.
+ */
+public final class CountedConnection {
+    private final Quotas quotas;
+    private @Nullable String user;
+    private @Nullable RejectedException rejection;
+    private boolean isClosed;
+
+    public CountedConnection(Quotas quotas) {
+        this.quotas = quotas;
+    }
+
+    /**
+     * Call with the principal of each request. After a rejection, the caller must close the connection.
+     *
+     * @throws RejectedException if the user has too many connections, and then for every further request
+     */
+    public void admit(Principal principal) {
+        admit(principal, false);
+    }
+
+    /** @param replacesAnother whether one of the user's connections is about to be closed for this one */
+    public void admit(Principal principal, boolean replacesAnother) {
+        if (rejection != null) {
+            throw rejection;
+        }
+        if (user == null && !isClosed && !principal.name().isEmpty()) {
+            try {
+                quotas.addConnection(principal, replacesAnother);
+            } catch (RejectedException tooMany) {
+                rejection = tooMany;
+                throw tooMany;
+            }
+            user = principal.name();
+        }
+    }
+
+    public boolean isRejected() {
+        return rejection != null;
+    }
+
+    /** Idempotent. */
+    public void close() {
+        if (user != null && !isClosed) {
+            quotas.removeConnection(user);
+        }
+        isClosed = true;
+    }
+}

@@ -1,0 +1,204 @@
+package io.ternmq.protocol.access;
+
+import io.ternmq.admin.Quota;
+import io.ternmq.admin.Role;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.state.StateType;
+import io.ternmq.protocol.state.StateValue;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enforces the users' quotas on one node, for all protocols. The limits are rows of the metadata shard's state table.
+ * What a user does on other nodes arrives through {@link #takeReports} and {@link #onResponse}; without that exchange,
+ * each node enforces the whole quota by itself. Thread-safe.
+ */
+public final class Quotas {
+    /** By the user's name, or {@link Quota#DEFAULT_USER}. */
+    public static final StateType<Quota> ROWS = StateType.of(StateKind.QUOTA, Quota.class);
+
+    private static final StateKey<Quota> DEFAULT = ROWS.key(Quota.DEFAULT_USER);
+
+    /** Longer than a Kafka fetch, which holds its user's quota. */
+    private static final long IDLE_MS_MAX = 120_000;
+
+    private final Supplier<StateTable> state;
+    private final EpochClock clock;
+    private final Limits limits;
+    private final Map<String, UserQuota> active = new ConcurrentHashMap<>();
+
+    /** Counts the connections of all users, because a quota may be set while they are open. */
+    private final Map<String, Integer> connections = new ConcurrentHashMap<>();
+
+    private volatile Map<String, UsageElsewhere> elsewhere = Map.of();
+    private volatile @Nullable Meter meter;
+
+    /**
+     * What a user has done on one node since that node's last report.
+     *
+     * @param connections those that are open now
+     * @param storedByTopic empty unless the user has a quota on stored bytes
+     */
+    public record UsageReport(long bytesIn, long bytesOut, int connections, Map<String, Long> storedByTopic) {}
+
+    /**
+     * What a user has done on the other nodes since this node's last report.
+     *
+     * @param connections those that are open now
+     * @param storedBytes the total, which includes what this node has reported
+     */
+    public record UsageElsewhere(long bytesIn, long bytesOut, int connections, long storedBytes) {}
+
+    /** Knows the use of all nodes together. It works only on the metadata shard's leader. */
+    public interface Meter {
+        /** Returns a user's rates, connections and stored bytes. */
+        Quota used(String user);
+    }
+
+    /** @param state supplies the committed state of the metadata shard */
+    public Quotas(Supplier<StateTable> state, EpochClock clock, Limits limits) {
+        this.state = state;
+        this.clock = clock;
+        this.limits = limits;
+    }
+
+    /** Call while a server starts. An engine without a meter has no quotas. */
+    public void setMeter(Meter newMeter) {
+        meter = newMeter;
+    }
+
+    public @Nullable Meter meter() {
+        return meter;
+    }
+
+    /**
+     * Returns the limits that apply to a user, with null for those that it does not have. An administrator has neither
+     * the default quota nor a limit on connections, so that it can always change a quota.
+     */
+    public static Quota limitsOf(Quota own, Quota defaults, Role role) {
+        Quota merged = role == Role.ADMIN ? own : own.orElse(defaults);
+        return Quota.of(
+                kind -> Objects.equals(merged.get(kind), 0L) || (role == Role.ADMIN && kind == Quota.Kind.CONNECTIONS)
+                        ? null
+                        : merged.get(kind));
+    }
+
+    /** Returns whether any quota is set. */
+    public boolean exist() {
+        return meter != null && state.get().count(ROWS) > 0;
+    }
+
+    /** Returns the user's quota; null if none is set for it or by default. Without quotas, this is one lookup. */
+    public @Nullable UserQuota of(Principal user) {
+        String name = user.name();
+        if (name.isEmpty() || !exist()) {
+            return null;
+        }
+        UserQuota quota = active.get(name);
+        StateKey<Quota> key = quota == null ? ROWS.key(name) : quota.key();
+        StateTable table = state.get();
+        StateValue own = table.value(key.id());
+        StateValue defaults = table.value(DEFAULT.id());
+        if (quota == null) {
+            if (own == null && defaults == null) {
+                return null;
+            }
+            quota = active.computeIfAbsent(name, absent -> new UserQuota(key, clock, limits, storedBytes(name)));
+        }
+        quota.update(own, defaults, user.role());
+        return quota;
+    }
+
+    private long storedBytes(String name) {
+        UsageElsewhere known = elsewhere.get(name);
+        return known == null ? 0 : known.storedBytes();
+    }
+
+    /** Returns whether the user's connections are limited. */
+    public boolean limitsConnections(Principal user) {
+        UserQuota quota = of(user);
+        return quota != null && quota.connectionsMax() != UserQuota.UNLIMITED;
+    }
+
+    /** @param replacesAnother whether one of the user's connections is about to be closed for this one */
+    void addConnection(Principal user, boolean replacesAnother) {
+        UserQuota quota = of(user);
+        UsageElsewhere others = elsewhere.get(user.name());
+        long count = connections.merge(user.name(), 1, Integer::sum) + (others == null ? 0L : others.connections());
+        if (quota != null && !replacesAnother && count > quota.connectionsMax()) {
+            removeConnection(user.name());
+            throw quota.reject(
+                    LimitKind.USER_CONNECTIONS, ErrorCode.BUSY, "connections", count, quota.connectionsMax());
+        }
+    }
+
+    void removeConnection(String user) {
+        connections.computeIfPresent(user, (name, count) -> count == 1 ? null : count - 1);
+    }
+
+    /** Returns, by name, what the users with a quota have done since the last call. Call from one thread. */
+    public Map<String, UsageReport> takeReports() {
+        Map<String, UsageReport> reports = new HashMap<>();
+        StateTable table = state.get();
+        boolean hasDefault = table.contains(DEFAULT);
+        connections.forEach((name, count) -> {
+            if (hasDefault || table.contains(ROWS.key(name))) {
+                reports.put(name, new UsageReport(0, 0, count, Map.of()));
+            }
+        });
+        active.forEach((name, quota) -> {
+            UsageReport report = quota.takeReport(connections.getOrDefault(name, 0));
+            if (report != null) {
+                reports.put(name, report);
+            } else if (quota.idleMs() > IDLE_MS_MAX) {
+                active.remove(name);
+            }
+        });
+        return reports;
+    }
+
+    /** Call with the response to {@link #takeReports}. A user who is missing uses nothing elsewhere. */
+    public void onResponse(Map<String, UsageElsewhere> byUser) {
+        elsewhere = byUser;
+        var nothing = new UsageElsewhere(0, 0, 0, 0);
+        active.forEach((name, quota) -> quota.onResponse(byUser.getOrDefault(name, nothing)));
+    }
+
+    /** Call if the reports got no response. Their stored bytes are reported again, because they do not expire. */
+    public void onFailure(Map<String, UsageReport> lost) {
+        lost.forEach((name, report) -> {
+            UserQuota quota = active.get(name);
+            if (quota != null) {
+                quota.reportAgain(report.storedByTopic());
+            }
+        });
+    }
+
+    /** Call while there are no quotas, to free what earlier ones have left. */
+    public void clear() {
+        active.clear();
+        elsewhere = Map.of();
+    }
+
+    /** Returns the time until the user is within its rate for sending again; 0 if it is now. */
+    public long sendWaitMs(Principal user) {
+        UserQuota quota = of(user);
+        return quota == null ? 0 : quota.sendWaitMs();
+    }
+
+    /** Returns the time until the user is within its rate for consuming again; 0 if it is now. */
+    public long deliveryWaitMs(Principal user) {
+        UserQuota quota = of(user);
+        return quota == null ? 0 : quota.deliveryWaitMs();
+    }
+}

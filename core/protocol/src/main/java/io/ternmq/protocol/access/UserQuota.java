@@ -1,0 +1,209 @@
+package io.ternmq.protocol.access;
+
+import io.ternmq.admin.Quota;
+import io.ternmq.admin.Role;
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.Limits;
+import io.ternmq.protocol.limit.Rate;
+import io.ternmq.protocol.limit.Throttle;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateValue;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One user's quota on one node. A rate is a token bucket with a burst of one second. The bytes of a request are taken
+ * from it afterwards, so the user then waits until it has paid for them. The bytes that the user sends and consumes on
+ * other nodes are taken from it too. Thread-safe.
+ */
+public final class UserQuota {
+    public static final long UNLIMITED = Long.MAX_VALUE;
+
+    /** A user who is further ahead of a rate than this is not slowing down when asked to, and gets nothing. */
+    public static final long AHEAD_MS_MAX = 2_000;
+
+    /** A clock that is set back by more than this would stop the buckets for that long, so they start anew. */
+    private static final long CLOCK_STEP_MS_MAX = 1_000;
+
+    private final StateKey<Quota> key;
+    private final String user;
+    private final EpochClock clock;
+    private final Limits limits;
+    private @Nullable StateValue ownRow;
+    private @Nullable StateValue defaultRow;
+    private @Nullable Role role;
+    private Quota max = Quota.NONE;
+    private Throttle sends = Throttle.UNLIMITED;
+    private Throttle deliveries = Throttle.UNLIMITED;
+    private long storedBytes;
+    private long usedMs;
+    private long unreportedIn;
+    private long unreportedOut;
+    private Map<String, Long> unreportedStored = new HashMap<>();
+
+    UserQuota(StateKey<Quota> key, EpochClock clock, Limits limits, long storedBytes) {
+        this.key = key;
+        this.user = key.name(0);
+        this.clock = clock;
+        this.limits = limits;
+        this.storedBytes = storedBytes;
+    }
+
+    StateKey<Quota> key() {
+        return key;
+    }
+
+    /** Applies the current rows. A rate that has changed starts with a full bucket. */
+    synchronized void update(@Nullable StateValue own, @Nullable StateValue defaults, Role newRole) {
+        long nowMs = clock.time();
+        if (nowMs < usedMs - CLOCK_STEP_MS_MAX) {
+            sends = new Throttle(sends.rate(), nowMs);
+            deliveries = new Throttle(deliveries.rate(), nowMs);
+        }
+        usedMs = nowMs;
+        if (newRole != role || !Objects.equals(own, ownRow) || !Objects.equals(defaults, defaultRow)) {
+            ownRow = own;
+            defaultRow = defaults;
+            role = newRole;
+            max = Quotas.limitsOf(decode(own), decode(defaults), newRole);
+            sends = withRate(sends, max.bytesIn(), nowMs);
+            deliveries = withRate(deliveries, max.bytesOut(), nowMs);
+        }
+    }
+
+    private Quota decode(@Nullable StateValue row) {
+        return row == null ? Quota.NONE : row.decode(key);
+    }
+
+    private static Throttle withRate(Throttle before, @Nullable Long bytesPerSecond, long nowMs) {
+        var rate = new Rate(0, Objects.requireNonNullElse(bytesPerSecond, 0L));
+        return before.rate().equals(rate) ? before : new Throttle(rate, nowMs);
+    }
+
+    private static long orUnlimited(@Nullable Long limit) {
+        return limit == null ? UNLIMITED : limit;
+    }
+
+    /**
+     * Checks a send from a protocol that cannot make every sender wait.
+     *
+     * @throws RejectedException if the user is too far ahead of its rate
+     */
+    public synchronized void requireSendRate() {
+        long waitMs = sendWaitMs();
+        if (waitMs > AHEAD_MS_MAX) {
+            limits.hit(LimitKind.USER_BYTES_IN, user);
+            throw new RejectedException(
+                    ErrorCode.BUSY,
+                    "the user '" + user + "' has exceeded its quota of " + max.bytesIn()
+                            + " bytes per second; send again in " + waitMs + " ms");
+        }
+    }
+
+    /** @throws RejectedException if a message to this topic would count as stored, and the quota is used up */
+    public synchronized void requireSpace(String topic) {
+        long bytesMax = orUnlimited(max.storedBytes());
+        if (storedBytes >= bytesMax && isCounted(topic)) {
+            throw reject(LimitKind.USER_STORED_BYTES, ErrorCode.OVER_QUOTA, "stored bytes", storedBytes, bytesMax);
+        }
+    }
+
+    /** Returns whether the topic is an application's. Retries and dead letters are part of consuming. */
+    public static boolean isCounted(String topic) {
+        return Names.isShardedTopic(topic) && !Names.isInternalTopic(topic);
+    }
+
+    public synchronized void onSent(String topic, long bytes) {
+        unreportedIn += bytes;
+        charge(sends, bytes, LimitKind.USER_BYTES_IN);
+        if (max.storedBytes() != null && isCounted(topic)) {
+            storedBytes += bytes;
+            unreportedStored.merge(topic, bytes, Long::sum);
+        }
+    }
+
+    public synchronized void onDelivered(long bytes) {
+        unreportedOut += bytes;
+        charge(deliveries, bytes, LimitKind.USER_BYTES_OUT);
+    }
+
+    private void charge(Throttle throttle, long bytes, LimitKind limit) {
+        long nowMs = clock.time();
+        throttle.charge(0, bytes, nowMs);
+        if (bytes > 0 && throttle.waitMs(nowMs) > 0) {
+            limits.hit(limit, user);
+        }
+    }
+
+    /** Returns the time until the user is within its rate for sending again; 0 if it is now. */
+    public synchronized long sendWaitMs() {
+        return sends.waitMs(clock.time());
+    }
+
+    /** Returns the time until the user is within its rate for consuming again; 0 if it is now. */
+    public synchronized long deliveryWaitMs() {
+        return deliveries.waitMs(clock.time());
+    }
+
+    /** Returns the most that one response should have, which is a second's worth; or {@link #UNLIMITED}. */
+    public synchronized long deliveryBytesMax() {
+        return orUnlimited(max.bytesOut());
+    }
+
+    synchronized long connectionsMax() {
+        return orUnlimited(max.connections());
+    }
+
+    /** Returns the limit on partitions, or {@link #UNLIMITED}. */
+    public synchronized long partitionsMax() {
+        return orUnlimited(max.partitions());
+    }
+
+    /** Counts and returns the rejection of a request that would give the user this many partitions. */
+    public RejectedException tooManyPartitions(long count) {
+        return reject(LimitKind.USER_PARTITIONS, ErrorCode.OVER_QUOTA, "partitions", count, partitionsMax());
+    }
+
+    RejectedException reject(LimitKind limit, ErrorCode code, String what, long amount, long amountMax) {
+        limits.hit(limit, user);
+        return new RejectedException(
+                code,
+                what + " of user '" + user + "': " + amount + " (expected: at most " + amountMax + ", its quota)");
+    }
+
+    /** Returns null if the user has neither sent nor consumed since the last call. */
+    synchronized Quotas.@Nullable UsageReport takeReport(int connections) {
+        if (unreportedIn == 0 && unreportedOut == 0 && unreportedStored.isEmpty()) {
+            return null;
+        }
+        var report = new Quotas.UsageReport(unreportedIn, unreportedOut, connections, unreportedStored);
+        unreportedIn = 0;
+        unreportedOut = 0;
+        unreportedStored = new HashMap<>();
+        return report;
+    }
+
+    synchronized void reportAgain(Map<String, Long> storedByTopic) {
+        storedByTopic.forEach((topic, bytes) -> unreportedStored.merge(topic, bytes, Long::sum));
+    }
+
+    synchronized void onResponse(Quotas.UsageElsewhere others) {
+        charge(sends, others.bytesIn(), LimitKind.USER_BYTES_IN);
+        charge(deliveries, others.bytesOut(), LimitKind.USER_BYTES_OUT);
+        storedBytes = others.storedBytes();
+        for (long bytes : unreportedStored.values()) {
+            storedBytes += bytes;
+        }
+    }
+
+    /** Returns the time since the last request; 0 while the user has yet to pay for one. */
+    synchronized long idleMs() {
+        return sendWaitMs() > 0 || deliveryWaitMs() > 0 ? 0 : clock.time() - usedMs;
+    }
+}

@@ -1,0 +1,593 @@
+package io.ternmq.server.authorization;
+
+import static io.ternmq.server.authorization.SecuredServer.TIMEOUT;
+import static io.ternmq.server.authorization.SecuredServer.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import apache.rocketmq.v2.Message;
+import apache.rocketmq.v2.MessageType;
+import apache.rocketmq.v2.MessagingServiceGrpc;
+import apache.rocketmq.v2.Resource;
+import apache.rocketmq.v2.SendMessageRequest;
+import apache.rocketmq.v2.SystemProperties;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
+import io.ternmq.Credentials;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.server.ServerFixture;
+import io.ternmq.server.cli.CommandRun;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.function.LongSupplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterClientQuotasOptions;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.MetricName;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaAlteration.Op;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The rates here are so low that one message uses them up for the rest of a test, which then lifts the quota. */
+class QuotaTest {
+    private static final String LARGE = "x".repeat(60_000);
+
+    @TempDir
+    private static Path data;
+
+    private static SecuredServer server;
+
+    @BeforeAll
+    static void startServer() throws IOException {
+        server = new SecuredServer(data);
+    }
+
+    @AfterAll
+    static void stopServer() {
+        server.close();
+    }
+
+    @Test
+    void bytesSentOverOneProtocolHoldBackTheUserInAllOthersAndNobodyElse() throws Exception {
+        try (Scene scene = scene("{'bytesIn': 100}");
+                Scene neighbour = scene("{'bytesIn': 100}")) {
+            assertThat(post(scene, scene.topic, LARGE).statusCode()).isEqualTo(201);
+
+            HttpResponse<String> rejected = post(scene, scene.topic, "more");
+            assertThat(rejected.statusCode()).isEqualTo(429);
+            assertThat(rejected.body()).contains("quota of 100 bytes per second");
+            assertThat(send(remoting(scene), scene.topic, "more")).isEqualTo(ResponseCode.SYSTEM_BUSY);
+            assertThat(grpcSend(scene)).contains("TOO_MANY_REQUESTS", "quota");
+            MqttClient device = mqtt(scene, "device");
+            var published = async(() -> device.tryPublish(scene.topic, "held"));
+            assertThat(post(neighbour, scene.topic, "other").statusCode()).isEqualTo(201);
+            assertThat(Transport.http(scene, scene.topic, token(scene)).get().join())
+                    .contains(LARGE);
+            assertThat(published).isNotDone();
+            awaitProblem("user-bytes-in", scene);
+
+            setQuota(scene, "{}");
+
+            assertThat(published).succeedsWithin(TIMEOUT).isEqualTo(true);
+            assertThat(post(scene, scene.topic, "more").statusCode()).isEqualTo(201);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"remoting", "grpc", "mqtt", "kafka"})
+    void everyProtocolCountsWhatItSends(String protocol) throws Exception {
+        try (Scene scene = scene("{'bytesIn': 1, 'storedBytes': 50}")) {
+            switch (protocol) {
+                case "remoting" ->
+                    assertThat(send(remoting(scene), scene.topic, "one")).isZero();
+                case "grpc" -> {
+                    var unused = async(() -> grpcSend(scene)); // the response waits for the rate
+                }
+                case "mqtt" -> mqtt(scene, "counted").publish(scene.topic, "one", false);
+                default ->
+                    producer(scene)
+                            .send(new ProducerRecord<>(scene.topic, LARGE))
+                            .get();
+            }
+
+            awaitProblem("user-bytes-in", scene);
+            await().until(() -> used(scene, "storedBytes") >= 50);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Transport.class)
+    void bytesConsumedOverAnyTransportHoldBackTheNextDelivery(Transport transport) throws Exception {
+        try (Scene scene = scene("{'bytesOut': 100}")) {
+            var first = transport.connect(scene, scene.topic).get();
+            scene.publish(LARGE);
+            assertThat(first.join()).contains(LARGE);
+
+            var pull = Transport.REMOTING_PULL.connect(scene, scene.topic);
+            scene.publish("second");
+            var second = pull.get();
+            HttpResponse<String> taken = call(scene, "POST", "/groups/other/take?wait=50ms&topic=" + scene.topic, "");
+            assertThat(taken.body()).contains("\"items\":[]");
+            assertThat(second).isNotDone();
+            awaitProblem("user-bytes-out", scene);
+
+            setQuota(scene, "{}");
+
+            assertThat(second.join()).contains("second");
+        }
+    }
+
+    @Test
+    void anMqttSubscriberWaitsForItsRateAndStaysConnected() throws Exception {
+        try (Scene scene = scene("{'bytesOut': 100}");
+                Scene neighbour = scene("{}")) {
+            MqttClient limited = mqtt(scene, "limited").subscribe(scene.topic);
+            MqttClient other = mqtt(neighbour, "other").subscribe(scene.topic);
+            other.publish(scene.topic, LARGE, false);
+            other.publish(scene.topic, "second", false);
+
+            other.await("second");
+            limited.await(LARGE);
+            assertThat(limited.drain()).doesNotContain("second");
+
+            setQuota(scene, "{}");
+            limited.await("second");
+        }
+    }
+
+    @Test
+    void kafkasClientsAreThrottledWithoutErrors() throws Exception {
+        try (Scene scene = scene("{'bytesIn': 30000, 'bytesOut': 30000}")) {
+            KafkaProducer<String, String> producer = producer(scene);
+            var consumer = scene.closeLater(
+                    new KafkaConsumer<>(kafka(scene.user), new StringDeserializer(), new StringDeserializer()));
+            var partition = new TopicPartition(scene.topic, 0);
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, 0);
+
+            producer.send(new ProducerRecord<>(scene.topic, LARGE + LARGE)).get();
+            List<String> values = new ArrayList<>();
+            await().pollInSameThread().until(() -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
+                return !values.isEmpty();
+            });
+            producer.send(new ProducerRecord<>(scene.topic, "second")).get();
+            await().pollInSameThread().until(() -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
+                return values.size() == 2;
+            });
+
+            assertThat(metric(producer.metrics(), "produce-throttle-time-max")).isBetween(1.0, 3_100.0);
+            assertThat(metric(consumer.metrics(), "fetch-throttle-time-max")).isBetween(1.0, 3_100.0);
+            assertThat(metric(producer.metrics(), "record-error-total")).isZero();
+            assertThat(metric(producer.metrics(), "record-retry-total")).isZero();
+        }
+    }
+
+    @Test
+    void aKafkaClientThatIgnoresItsThrottleTimeIsMuted() throws Exception {
+        try (Scene scene = scene("{'bytesIn': 100}")) {
+            Map<String, Object> settings = kafka(scene.user);
+            settings.put("acks", "0"); // without responses, the client learns of no throttle time
+            var producer =
+                    scene.closeLater(new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer()));
+            producer.send(new ProducerRecord<>(scene.topic, LARGE)).get();
+            producer.send(new ProducerRecord<>(scene.topic, "second")).get();
+
+            await().during(Duration.ofMillis(500)).until(() -> messages(scene) == 1);
+            setQuota(scene, "{}");
+
+            await().until(() -> messages(scene) == 2);
+        }
+    }
+
+    @Test
+    void theConnectionsOfAllProtocolsShareOneQuota() throws Exception {
+        try (Scene scene = scene("{}");
+                Scene neighbour = scene("{'connections': 1}")) {
+            MqttClient device = mqtt(scene, "sensor");
+            RemotingClient first = remoting(scene);
+            first.roundTrip();
+            setQuota(scene, "{'connections': 2}");
+
+            assertThat(send(remoting(scene), scene.topic, "one")).isEqualTo(ResponseCode.SYSTEM_BUSY);
+            assertThat(post(scene, scene.topic, "one").body()).contains("429", "connections of user");
+            assertThat(grpcSend(scene)).contains("TOO_MANY_REQUESTS");
+            assertThat(mqtt(scene, "third").tryPublish(scene.topic, "one")).isFalse();
+            assertThat(send(first, scene.topic, "one")).isZero();
+            assertThat(send(remoting(neighbour), scene.topic, "one")).isZero();
+            awaitProblem("user-connections", scene);
+            await().until(() -> used(scene, "connections") == 2);
+
+            MqttClient reconnected = mqtt(scene, "sensor");
+            assertThat(reconnected.tryPublish(scene.topic, "one")).isTrue();
+            assertThat(device.tryPublish(scene.topic, "one")).isFalse();
+
+            var cluster = scene.closeLater(Admin.create(kafka(scene.user)))
+                    .listTopics()
+                    .names();
+            await().during(Duration.ofMillis(500)).until(() -> !cluster.isDone());
+            first.close();
+            reconnected.close();
+            assertThat(cluster.get()).contains(scene.topic);
+        }
+    }
+
+    @Test
+    void aPartitionCountsForItsCreatorUntilItsTopicIsDeleted() throws Exception {
+        try (Scene scene = scene("{}")) {
+            Admin kafka = scene.closeLater(Admin.create(kafka(scene.user)));
+            String own = scene.topic + "-own";
+            kafka.createTopics(List.of(new NewTopic(own, 3, (short) 1))).all().get();
+            setQuota(scene, "{'partitions': 4}");
+            kafka.createPartitions(Map.of(own, NewPartitions.increaseTo(4)))
+                    .all()
+                    .get();
+            server.admin("PUT", "/topics/" + own, "{'partitions': 6}");
+
+            assertThatThrownBy(() -> kafka.createTopics(List.of(new NewTopic(own + "2", 1, (short) 1)))
+                            .all()
+                            .get())
+                    .cause()
+                    .isInstanceOf(PolicyViolationException.class)
+                    .hasMessageContaining("5 (expected: at most 4, its quota)");
+            assertThatThrownBy(() -> kafka.createPartitions(Map.of(scene.topic, NewPartitions.increaseTo(2)))
+                            .all()
+                            .get())
+                    .hasCauseInstanceOf(PolicyViolationException.class);
+            Map<String, Object> impatient = kafka(scene.user);
+            impatient.put("max.block.ms", "1000");
+            try (var producer = new KafkaProducer<>(impatient, new StringSerializer(), new StringSerializer())) {
+                assertThat(producer.send(new ProducerRecord<>(own + "3", "one")))
+                        .failsWithin(TIMEOUT);
+            }
+            assertThat(post(scene, own + "4", "one").statusCode()).isEqualTo(507);
+            assertThat(send(remoting(scene), own + "5", "one")).isEqualTo(ResponseCode.SERVICE_NOT_AVAILABLE);
+            assertThat(mqtt(scene, "creator").tryPublish(own + "6/level", "one"))
+                    .isFalse();
+            assertThat(kafka.listTopics().names().get())
+                    .filteredOn(name -> name.startsWith(own))
+                    .containsExactly(own);
+            assertThat(used(scene, "partitions")).isEqualTo(4);
+            awaitProblem("user-partitions", scene);
+
+            kafka.deleteTopics(List.of(own)).all().get();
+
+            assertThat(used(scene, "partitions")).isZero();
+            kafka.createTopics(List.of(new NewTopic(own + "2", 4, (short) 1)))
+                    .all()
+                    .get();
+        }
+    }
+
+    @Test
+    void storedBytesStopOnlyTheirSenderUntilTheyAreDeleted() throws Exception {
+        try (Scene scene = scene("{'storedBytes': 100000}");
+                Scene neighbour = scene("{'storedBytes': 100000}")) {
+            assertThat(post(scene, scene.topic, LARGE).statusCode()).isEqualTo(201);
+            assertThat(post(scene, scene.topic, LARGE).statusCode()).isEqualTo(201);
+
+            assertThat(post(scene, neighbour.topic, "more").body()).contains("507", "stored bytes of user");
+            assertThat(send(remoting(scene), scene.topic, "more")).isEqualTo(ResponseCode.SERVICE_NOT_AVAILABLE);
+            assertThat(grpcSend(scene)).contains("its quota");
+            assertThat(mqtt(scene, "full").tryPublish(scene.topic, "more")).isFalse();
+            KafkaProducer<String, String> producer = producer(scene);
+            assertThatThrownBy(() -> producer.send(new ProducerRecord<>(scene.topic, "more"))
+                            .get())
+                    .hasCauseInstanceOf(PolicyViolationException.class);
+            assertThat(post(neighbour, scene.topic, LARGE).statusCode()).isEqualTo(201);
+            assertThat(Transport.http(scene, scene.topic, token(scene)).get().join())
+                    .contains(LARGE);
+            await().until(() -> used(scene, "storedBytes") >= 2L * LARGE.length());
+            assertThat(used(scene, "storedBytes")).isLessThan(3L * LARGE.length());
+            awaitProblem("user-stored-bytes", scene);
+
+            assertThat(call(scene, "POST", "/topics/" + scene.topic + "/purge", "")
+                            .statusCode())
+                    .isEqualTo(200);
+
+            await().until(() -> post(scene, scene.topic, "more").statusCode() == 201);
+            producer.send(new ProducerRecord<>(scene.topic, "more")).get();
+        }
+    }
+
+    @Test
+    void quotasAndTheirUseSurviveARestart(@TempDir Path other) throws Exception {
+        var user = new Credentials("shop", "secret-of-shop");
+        try (var first = new SecuredServer(other);
+                var client = new RemotingClient(first, user)) {
+            first.admin("PUT", "/users/shop", "{'role': 'operator', 'secret': 'secret-of-shop'}");
+            first.admin("PUT", "/quotas/default", "{'storedBytes': 200000}");
+            assertThat(send(client, "orders", LARGE)).isZero();
+            assertThat(send(client, "scratch", LARGE)).isZero();
+            LongSupplier stored = () -> first.admin("GET", "/users/shop/quota", "")
+                    .at("/used/storedBytes")
+                    .asLong();
+            await().until(() -> stored.getAsLong() > 2L * LARGE.length());
+            first.admin("DELETE", "/topics/scratch", "");
+            await().until(() -> stored.getAsLong() < 2L * LARGE.length());
+            first.admin("PUT", "/quotas/default", "{'storedBytes': 50000}");
+        }
+        try (var second = new SecuredServer(other);
+                var client = new RemotingClient(second, user)) {
+            JsonNode used = second.admin("GET", "/users/shop/quota", "").path("used");
+            assertThat(used.path("partitions").asLong()).isEqualTo(1);
+            assertThat(used.path("storedBytes").asLong()).isGreaterThan(LARGE.length());
+            await().until(() -> send(client, "orders", "more") == ResponseCode.SERVICE_NOT_AVAILABLE);
+            assertThat(send(second.adminRemoting, "orders", LARGE)).isZero();
+            assertThat(send(second.adminRemoting, "orders", LARGE))
+                    .as("the default quota spares administrators")
+                    .isZero();
+        }
+    }
+
+    @Test
+    void aQuotaNeedsTheNewestFeatureLevelAndAUser(@TempDir Path other) throws Exception {
+        for (String level : List.of("4", "5")) {
+            try (var plain = ServerFixture.start(other.resolve(level), "feature.level=" + level)) {
+                var tern = new CommandRun();
+                assertThat(tern.run(
+                                "user",
+                                "quota",
+                                "--default",
+                                "--connections",
+                                "1",
+                                "--connect",
+                                plain.address(),
+                                "--timeout",
+                                "60"))
+                        .isEqualTo(1);
+                assertThat(tern.err()).contains(level.equals("4") ? "setting a quota" : "users: none");
+            }
+        }
+    }
+
+    @Test
+    void kafkasAdminSetsTheQuotasOfAUserAndOfTheDefaultUser() throws Exception {
+        try (Scene scene = scene("{'partitions': 7}")) {
+            Admin kafka = scene.closeLater(Admin.create(kafka(server.admin)));
+            ClientQuotaEntity user = entity("user", scene.user.accessKey());
+            ClientQuotaEntity everyone = entity("user", null);
+
+            alter(kafka, everyone, "consumer_byte_rate", 1e12);
+            alter(kafka, user, "producer_byte_rate", 2048.0);
+            kafka.alterClientQuotas(
+                            List.of(new ClientQuotaAlteration(user, List.of(new Op("connections", 1.0)))),
+                            new AlterClientQuotasOptions().validateOnly(true))
+                    .all()
+                    .get();
+
+            assertThat(describe(kafka, ClientQuotaFilterComponent.ofEntity("user", scene.user.accessKey())))
+                    .isEqualTo(Map.of(user, Map.of("producer_byte_rate", 2048.0, "partitions", 7.0)));
+            assertThat(describe(kafka, ClientQuotaFilterComponent.ofDefaultEntity("user")))
+                    .isEqualTo(Map.of(everyone, Map.of("consumer_byte_rate", 1e12)));
+            assertThat(describe(kafka, ClientQuotaFilterComponent.ofEntityType("user")))
+                    .containsKeys(user, everyone);
+            assertThat(describe(kafka, ClientQuotaFilterComponent.ofEntityType("client-id")))
+                    .isEmpty();
+            assertThat(quota(scene).path("limits").toString())
+                    .isEqualTo("{\"bytesIn\":2048,\"bytesOut\":1000000000000,\"partitions\":7}");
+
+            alter(kafka, user, "consumer_byte_rate", (double) Long.MAX_VALUE);
+            assertThat(quota(scene).path("limits").has("bytesOut")).isFalse();
+            alter(kafka, everyone, "consumer_byte_rate", null);
+            assertThat(describe(kafka, ClientQuotaFilterComponent.ofDefaultEntity("user")))
+                    .isEmpty();
+
+            alter(kafka, entity("user", "ahead-of-its-credential"), "connections", 3.0);
+            assertThat(server.admin("DELETE", "/users/ahead-of-its-credential", "")
+                            .path("hasSecret")
+                            .asBoolean())
+                    .isFalse();
+            server.admin("PUT", "/users/ahead-of-its-credential", "{}");
+            assertThat(server.admin("GET", "/users/ahead-of-its-credential/quota", "")
+                            .path("own"))
+                    .isEmpty();
+
+            assertThatThrownBy(() -> alter(kafka, entity("client-id", "app"), "producer_byte_rate", 1.0))
+                    .hasMessageContaining("only a user or the default user");
+            assertThatThrownBy(() -> alter(kafka, user, "request_percentage", 50.0))
+                    .hasMessageContaining("request_percentage (expected: one of");
+            assertThatThrownBy(() -> alter(kafka, user, "producer_byte_rate", 0.5))
+                    .hasMessageContaining("a whole number");
+
+            Admin own = scene.closeLater(Admin.create(kafka(scene.user)));
+            assertThat(describe(own, ClientQuotaFilterComponent.ofEntityType("user")))
+                    .containsOnlyKeys(user);
+            assertThatThrownBy(() -> alter(own, user, "partitions", null))
+                    .hasCauseInstanceOf(ClusterAuthorizationException.class);
+        }
+    }
+
+    @Test
+    void theCommandChangesOnlyTheLimitsThatItNames() {
+        try (Scene scene = scene("{'partitions': 7, 'bytesOut': 5000}")) {
+            var tern = new CommandRun();
+            String name = scene.user.accessKey();
+
+            assertThat(run(tern, name, "--bytes-in", "10MiB", "--bytes-out", "default", "--connections", "unlimited"))
+                    .as(tern::err)
+                    .isZero();
+
+            assertThat(quota(scene).path("own").toString())
+                    .isEqualTo("{\"bytesIn\":10485760,\"connections\":0,\"partitions\":7}");
+            assertThat(run(tern)).isZero();
+            assertThat(tern.out()).containsPattern(name + " +bytes-in +10MiB/s +0B/s");
+            assertThat(run(tern, name, "--partitions", "1k")).isEqualTo(2);
+            assertThat(tern.err()).contains("--partitions: '1k' (expected: a number from 1, unlimited or default)");
+            assertThat(run(tern, "nobody", "--partitions", "1")).isNotZero();
+            assertThat(tern.err()).contains("nobody (expected: one that exists)");
+            assertThat(run(tern, server.admin.accessKey(), "--connections", "1"))
+                    .isNotZero();
+            assertThat(tern.err()).contains("must always be able to connect");
+            assertThat(server.admin("GET", "/audit", "").toString()).contains("user quota", "bytes-in 10485760");
+        }
+    }
+
+    private static int run(CommandRun tern, String... arguments) {
+        List<String> all = new ArrayList<>(List.of("user", "quota"));
+        all.addAll(List.of(arguments));
+        all.addAll(List.of("--credentials", data.resolve("admin.credentials").toString()));
+        all.addAll(List.of("--connect", server.fixture.address(), "--timeout", "60"));
+        return tern.run(all.toArray(String[]::new));
+    }
+
+    private static Scene scene(String quota) {
+        var scene = new Scene(server, Scene.Right.GRANTED);
+        scene.grant("topic", "topic*", "send', 'receive', 'manage");
+        scene.grant("group", "*", "receive");
+        setQuota(scene, quota);
+        return scene;
+    }
+
+    private static void setQuota(Scene scene, String quota) {
+        server.admin("PUT", scene.userPath() + "/quota", quota);
+    }
+
+    private static JsonNode quota(Scene scene) {
+        return server.admin("GET", scene.userPath() + "/quota", "");
+    }
+
+    private static long used(Scene scene, String kind) {
+        return quota(scene).path("used").path(kind).asLong(-1);
+    }
+
+    private static long messages(Scene scene) {
+        return server.admin("GET", "/topics/" + scene.topic, "")
+                .path("messages")
+                .asLong(-1);
+    }
+
+    /** A problem names only the three users who hit the limit most often, and the other tests have hit it too. */
+    private static void awaitProblem(String limit, Scene scene) {
+        await().until(() -> server.admin("GET", "/problems", "").path("items").findParents("subject").stream()
+                .filter(problem -> problem.path("subject").asText().equals(limit))
+                .map(problem -> problem.path("detail").asText())
+                .anyMatch(detail ->
+                        detail.contains(scene.user.accessKey()) || detail.matches(".* by (user\\d+, ){2}.*")));
+    }
+
+    private static String token(Scene scene) {
+        return scene.newToken().path("token").asText();
+    }
+
+    private static HttpResponse<String> post(Scene scene, String topic, String body) throws Exception {
+        return call(scene, "POST", "/topics/" + topic + "/messages", body);
+    }
+
+    private static HttpResponse<String> call(Scene scene, String method, String path, String body) throws Exception {
+        return server.userHttp.send(
+                server.request(method, path, body)
+                        .header("Authorization", "Bearer " + token(scene))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    private static RemotingClient remoting(Scene scene) {
+        return scene.closeLater(new RemotingClient(server, scene.user));
+    }
+
+    private static int send(RemotingClient client, String topic, String body) {
+        return client.send(RequestCode.SEND_MESSAGE_V2, topic, 0, Map.of(), body);
+    }
+
+    private static String grpcSend(Scene scene) throws GeneralSecurityException {
+        var message = Message.newBuilder()
+                .setTopic(Resource.newBuilder().setName(scene.topic))
+                .setSystemProperties(
+                        SystemProperties.newBuilder().setMessageId("id").setMessageType(MessageType.NORMAL))
+                .setBody(ByteString.copyFromUtf8("more"));
+        try (var client = new GrpcClient(server, scene.user)) {
+            return client.call(
+                    MessagingServiceGrpc.getSendMessageMethod(),
+                    SendMessageRequest.newBuilder().addMessages(message).build());
+        }
+    }
+
+    private static MqttClient mqtt(Scene scene, String clientId) throws IOException {
+        return scene.closeLater(new MqttClient(server)).connect(scene.user, clientId, false);
+    }
+
+    private static <T> Future<T> async(Callable<T> work) {
+        var task = new FutureTask<>(work);
+        new Thread(task).start();
+        return task;
+    }
+
+    private static Map<String, Object> kafka(Credentials user) {
+        return new HashMap<>(Map.of(
+                "bootstrap.servers",
+                "127.0.0.1:" + server.fixture.server().kafkaPort(),
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "PLAIN",
+                "sasl.jaas.config",
+                PlainLoginModule.class.getName() + " required username=\"" + user.accessKey() + "\" password=\""
+                        + user.secretKey() + "\";"));
+    }
+
+    private static KafkaProducer<String, String> producer(Scene scene) {
+        return scene.closeLater(new KafkaProducer<>(kafka(scene.user), new StringSerializer(), new StringSerializer()));
+    }
+
+    private static double metric(Map<MetricName, ? extends Metric> metrics, String name) {
+        return metrics.entrySet().stream()
+                .filter(metric -> metric.getKey().name().equals(name))
+                .mapToDouble(metric -> (Double) metric.getValue().metricValue())
+                .max()
+                .orElseThrow();
+    }
+
+    private static ClientQuotaEntity entity(String type, @Nullable String name) {
+        return new ClientQuotaEntity(Collections.singletonMap(type, name));
+    }
+
+    /** @param value null to remove the key */
+    private static void alter(Admin kafka, ClientQuotaEntity entity, String key, @Nullable Double value)
+            throws Exception {
+        kafka.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, List.of(new Op(key, value)))))
+                .all()
+                .get();
+    }
+
+    private static Map<ClientQuotaEntity, Map<String, Double>> describe(Admin kafka, ClientQuotaFilterComponent filter)
+            throws Exception {
+        return kafka.describeClientQuotas(ClientQuotaFilter.containsOnly(List.of(filter)))
+                .entities()
+                .get();
+    }
+}
