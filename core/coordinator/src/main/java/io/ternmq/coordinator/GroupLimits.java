@@ -1,18 +1,22 @@
 package io.ternmq.coordinator;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.naming.Names;
 import org.jspecify.annotations.Nullable;
 
 /** The limits of a coordinated group. The memory budget limits the number of groups. */
 final class GroupLimits {
-    /** Includes the clients that have been given a member id, and have yet to join with it. */
-    static final int MEMBERS_MAX = 1_000;
+    /**
+     * Includes the clients that have been given a member id, and have yet to join with it. It has a ceiling because each
+     * join looks at all members, on the shard thread.
+     */
+    static final int MEMBERS_MAX = LimitKind.followHeap(128 << 10, 1_000, 8_000);
 
     /** The limit of the subscriptions of all members together, and also of their assignments. */
-    static final int METADATA_BYTES_MAX = 1 << 20;
+    static final int METADATA_BYTES_MAX = LimitKind.followHeap(128, 1 << 20, 3 << 20);
 
-    /** The limit of all stored rows of a group. */
-    static final int STORED_BYTES_MAX = 4 << 20;
+    /** The limit of all stored rows of a group. A rebalance writes them in one command, which holds 10 MiB. */
+    static final int STORED_BYTES_MAX = 2 * METADATA_BYTES_MAX + (2 << 20);
 
     static final int PROTOCOLS_MAX = 16;
     static final int ID_CHARS_MAX = 255;

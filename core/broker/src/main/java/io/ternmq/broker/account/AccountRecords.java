@@ -21,6 +21,7 @@ import io.ternmq.protocol.access.SettingStore;
 import io.ternmq.protocol.access.UserNames;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.state.StateType;
@@ -44,6 +45,8 @@ import org.jspecify.annotations.Nullable;
 public final class AccountRecords {
     /** By name. */
     public static final StateType<Account> USERS = StateType.of(StateKind.ACCOUNT, Account.class, new AccountText());
+
+    static final StateKey<Account> EVERYONE = USERS.key(UserNames.EVERYONE);
 
     /** By digest. */
     public static final StateType<AccessToken> TOKENS =

@@ -55,8 +55,6 @@ public final class Authentication implements Authenticator {
     static final StateKey<String> KEY_FINGERPRINT =
             StateType.of(StateKind.KEY_FINGERPRINT, String.class).key();
 
-    static final StateKey<Account> EVERYONE = AccountRecords.USERS.key(UserNames.EVERYONE);
-
     /** The user name under which failed logins by token are reported. */
     private static final String TOKEN_NAME = "(token)";
 
@@ -71,14 +69,17 @@ public final class Authentication implements Authenticator {
     private final Supplier<StateTable> state;
     private final EpochClock clock;
     private final Limits limits;
-    private final Quotas quotas;
     private final LoginThrottle loginThrottle;
     private final VerifiedPasswords verifiedPasswords;
     private final Authorizer authorizer = new Authorizer(this);
     private final Map<String, CachedUser> cache = new ConcurrentHashMap<>();
     private final ProviderUsers providerUsers;
     private final UnlistedUsers unlistedUsers;
-    private volatile CertificateNames certificateNames = CertificateNames.WITHOUT_RULES;
+
+    // Null until they are needed, because an embedded queue opens faster without their classes.
+    private volatile @Nullable Quotas quotas;
+    private volatile @Nullable CertificateNames certificateNames;
+
     private volatile @Nullable IdentityProvider provider;
     private volatile Supplier<FeatureLevel> featureLevel = () -> FeatureLevel.NEWEST;
     private volatile AccessMode mode = AccessMode.AUTO;
@@ -91,9 +92,7 @@ public final class Authentication implements Authenticator {
         this.state = state;
         this.clock = clock;
         this.limits = new Limits(clock::time);
-        this.quotas = new Quotas(state, clock, limits);
         this.loginThrottle = new LoginThrottle(clock, limits.get(LimitKind.FAILED_LOGINS));
-        AccountRecords.measure(limits, state);
         this.providerUsers = new ProviderUsers(state);
         this.unlistedUsers = new UnlistedUsers(state);
         this.verifiedPasswords = new VerifiedPasswords(state);
@@ -109,7 +108,17 @@ public final class Authentication implements Authenticator {
 
     @Override
     public Quotas quotas() {
-        return quotas;
+        Quotas created = quotas;
+        return created == null ? createQuotas() : created;
+    }
+
+    private synchronized Quotas createQuotas() {
+        Quotas created = quotas;
+        if (created == null) {
+            created = new Quotas(state, clock, limits);
+            quotas = created;
+        }
+        return created;
     }
 
     /** Returns the limits on users, tokens, logins and quotas. */
@@ -123,6 +132,7 @@ public final class Authentication implements Authenticator {
 
     /** Call at startup, before the ports are opened. */
     public void configure(AccessMode newMode, SecretKeys newKeys, PasswordHashing newHashing) {
+        AccountRecords.measure(limits, state);
         hashing = newHashing;
         mode = newMode;
         keys = newKeys;
@@ -343,7 +353,8 @@ public final class Authentication implements Authenticator {
     @Override
     public Principal byCertificate(X509Certificate certificate, boolean admitsUnlisted) {
         try {
-            String name = certificateNames.userOf(certificate.getSubjectX500Principal(), this::exists);
+            String name = Objects.requireNonNullElse(certificateNames, CertificateNames.WITHOUT_RULES)
+                    .userOf(certificate.getSubjectX500Principal(), this::exists);
             Principal user = currentPrincipal(name);
             if (!user.isAuthenticated() && admitsUnlisted) {
                 user = unlistedUsers.find(name);
@@ -573,7 +584,7 @@ public final class Authentication implements Authenticator {
             }
             return null;
         }
-        StateValue shared = state.get().value(EVERYONE.id());
+        StateValue shared = state.get().value(AccountRecords.EVERYONE.id());
         if (before != null
                 && before.stored.equals(stored)
                 && Objects.equals(before.shared, shared)) { // fast: usually the same instance
@@ -631,7 +642,9 @@ public final class Authentication implements Authenticator {
                     account.createdMs(),
                     account.role(),
                     account.rules(),
-                    shared == null ? AccessRules.NONE : shared.decode(EVERYONE).rules());
+                    shared == null
+                            ? AccessRules.NONE
+                            : shared.decode(AccountRecords.EVERYONE).rules());
 
             this.currentSecret = listed(reader.secret(account, account.sealedSecret()), account.secretChanges());
             this.secrets = new ArrayList<>(currentSecret);

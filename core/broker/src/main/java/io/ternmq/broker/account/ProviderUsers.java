@@ -99,7 +99,7 @@ final class ProviderUsers {
         List<StateKey<Account>> keys = new ArrayList<>(List.of(AccountRecords.USERS.key(name)));
         Principal.groupsOf(identity)
                 .forEach(group -> keys.add(AccountRecords.USERS.key(IdentityProvider.GROUP_PREFIX + group)));
-        keys.add(Authentication.EVERYONE);
+        keys.add(AccountRecords.EVERYONE);
         List<@Nullable StateValue> rows = new ArrayList<>();
         List<AccessRules> rules = new ArrayList<>();
         List<Role> roles = new ArrayList<>();

@@ -38,7 +38,7 @@ final class UnlistedUsers {
 
     /** Returns {@link Principal#UNAUTHENTICATED} if the name is a stored user's, or nothing is granted to everyone. */
     Principal find(String name) {
-        StateValue shared = state.get().value(Authentication.EVERYONE.id());
+        StateValue shared = state.get().value(AccountRecords.EVERYONE.id());
         if (shared == null) {
             return Principal.UNAUTHENTICATED;
         }
@@ -47,7 +47,7 @@ final class UnlistedUsers {
             user = new Cached(
                     AccountRecords.USERS.key(name),
                     shared,
-                    principal(name, shared.decode(Authentication.EVERYONE).rules()));
+                    principal(name, shared.decode(AccountRecords.EVERYONE).rules()));
             if (cache.size() >= CACHED_MAX) {
                 cache.clear();
             }

@@ -1,5 +1,6 @@
 package io.ternmq.broker.account;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.access.PasswordHashing;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateTable;
@@ -20,7 +21,7 @@ import java.util.stream.Collectors;
  * stored hash, so one that arrives late cannot bring back an old password. Thread-safe.
  */
 public final class VerifiedPasswords {
-    private static final int COUNT_MAX = AccountRecords.COUNT_MAX + AccountRecords.COUNT_MAX / 10;
+    private static final int COUNT_MAX = LimitKind.USERS.max() + LimitKind.USERS.max() / 10;
     private static final String CONTEXT = "nodes/passwords";
 
     private final Supplier<StateTable> state;

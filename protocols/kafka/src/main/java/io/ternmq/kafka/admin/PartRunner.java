@@ -2,6 +2,7 @@ package io.ternmq.kafka.admin;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.codec.MalformedRequestException;
 import io.ternmq.kafka.connection.KafkaConnection;
@@ -20,7 +21,7 @@ import java.util.function.Consumer;
  */
 public final class PartRunner {
     /** The topics, partitions or resources that one request may name. The connection of a larger one is closed. */
-    static final int PARTS_MAX = 10_000;
+    static final int PARTS_MAX = LimitKind.followHeap(8 << 10, 10_000, 200_000);
 
     private final AdminEntry entry;
 

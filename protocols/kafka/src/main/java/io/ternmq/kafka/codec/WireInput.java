@@ -1,5 +1,6 @@
 package io.ternmq.kafka.codec;
 
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.codec.Varints;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class WireInput {
 
     /** The most elements in all arrays of one request. Each becomes an object, however small its encoding is. */
-    public static final int ELEMENTS_MAX = 100_000;
+    public static final int ELEMENTS_MAX = LimitKind.followHeap(2 << 10, 100_000, 2_000_000);
 
     /** The most bytes in all strings of one request. They are copied, and most are repeated in the response. */
     private static final int TEXT_BYTES_MAX = 8 << 20;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Assigns all partitions of its topics to each member. That needs no history, so a failover fences nobody. */
 final class ShareHeartbeatHandler implements ApiHandler<Request, Response> {
     private static final int LEAVE_EPOCH = -1;
-    private static final int TOPICS_MAX = 1_024;
+    private static final int TOPICS_MAX = LimitKind.KAFKA_SHARE_PARTITIONS.max();
     private static final int INTERVAL_MS = 5_000;
 
     private final Node node;

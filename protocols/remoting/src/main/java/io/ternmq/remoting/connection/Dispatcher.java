@@ -1,8 +1,8 @@
 package io.ternmq.remoting.connection;
 
-import io.ternmq.protocol.access.Quotas;
 import io.ternmq.protocol.access.Authenticator;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.access.Quotas;
 import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.remoting.BadFieldException;
 import io.ternmq.protocol.remoting.RemotingFrame;

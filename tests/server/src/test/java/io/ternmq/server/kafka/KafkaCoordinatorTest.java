@@ -217,7 +217,7 @@ class KafkaCoordinatorTest {
     }
 
     @Test
-    void anOversizedAssignmentIsRejectedAndLeavesTheGroupUsable() throws IOException {
+    void anAssignmentOverTheLimitIsRejectedAndLeavesTheGroupUsable() throws IOException {
         start();
         JoinGroupApi.Response member = join("workers", MINUTES_MS);
         assertThat(sync("workers", member, new byte[CoordinatedGroups.METADATA_BYTES_MAX + 1])
