@@ -23,7 +23,7 @@ public enum LimitKind {
             Unit.COUNT,
             "connections of one protocol",
             Size.setting("connection.count-max"),
-            "New connections are closed.",
+            "New connections from the addresses that have most are closed.",
             "raise connection.count-max, or find the client that does not close its connections"),
     CONNECTION_REQUESTS(
             Effect.PAUSES_CLIENT,
@@ -65,14 +65,14 @@ public enum LimitKind {
             Unit.COUNT,
             "the time for which a client leaves data unread",
             Size.setting("connection.stall-timeout"),
-            "The connection is closed, after as little as 3 s if memory for responses is scarce. HTTP allows 2 minutes.",
+            "The connection is closed, after as little as 3 s if memory for responses is scarce.",
             "fix the client or its network, or raise connection.stall-timeout"),
     RESPONSE_MEMORY(
             Effect.PAUSES_CLIENT,
             Unit.BYTES,
             "memory for responses that clients have yet to read",
             Size.described("a quarter of TERN_DIRECT, and a share of it for each client"),
-            "Reads get smaller, and then wait. HTTP and admin requests are rejected as busy.",
+            "Reads get smaller, and large messages wait. HTTP and admin requests are rejected as busy.",
             "raise TERN_DIRECT if consumers fall behind"),
     IN_FLIGHT_BYTES(
             Effect.OVERLOAD,
@@ -704,7 +704,7 @@ public enum LimitKind {
                 Unit.BYTES,
                 "memory for " + content,
                 Size.setting("memory.budget-size", "a share of it, by default of 60 % of the heap"),
-                "Requests that need more are rejected.",
+                "Requests of the largest owners are rejected.",
                 "raise TERN_HEAP, which the budget follows, or delete what is no longer needed");
     }
 

@@ -102,12 +102,12 @@ public final class MemoryAccount implements AutoCloseable {
      * as the owner's, and leaves the charge to the caller.
      */
     public boolean admits(MemoryUse use, Owner owner, long bytes) {
-        return bytes <= 0 || budget.admits(use, owner, bytes, 0, false);
+        return bytes <= 0 || budget.admits(use, owner, bytes, false);
     }
 
     /** Like {@link #hasHeadroom}, but the largest owners of a full category are rejected. */
     public boolean admitsToHeadroom(MemoryUse use, Owner owner, long bytes) {
-        return bytes <= 0 || budget.admits(use, owner, bytes, 0, true);
+        return bytes <= 0 || budget.admits(use, owner, bytes, true);
     }
 
     /** Records that the owner no longer has bytes that were admitted. It does not change the charge. */
@@ -117,11 +117,14 @@ public final class MemoryAccount implements AutoCloseable {
 
     /** Charges the bytes if the budget {@link #admits} them, and returns whether it did. */
     public boolean tryCharge(MemoryUse use, Owner owner, long bytes) {
+        if (!admits(use, owner, bytes)) {
+            return false;
+        }
         charge(use, bytes);
-        if (bytes <= 0 || budget.admits(use, owner, bytes, bytes, false)) {
+        if (bytes <= 0 || budget.fits(use, 0, true)) {
             return true;
         }
-        release(use, bytes);
+        release(use, owner, bytes); // another thread has taken the same bytes, and together they exceed the headroom
         return false;
     }
 

@@ -167,17 +167,16 @@ public final class MemoryBudget {
         return Objects.requireNonNull(owners.get(use));
     }
 
-    /** @param uncountedBytes the part of the category's use that is the caller's own, tentative charge */
-    boolean admits(MemoryUse use, Owner owner, long bytes, long uncountedBytes, boolean withHeadroom) {
-        long usedBytes = usedBytes(use) - uncountedBytes;
+    boolean admits(MemoryUse use, Owner owner, long bytes, boolean withHeadroom) {
+        long usedBytes = usedBytes(use);
         long guaranteedBytes = guaranteedBytes(use);
         if (usedBytes + bytes <= guaranteedBytes / 2) { // the usual case, which needs no look at the other categories
             owners(use).stopCounting();
             return true;
         }
-        long freeBytes = Math.max(guaranteedBytes - usedBytes, balance(use, false) + uncountedBytes);
+        long freeBytes = Math.max(guaranteedBytes - usedBytes, balance(use, false));
         long reserveBytes = sizeBytes / PERCENT * (withHeadroom ? HEADROOM_PERCENT : OWNERS_RESERVE_PERCENT);
-        long spareBytes = balance(use, true) + uncountedBytes - sizeBytes / PERCENT * HEADROOM_PERCENT + reserveBytes;
+        long spareBytes = balance(use, true) - sizeBytes / PERCENT * HEADROOM_PERCENT + reserveBytes;
         return (withHeadroom && owner.equals(Owner.SERVER))
                 ? bytes <= Math.max(freeBytes, spareBytes)
                 : owners(use).admits(owner, bytes, usedBytes, freeBytes, spareBytes, reserveBytes);

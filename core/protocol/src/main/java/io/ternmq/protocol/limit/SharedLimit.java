@@ -39,13 +39,18 @@ public final class SharedLimit {
     /** Adds the amount, or else counts a rejection and returns false. */
     public boolean tryAdd(Owner owner, long amount) {
         long size = max.getAsLong();
-        // Added before the check, so that two threads cannot both take the last place.
-        if (owners.admits(owner, amount, used.getAndAdd(amount), size, reserveOf(size))) {
-            return true;
+        while (true) {
+            // Checked before it is added, or else the attempts of a rejected owner would fill the reserve for a moment.
+            long before = used.get();
+            if (!owners.admits(owner, amount, before, size, reserveOf(size))) {
+                limit.hit(owner.name());
+                return false;
+            }
+            if (used.compareAndSet(before, before + amount)) {
+                return true;
+            }
+            owners.release(owner, amount);
         }
-        used.addAndGet(-amount);
-        limit.hit(owner.name());
-        return false;
     }
 
     public void remove(Owner owner, long amount) {

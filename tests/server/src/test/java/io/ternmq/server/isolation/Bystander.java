@@ -79,6 +79,9 @@ enum Bystander {
             succeed(client.send(RequestCode.HEART_BEAT, Requests.heartbeat(name, name, name)));
             long[] offset = {1};
             return body -> {
+                if (offset[0] % 50 == 0) {
+                    succeed(client.send(RequestCode.HEART_BEAT, Requests.heartbeat(name, name, name)));
+                }
                 Requests.pull(client, name, name, offset[0]++, PATIENCE_S * 1_000);
                 Requests.send(client, name, body, "");
                 assertThat(succeed(client) + succeed(client)).isGreaterThan(body.length());

@@ -14,6 +14,7 @@ import static io.ternmq.admin.problem.LimitKind.MQTT_WILLS;
 import static io.ternmq.admin.problem.LimitKind.PENDING_TRANSACTIONS;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.io.DataInputStream;
 import apache.rocketmq.v2.MessagingServiceGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -65,7 +66,13 @@ final class MultiplyingNeighbours {
             clients("gRPC connections", CONNECTIONS, (host, name) -> i -> {
                 Socket socket = host.socket(host.node().grpc());
                 socket.getOutputStream().write(HTTP2_PREFACE.getBytes(ISO_8859_1));
-                return socket.getInputStream().readNBytes(60).length > 0;
+                var frames = new DataInputStream(socket.getInputStream());
+                for (boolean isAcknowledged = false; !isAcknowledged; ) { // the server's SETTINGS come in any case
+                    int lengthAndType = frames.readInt();
+                    isAcknowledged = frames.readByte() == 1 && (byte) lengthAndType == 4;
+                    frames.skipNBytes(Integer.BYTES + (long) (lengthAndType >>> Byte.SIZE));
+                }
+                return true;
             }),
             new Neighbour(
                     Neighbour.Kind.MULTIPLIES_CLIENTS,
@@ -146,15 +153,13 @@ final class MultiplyingNeighbours {
             one("deduplication ids", Set.of(MEMORY_TRANSACTIONS, DEDUPLICATION_IDS), (host, name) -> {
                 HttpSocket client = host.http();
                 client.call("PUT", "topics/" + name, "{\"attributes\":{\"deduplication.window\":\"1h\"}}");
-                return i -> client.call("POST", "topics/" + name + "/messages/batch", batch(""))
+                return i -> client.call("POST", "topics/" + name + "/messages/batch", batch())
                                 .status()
                         < 300;
             }),
             new Neighbour(Neighbour.Kind.MULTIPLIES, "timers", Set.of(), 50, (host, name) -> {
-                HttpSocket client = withTopic(host, name, 1).http();
-                String timers = batch(",\"delay\":\"1h\"");
-                return i -> !client.succeed("POST", "topics/" + name + "/messages/batch", timers)
-                        .isEmpty();
+                RemotingSocket client = withTopic(host, name, 1).remoting();
+                return i -> pipelined(client, 200, each -> Requests.send(client, name, "x", "TIMER_DELAY_SEC\\u00013600\\u0002"));
             }));
 
     private MultiplyingNeighbours() {}
@@ -214,8 +219,8 @@ final class MultiplyingNeighbours {
         return "{\"partitions\":" + partitionCount(step) + "}";
     }
 
-    private static String batch(String fields) {
-        return "{\"messages\":[" + String.join(",", Collections.nCopies(2_000, "{\"body\":\"x\"" + fields + "}"))
+    private static String batch() {
+        return "{\"messages\":[" + String.join(",", Collections.nCopies(2_000, "{\"body\":\"x\"}"))
                 + "]}";
     }
 

@@ -39,7 +39,8 @@ final class Testbed implements AutoCloseable {
                                 "connection.count-max=320",
                                 "mqtt.sessions-max=640",
                                 "mqtt.retained-max=3200",
-                                "mqtt.topics-max=100000",
+                                "transaction.undecided-max=3200",
+"mqtt.topics-max=100000",
                                 "backup.destination=" + folder.resolve("backups"),
                                 "memory.budget-size=32MiB"),
                         Stream.of(more))
