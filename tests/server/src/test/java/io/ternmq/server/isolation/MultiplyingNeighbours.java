@@ -14,7 +14,6 @@ import static io.ternmq.admin.problem.LimitKind.MQTT_WILLS;
 import static io.ternmq.admin.problem.LimitKind.PENDING_TRANSACTIONS;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.io.DataInputStream;
 import apache.rocketmq.v2.MessagingServiceGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -25,6 +24,7 @@ import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.server.memory.MqttSocket;
 import io.ternmq.server.memory.RemotingSocket;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.Collections;
@@ -159,7 +159,8 @@ final class MultiplyingNeighbours {
             }),
             new Neighbour(Neighbour.Kind.MULTIPLIES, "timers", Set.of(), 50, (host, name) -> {
                 RemotingSocket client = withTopic(host, name, 1).remoting();
-                return i -> pipelined(client, 200, each -> Requests.send(client, name, "x", "TIMER_DELAY_SEC\\u00013600\\u0002"));
+                return i -> pipelined(
+                        client, 200, each -> Requests.send(client, name, "x", "TIMER_DELAY_SEC\\u00013600\\u0002"));
             }));
 
     private MultiplyingNeighbours() {}
@@ -220,8 +221,7 @@ final class MultiplyingNeighbours {
     }
 
     private static String batch() {
-        return "{\"messages\":[" + String.join(",", Collections.nCopies(2_000, "{\"body\":\"x\"}"))
-                + "]}";
+        return "{\"messages\":[" + String.join(",", Collections.nCopies(2_000, "{\"body\":\"x\"}")) + "]}";
     }
 
     /** A poll that is accepted gets no response, so another request marks the end of each step. */

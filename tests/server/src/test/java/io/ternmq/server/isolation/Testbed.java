@@ -40,7 +40,7 @@ final class Testbed implements AutoCloseable {
                                 "mqtt.sessions-max=640",
                                 "mqtt.retained-max=3200",
                                 "transaction.undecided-max=3200",
-"mqtt.topics-max=100000",
+                                "mqtt.topics-max=100000",
                                 "backup.destination=" + folder.resolve("backups"),
                                 "memory.budget-size=32MiB"),
                         Stream.of(more))
