@@ -11,7 +11,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 public record PacedRun(int rate, long warmUpMs, long measuredMs) {
     /** At the measured rate, a JIT compiler would need minutes to reach the state of a long-running server. */
-    private static final int WARM_UP_FACTOR = 4;
+    private static final int WARM_UP_FACTOR = 5;
 
     private static final int IN_FLIGHT_MAX = 1_000;
     private static final long STALL_NS_MAX = TimeUnit.SECONDS.toNanos(60);
@@ -24,15 +24,18 @@ public record PacedRun(int rate, long warmUpMs, long measuredMs) {
     public JsonLine measure(PacedClient client, ProcessGroup server) throws IOException {
         send(client, (long) rate * WARM_UP_FACTOR, warmUpMs * 2 / 3);
         send(client, rate, warmUpMs / 3);
+        double compilerSeconds = -server.compilerCpuSeconds();
         double cpuSeconds = -server.cpuSeconds();
         long startNs = System.nanoTime();
         long count = send(client, rate, measuredMs);
         cpuSeconds += server.cpuSeconds();
+        compilerSeconds += server.compilerCpuSeconds();
         double seconds = (System.nanoTime() - startNs) / 1e9;
         return new JsonLine()
                 .put("msg_s", count / seconds)
                 .put("server_cpu_pct", 100 * cpuSeconds / seconds)
-                .put("server_cpu_us_per_msg", 1e6 * cpuSeconds / count);
+                .put("server_cpu_us_per_msg", 1e6 * cpuSeconds / count)
+                .put("of_which_jit_us", 1e6 * Math.max(0, compilerSeconds) / count);
     }
 
     /** Returns the number of messages, once all have completed. */

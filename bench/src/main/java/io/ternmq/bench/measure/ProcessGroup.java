@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Reads statistics of a server's processes from {@code /proc}. Linux only.
@@ -42,12 +43,35 @@ public record ProcessGroup(List<Long> pids) {
     public double cpuSeconds() {
         double seconds = 0;
         for (long pid : pids) {
-            String stat = read(pid, "stat");
-            // The name in parentheses may contain spaces, so fields are counted after it.
-            String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-            seconds += (Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[SYSTEM_TICKS])) / TICKS_PER_SECOND;
+            seconds += cpuSeconds(read(pid, "stat"));
         }
         return seconds;
+    }
+
+    /** Returns the part of {@link #cpuSeconds()} that the living threads of Java's JIT compilers have used. */
+    public double compilerCpuSeconds() throws IOException {
+        double seconds = 0;
+        for (long pid : pids) {
+            try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
+                seconds += threads.mapToDouble(ProcessGroup::compilerCpuSeconds).sum();
+            }
+        }
+        return seconds;
+    }
+
+    private static double compilerCpuSeconds(Path thread) {
+        try {
+            String stat = Files.readString(thread.resolve("stat"));
+            return stat.contains(" CompilerThre") ? cpuSeconds(stat) : 0;
+        } catch (IOException ended) {
+            return 0;
+        }
+    }
+
+    private static double cpuSeconds(String stat) {
+        // The name in parentheses may contain spaces, so fields are counted after it.
+        String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+        return (Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[SYSTEM_TICKS])) / TICKS_PER_SECOND;
     }
 
     /** Returns the total resident memory, including mapped files. */
