@@ -54,8 +54,8 @@ final class ShardedFetch {
         this.bytesMax = Math.max(0, Math.min(fetch.bytesMax(), fetch.profile().readBytesMax));
         this.deadlineMs = clockMs.getAsLong() + fetch.profile().cappedWaitMs(fetch.waitMs());
         this.sources = sources(fetch.positions(), router);
-        this.parts = new ArrayList<>(
-                fetch.positions().stream().map(Fetched.Part::unread).toList());
+        this.parts = new ArrayList<>(fetch.positions().size());
+        fetch.positions().forEach(position -> parts.add(Fetched.Part.unread(position)));
     }
 
     private static List<Source> sources(List<Fetch.Position> positions, ShardRouter router) {
@@ -143,8 +143,10 @@ final class ShardedFetch {
 
     private void finishOrWatch() {
         long waitMs = Math.min(deadlineMs - clockMs.getAsLong(), WATCH_MS_MAX);
-        boolean isEmpty = parts.stream()
-                .allMatch(part -> part.error() == null && part.result().kind() == OffsetReadResult.Kind.NOTHING);
+        boolean isEmpty = true;
+        for (Fetched.Part part : parts) {
+            isEmpty = isEmpty && part.error() == null && part.result().kind() == OffsetReadResult.Kind.NOTHING;
+        }
         if (!isEmpty || waitMs <= 0 || !caller.isOpen()) {
             cancel();
             callback.onSuccess(new Fetched(parts));

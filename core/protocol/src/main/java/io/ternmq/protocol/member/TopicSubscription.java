@@ -68,6 +68,9 @@ public final class TopicSubscription {
             @Nullable SqlFilter filter,
             @Nullable String problem,
             @Nullable Supplier<RecordFilter> matcher) {
+        /** Shared, because each fetch of a Kafka consumer and each read for MQTT has this filter. */
+        static final Compiled ALL = ofTags(Set.of());
+
         Compiled(int[] tagHashes, @Nullable SqlFilter filter, @Nullable String problem) {
             this(tagHashes, filter, problem, filter == null ? null : filter::matcher);
         }
@@ -114,7 +117,7 @@ public final class TopicSubscription {
                     topic, expressionType, expression, version, Compiled.ofUnknownType(expressionType));
         }
         if (expression.isEmpty() || expression.equals(EVERYTHING)) {
-            return new TopicSubscription(topic, TYPE_TAG, EVERYTHING, version, Compiled.ofTags(Set.of()));
+            return new TopicSubscription(topic, TYPE_TAG, EVERYTHING, version, Compiled.ALL);
         }
         return new TopicSubscription(topic, TYPE_TAG, expression, version, Compiled.ofTags(tagsOf(expression)));
     }

@@ -6,7 +6,9 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Generates ids for messages that have none. They have the format of RocketMQ client ids, because RocketMQ's tools
@@ -24,11 +26,12 @@ public final class UniqueKeys {
     private static final int COUNTER_CHARS = 4;
     private static final int DIGIT_BITS = 4;
 
+    /** The begin and the end of the month of the latest key, which take far longer to compute than a key. */
+    private static final AtomicReference<long[]> MONTH_MS = new AtomicReference<>(new long[2]);
+
     private final byte[] random = (HEX.toHexDigits(ThreadLocalRandom.current().nextLong())
                     + HEX.toHexDigits((short) ThreadLocalRandom.current().nextInt()))
             .getBytes(StandardCharsets.US_ASCII);
-    private long monthMs;
-    private long nextMonthMs;
     private short counter;
 
     /** Returns a fresh prefix from which {@link #of} derives the keys of one request. Thread-safe. */
@@ -50,18 +53,26 @@ public final class UniqueKeys {
 
     /** Writes the next key at the index. */
     public void next(long nowMs, byte[] to, int index) {
-        if (nowMs < monthMs || nowMs >= nextMonthMs) {
+        System.arraycopy(random, 0, to, index, random.length);
+        long digits = (nowMs - monthBeginMs(nowMs)) << Short.SIZE | Short.toUnsignedInt(counter++);
+        for (int i = LENGTH - 1; i >= random.length; i--, digits >>>= DIGIT_BITS) {
+            to[index + i] = (byte) HEX.toLowHexDigit((int) digits);
+        }
+    }
+
+    private static long monthBeginMs(long nowMs) {
+        long[] bounds = Objects.requireNonNull(MONTH_MS.get());
+        if (nowMs < bounds[0] || nowMs >= bounds[1]) {
             ZonedDateTime month = Instant.ofEpochMilli(nowMs)
                     .atZone(ZoneId.systemDefault())
                     .withDayOfMonth(1)
                     .truncatedTo(ChronoUnit.DAYS);
-            monthMs = month.toInstant().toEpochMilli();
-            nextMonthMs = month.plusMonths(1).toInstant().toEpochMilli();
+            bounds = new long[] {
+                month.toInstant().toEpochMilli(),
+                month.plusMonths(1).toInstant().toEpochMilli()
+            };
+            MONTH_MS.set(bounds);
         }
-        System.arraycopy(random, 0, to, index, random.length);
-        long digits = (nowMs - monthMs) << Short.SIZE | Short.toUnsignedInt(counter++);
-        for (int i = LENGTH - 1; i >= random.length; i--, digits >>>= DIGIT_BITS) {
-            to[index + i] = (byte) HEX.toLowHexDigit((int) digits);
-        }
+        return bounds[0];
     }
 }

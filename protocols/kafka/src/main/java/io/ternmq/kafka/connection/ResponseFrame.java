@@ -56,7 +56,10 @@ final class ResponseFrame implements AutoCloseable {
     /** @param memory holds the direct parts; is freed with their last piece, or now if there are none */
     ResponseFrame(List<ByteBuffer> response, @Nullable FetchMemory memory, ByteBufAllocator allocator) {
         int bytes = WireOutput.sizeBytes(response);
-        boolean hasSlices = response.stream().anyMatch(ByteBuffer::isDirect);
+        boolean hasSlices = false;
+        for (ByteBuffer each : response) {
+            hasSlices |= each.isDirect();
+        }
         if (!hasSlices && memory != null) {
             memory.free();
         }
