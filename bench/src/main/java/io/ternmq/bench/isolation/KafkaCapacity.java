@@ -29,7 +29,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 public final class KafkaCapacity implements AutoCloseable {
     private static final String TOPIC = "prod.shop.order-events.v1";
     private static final int PARTITION_COUNT = 1_000;
-    private static final int TIMEOUT_MS = 5_000;
+    private static final int TIMEOUT_MS = 10_000;
     private static final int START_TIMEOUT_MS = 120_000;
     private static final int POLL_MS = 100;
     private static final int OWNERS_PER_CHECK = 10;
@@ -75,7 +75,13 @@ public final class KafkaCapacity implements AutoCloseable {
     /** Counts pairs of an idempotent producer and a partition. Each producer sends its batches to each partition. */
     public JsonLine producerPairs(int countMax, int batchCount) throws IOException, InterruptedException {
         try (var producers = new RawProducers(port, TOPIC, PARTITION_COUNT, TIMEOUT_MS)) {
-            return fill(countMax, index -> produce(producers, batchCount), this::knowsProducers);
+            return fill(
+                    countMax,
+                    index -> {
+                        producers.setWaitMs(timeoutMs(index));
+                        produce(producers, batchCount);
+                    },
+                    this::knowsProducers);
         }
     }
 
@@ -108,8 +114,7 @@ public final class KafkaCapacity implements AutoCloseable {
                 index -> admin.alterConsumerGroupOffsets(
                                 group(index),
                                 offsets,
-                                new AlterConsumerGroupOffsetsOptions()
-                                        .timeoutMs(index == 0 ? START_TIMEOUT_MS : TIMEOUT_MS))
+                                new AlterConsumerGroupOffsetsOptions().timeoutMs(timeoutMs(index)))
                         .all()
                         .get(),
                 count -> offsetCount(0) == PARTITION_COUNT && offsetCount(count - 1) == PARTITION_COUNT);
@@ -121,6 +126,11 @@ public final class KafkaCapacity implements AutoCloseable {
                 .partitionsToOffsetAndMetadata()
                 .get()
                 .size();
+    }
+
+    /** The first requests meet a server that is still loading its classes. */
+    private static int timeoutMs(int index) {
+        return index < OWNERS_PER_CHECK ? START_TIMEOUT_MS : TIMEOUT_MS;
     }
 
     private static String group(int index) {

@@ -32,8 +32,12 @@ final class RawProducers implements AutoCloseable {
         this.topic = topic.getBytes(UTF_8);
         this.partitionCount = partitionCount;
         this.timeoutMs = timeoutMs;
-        socket.setSoTimeout(timeoutMs);
         socket.setTcpNoDelay(true);
+    }
+
+    /** Sets how long the following requests wait for their responses. */
+    void setWaitMs(int waitMs) throws IOException {
+        socket.setSoTimeout(waitMs);
     }
 
     /** Returns a new producer id with the epoch 0, or -1 if the server has none ready. */
