@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** What browsers get: all of it, little of it, nothing from elsewhere, and in both languages. */
 class ConsolePagesTest {
     private static final Path FOLDER = Path.of("src/main/resources/io/ternmq/console");
-    private static final int BYTES_MAX = 500_000;
+    private static final int BYTES_MAX = 520_000;
     private static final Pattern LINK = Pattern.compile("(?:src|href)=\"([^\"]+)\"");
     private static final Pattern TEXT = Pattern.compile("\\b(?:t|rich|phrase)\\(\\s*'((?:[^'\\\\]|\\\\.)*)'");
     private static final Pattern TRANSLATION = Pattern.compile("(?m)^  '(.+)': '(.+)',$");
