@@ -162,6 +162,11 @@ public final class ServerOptions {
                 : Contexts.ofUser().current();
     }
 
+    /** Call before reading any option, if the command creates or replaces its context. */
+    public void ignoreSavedOptions() {
+        saved = Map.of();
+    }
+
     /** Returns the option if it is given. Otherwise a context replaces all variables, which may be for another server. */
     private @Nullable String value(@Nullable String option, String name, String variable) {
         if (option != null) {

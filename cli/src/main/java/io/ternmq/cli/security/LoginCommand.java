@@ -84,6 +84,9 @@ final class LoginCommand implements Callable<Integer> {
             throw new UsageException(
                     "--console: missing (expected: the server's HTTP address, which names its provider)");
         }
+        if (server.isConnectGiven()) {
+            server.ignoreSavedOptions();
+        }
         String url = console == null ? server.connect() : console;
         ProviderClient client = providerOf(url);
         Optional<Path> trusted = Optional.ofNullable(providerTrust);

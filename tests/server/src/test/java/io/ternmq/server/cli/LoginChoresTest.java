@@ -80,6 +80,11 @@ class LoginChoresTest {
             tern.succeedAlone("context", "delete", "prod");
             assertThat(tern.alone("user", "list", "--context", "prod")).isEqualTo(ExitStatus.USAGE);
             assertThat(tern.err()).contains("context: 'prod' (expected: one of []");
+
+            String console = "http://127.0.0.1:" + server.server().httpPorts().get(0);
+            assertThat(tern.alone("login", "--context", "prod", "--connect", console, "--timeout", "30"))
+                    .isEqualTo(ExitStatus.FAILED);
+            assertThat(tern.err()).as("a login needs no saved context").contains("has no identity provider");
         }
     }
 
