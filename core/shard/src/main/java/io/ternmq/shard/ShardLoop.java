@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.agrona.collections.IntArrayList;
 import org.agrona.concurrent.EpochClock;
@@ -101,6 +102,10 @@ final class ShardLoop {
     private final ClockJumps clockJumps;
     private final ClockRecorder clockRecorder;
     private final Batch batch;
+
+    /** Adds a command to the batch. */
+    private final Consumer<Command> executor;
+
     private final ShardMemory memory;
     private final List<QueueWatch> watches = new CopyOnWriteArrayList<>();
     private final GroupCommit groupCommit;
@@ -210,6 +215,7 @@ final class ShardLoop {
                 memory,
                 opened::writableLevel,
                 listener::commandFailed);
+        this.executor = batch::add;
     }
 
     private static List<Conversion> conversions() {
@@ -226,7 +232,7 @@ final class ShardLoop {
             if (log.endPosition() == 0) {
                 batch.add(new InternalCommand(decision -> Upgrade.raise(decision, initialLevel)));
             }
-            retentionTask.begin(batch::add);
+            retentionTask.begin(executor);
             beginEpochs();
             batch.add(new InternalCommand(decision -> SystemTopics.configs().forEach(decision::ensureTopic)));
             recordClockJump();
@@ -255,7 +261,7 @@ final class ShardLoop {
 
     private void evictExcessLeases() {
         boolean hasMoved = false;
-        while (!unwritten && leases.evictExcess(hasMoved, batch::add)) {
+        while (!unwritten && leases.evictExcess(hasMoved, executor)) {
             hasMoved = true;
             commit();
             batch.clear(nowMs);
@@ -348,8 +354,8 @@ final class ShardLoop {
         long lastWrittenMs = log.lastTimeMs();
         batch.clear(nowMs);
         leases.end();
-        epochs.end(batch::add);
-        housekeeping.flushProgress(batch::add);
+        epochs.end(executor);
+        housekeeping.flushProgress(executor);
         clockJumps.onShutdown(nowMs, lastWrittenMs);
         if (clockJumps.isChanged()) {
             batch.add(new InternalCommand(clockJumps::persist));
@@ -460,17 +466,17 @@ final class ShardLoop {
         int done = batch.resumeYielded() + memory.purgeAbandoned(nowMs);
         if (!isReadOnly()) {
             done += recordClockJump() + beginEpochs() + recordVersions();
-            done += leases.serve(nowMs, batch::add);
+            done += leases.serve(nowMs, executor);
         }
         done += pollCommands();
         if (mayWait && syncFlush) {
             done += awaitGroupCommit();
         }
         if (!isReadOnly()) {
-            done += delayed.deliver(nowMs, batch::add);
-            done += transactions.check(nowMs, batch::add);
-            done += timed.deliver(nowMs, batch::add);
-            done += housekeeping.decide(nowMs, batch::add);
+            done += delayed.deliver(nowMs, executor);
+            done += transactions.check(nowMs, executor);
+            done += timed.deliver(nowMs, executor);
+            done += housekeeping.decide(nowMs, executor);
         }
         done += waiters.expire(nowMs);
         memory.update();
@@ -501,7 +507,7 @@ final class ShardLoop {
 
     /** Returns 1 if a change of the epochs is being recorded, otherwise 0. */
     private int beginEpochs() {
-        boolean isChanged = epochs.begin(batch::add);
+        boolean isChanged = epochs.begin(executor);
         needsFsync |= isChanged && !syncFlush && !opened.isReplicated();
         return isChanged ? 1 : 0;
     }

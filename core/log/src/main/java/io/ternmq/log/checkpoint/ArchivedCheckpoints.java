@@ -57,15 +57,16 @@ final class ArchivedCheckpoints {
     }
 
     void load(List<String> files) {
-        all = files.stream()
-                .map(NAME::matcher)
-                .filter(Matcher::matches)
-                .map(name -> new Archived(
-                        Long.parseLong(name.group(1)),
-                        deletedIn(name.group(), Long.parseLong(name.group(2))),
-                        Long.parseLong(name.group(3))))
-                .sorted(Comparator.comparingLong(Archived::position))
-                .toList();
+        List<Archived> found = new ArrayList<>();
+        for (String file : files) {
+            Matcher name = NAME.matcher(file);
+            if (name.matches()) {
+                PositionRanges deleted = deletedIn(file, Long.parseLong(name.group(2)));
+                found.add(new Archived(Long.parseLong(name.group(1)), deleted, Long.parseLong(name.group(3))));
+            }
+        }
+        found.sort(Comparator.comparingLong(Archived::position));
+        all = List.copyOf(found);
     }
 
     /** A corrupt file goes by its name, so that it is deleted in its turn. */
