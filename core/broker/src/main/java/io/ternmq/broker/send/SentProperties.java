@@ -191,7 +191,7 @@ final class SentProperties {
             redriven = true;
         } else if (scanner.nameIs(MqttOrigin.CLIENT)) {
             namingMqttClient = true;
-        } else if (scanner.nameIs(MqttOrigin.USER) || scanner.nameIs(PropertyNames.BINARY_HEADERS)) {
+        } else if (scanner.nameIs(MqttOrigin.USER) || scanner.isBinaryHeaders()) {
             possiblyNamingMqttUser = true;
         }
     }

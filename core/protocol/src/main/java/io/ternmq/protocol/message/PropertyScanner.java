@@ -92,4 +92,9 @@ public final class PropertyScanner {
     public boolean isBinaryKey() {
         return nameIs(PropertyNames.BINARY_KEY);
     }
+
+    /** Returns whether the property holds the headers of {@link BinaryFields}. */
+    public boolean isBinaryHeaders() {
+        return nameIs(PropertyNames.BINARY_HEADERS);
+    }
 }
