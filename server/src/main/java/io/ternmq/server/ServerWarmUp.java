@@ -16,14 +16,20 @@ import java.util.stream.Stream;
  * before this node becomes leader. This cuts the clients' wait at failover from a second or more to about 100 ms.
  */
 final class ServerWarmUp {
+    /** The rehearsal creates a log with its indexes. A node must start without it if they may not fit. */
+    private static final long FREE_BYTES_MIN = 64L * 1024 * 1024;
+
     private ServerWarmUp() {}
 
     static void run(ServerConfig serverConfig) throws IOException {
-        Path directory = DataDirectory.cluster(Path.of(serverConfig.get(ServerSetting.DATA_DIR)))
-                .resolve("rehearsal");
+        Path cluster = DataDirectory.cluster(Path.of(serverConfig.get(ServerSetting.DATA_DIR)));
+        Path directory = cluster.resolve("rehearsal");
         delete(directory);
-        OwnerOnly.createDirectories(directory);
-        TernServer.start(WarmUpSettings.of(serverConfig, directory)).close();
+        OwnerOnly.createDirectories(cluster);
+        if (cluster.toFile().getUsableSpace() >= FREE_BYTES_MIN) {
+            OwnerOnly.createDirectories(directory);
+            TernServer.start(WarmUpSettings.of(serverConfig, directory)).close();
+        }
         delete(directory);
     }
 

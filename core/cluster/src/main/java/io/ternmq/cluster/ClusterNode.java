@@ -1,5 +1,7 @@
 package io.ternmq.cluster;
 
+import io.ternmq.cluster.storage.StartReserve;
+import io.ternmq.cluster.leader.FollowerDiskMonitor;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.FollowerView;
@@ -81,6 +83,7 @@ public final class ClusterNode implements AutoCloseable {
     private final CorruptRanges corruptRanges;
     private final LeadershipTransfer transfer;
     private final ClockMonitor clockMonitor;
+    private final FollowerDiskMonitor followerDisks;
     private final MembershipMonitor membershipMonitor;
     private final ReplicaBalancer replicaBalancer;
     private final LeaderTracker leaderTracker;
@@ -106,6 +109,7 @@ public final class ClusterNode implements AutoCloseable {
         this.corruptRanges = new CorruptRanges(clock);
 
         this.clockMonitor = new ClockMonitor(local::nodes, clock, settings.identity());
+        this.followerDisks = new FollowerDiskMonitor(replica, local::nodes, local::followers, clock, settings.identity());
         this.membershipMonitor = new MembershipMonitor(
                 settings, this::nodesIfMovable, () -> appliedIndex.written().index(), host::replaced);
         this.replicaBalancer = new ReplicaBalancer(settings, host::placement, state::layout, clock);
@@ -115,7 +119,7 @@ public final class ClusterNode implements AutoCloseable {
         var logFetcher = new LogFetcher(
                 host,
                 settings.shardDirectory(),
-                settings.shardDirectory().toFile()::getUsableSpace,
+                disk::freeBytes,
                 appliedIndex,
                 membership::skipTo,
                 isStopped);
@@ -142,6 +146,7 @@ public final class ClusterNode implements AutoCloseable {
             ClusterSettings settings, ShardHost host, BooleanSupplier stopped, EpochClock clock, NanoClock nanoClock)
             throws IOException {
         OwnerOnly.createDirectories(settings.directory());
+        StartReserve.release(DiskDirectory.open(settings.directory()));
         while (true) {
             var node = new ClusterNode(settings, host, stopped, clock, nanoClock);
             try {
@@ -172,6 +177,7 @@ public final class ClusterNode implements AutoCloseable {
 
     private void startMonitors() {
         clockMonitor.start();
+        followerDisks.start();
         membershipMonitor.start();
         if (settings.shard().number() == 0) {
             replicaBalancer.start(replica::isLeading, this::reachableNodes);
@@ -431,6 +437,7 @@ public final class ClusterNode implements AutoCloseable {
                 shard.close();
             }
             clockMonitor.close();
+            followerDisks.close();
             ratis.close();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

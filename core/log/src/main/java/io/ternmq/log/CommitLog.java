@@ -1,5 +1,6 @@
 package io.ternmq.log;
 
+import io.ternmq.log.segment.ReplicaDisks;
 import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.append.CommandOffsets;
 import io.ternmq.log.append.CommandTooLargeException;
@@ -691,6 +692,31 @@ public final class CommitLog implements AutoCloseable {
     /** Returns whether sends are rejected for lack of space. Thread-safe. */
     public boolean isDiskFull() {
         return diskSpaceGuard.rejectsSends(diskSpace().usableBytes());
+    }
+
+    /** Returns what this log, as a leader's, knows about the other replicas' disks. Thread-safe. */
+    public ReplicaDisks replicaDisks() {
+        return diskSpaceGuard.replicas();
+    }
+
+    /** Returns the free space of the fullest follower that a quorum needs, or {@link ReplicaDisks#UNLIMITED}. Thread-safe. */
+    public long quorumFreeBytes() {
+        return diskSpaceGuard.quorumFreeBytes();
+    }
+
+    /** Returns how much can be copied to the end of the log now, on this disk and those of a quorum. Thread-safe. */
+    public long bytesForCopies() {
+        return diskSpaceGuard.bytesForCopies(diskSpace().usableBytes());
+    }
+
+    /**
+     * Returns by how much the log can grow until this disk, or that of a quorum, is full. The files of freed segments
+     * count as free, since they go when their space is needed. Thread-safe.
+     */
+    public long growthBytesMax() {
+        long ownBytes = diskSpace().usableBytes() + trimmedBytes();
+        long keptBytes = replicaDisks().keptBytes();
+        return Math.min(ownBytes - keptBytes, quorumFreeBytes()) + keptBytes;
     }
 
     /** Returns the free space below which sends are rejected. Thread-safe. */

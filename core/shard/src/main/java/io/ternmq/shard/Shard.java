@@ -423,6 +423,7 @@ public final class Shard implements AutoCloseable {
         return new ShardSpace(
                 log.isDiskFull(),
                 log.diskSpace().usableBytes(),
+                log.quorumFreeBytes(),
                 log.reservedBytes(),
                 loop.deadBytes(),
                 log.trimmedBytes());

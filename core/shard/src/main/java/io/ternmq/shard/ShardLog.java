@@ -1,5 +1,6 @@
 package io.ternmq.shard;
 
+import io.ternmq.shard.retention.DiskPressure;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.append.EntryCommitter;
 import io.ternmq.log.storage.LogDirectory;
@@ -31,6 +32,7 @@ public final class ShardLog implements AutoCloseable {
     private static final long EXPIRY_INTERVAL_MS = 1_000;
 
     private final CommitLog log;
+    private final long segmentBytes;
     private final ShardState state;
     private final Catalog catalog = new Catalog();
     private boolean replicated;
@@ -44,11 +46,12 @@ public final class ShardLog implements AutoCloseable {
     private final Charge transactions;
     private long expiredMs;
 
-    private ShardLog(CommitLog log, ShardState state, @Nullable RecentSends recentSends, MemoryAccount memory) {
+    private ShardLog(CommitLog log, long segmentBytes, ShardState state, @Nullable RecentSends recentSends, MemoryAccount memory) {
         this.memory = memory;
         this.metadata = memory.newCharge(MemoryUse.METADATA);
         this.transactions = memory.newCharge(MemoryUse.TRANSACTIONS);
         this.log = log;
+        this.segmentBytes = segmentBytes;
         this.state = state;
         this.recentSends = recentSends;
     }
@@ -79,7 +82,7 @@ public final class ShardLog implements AutoCloseable {
         ReplayedState replayed = new ReplayedState(recentSends, listener);
         CommitLog log = CommitLog.open(directory, settings.log(), replayed, clock, listener);
         ShardLog opened = new ShardLog(
-                log, replayed.state(), recentSends, settings.memory().open(clock));
+                log, settings.log().segmentBytes(), replayed.state(), recentSends, settings.memory().open(clock));
         opened.chargeState();
         return opened;
     }
@@ -168,6 +171,7 @@ public final class ShardLog implements AutoCloseable {
     /** Publishes state changes to the catalog. A follower calls this between batches. */
     public void publish() {
         releaseExpired(log.lastTimeMs());
+        log.reserveForCopies(DiskPressure.followerReserveBytes(log.sizeBytes(), segmentBytes, memory.budget().shardCount()));
         chargeState();
         state.publish(catalog, log.committedPosition());
     }

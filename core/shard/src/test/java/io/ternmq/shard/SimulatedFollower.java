@@ -2,6 +2,7 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.segment.ReplicaDisks;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
@@ -102,6 +103,20 @@ final class SimulatedFollower {
             log.fsync();
             int unused = log.workOnCheckpoint(shard.clock.time());
         }
+    }
+
+    void maintain() {
+        while (follower.log().workOnCheckpoint(shard.clock.time()) > 0 || follower.log().maintain()) {
+            follower.log().fsync();
+        }
+        follower.publish();
+    }
+
+    /** Tells the leader about this disk, as the only follower of its quorum. */
+    void reportDisk() {
+        CommitLog log = follower.log();
+        long fullPosition = log.endPosition() + log.diskSpace().usableBytes();
+        shard.log().replicaDisks().setQuorum(new ReplicaDisks.Follower(fullPosition, log.trimmedBytes()));
     }
 
     private void copyFiles(CommitLog leader) throws IOException {

@@ -1,5 +1,6 @@
 package io.ternmq.cluster.leader;
 
+import java.util.function.LongSupplier;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeIdentity;
 import io.ternmq.cluster.peer.NodeStatus;
@@ -41,6 +42,7 @@ public final class LeaderMonitor implements AutoCloseable {
     private final Supplier<@Nullable Leader> leader;
     private final Consumer<@Nullable ServingNode> listener;
     private final Consumer<NodeStatus> statusListener;
+    private final LongSupplier roomBytes;
     private final EpochClock clock;
     private final PeerPoller rounds;
     private @Nullable RaftPeer polled;
@@ -52,17 +54,20 @@ public final class LeaderMonitor implements AutoCloseable {
      * @param leader supplies the remote leader; null if it is unknown or is this node
      * @param listener notified of each change
      * @param statusListener receives each status response of the leader
+     * @param roomBytes while the disk is full, the size of the largest log that it would hold; otherwise 0
      * @param identity the local TLS identity; null without inter-node TLS
      */
     public LeaderMonitor(
             Supplier<@Nullable Leader> leader,
             Consumer<@Nullable ServingNode> listener,
             Consumer<NodeStatus> statusListener,
+            LongSupplier roomBytes,
             EpochClock clock,
             @Nullable NodeIdentity identity) {
         this.leader = leader;
         this.listener = listener;
         this.statusListener = statusListener;
+        this.roomBytes = roomBytes;
         this.clock = clock;
         this.rounds = new PeerPoller("tern-leader-monitor", identity, RESPONSE_TIMEOUT_MS);
     }
@@ -89,7 +94,7 @@ public final class LeaderMonitor implements AutoCloseable {
         polled = current.node();
         try {
             NodeStatus status = rounds.peers(current.group(), timeoutMs)
-                    .status(current.node().getId());
+                    .status(current.node().getId(), roomBytes.getAsLong());
             statusListener.accept(status);
             String host = NodeAddress.parse(status.address()).host();
             notifyListener(status.serves() ? new ServingNode(host, status.ports(), status.relayKey()) : null);

@@ -1,5 +1,6 @@
 package io.ternmq.cluster.peer;
 
+import io.ternmq.log.segment.ReplicaDisks;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.peer.Observers.Observer;
@@ -56,10 +57,11 @@ public record NodeStatus(
     /**
      * @param version the version of TernMQ
      * @param diskBytes the size of the data directory's disk
+     * @param keptBytes the part of it that the files of the shard's freed segments take
      */
-    public record Machine(String version, long diskBytes) {
-        /** Version 0.3 and older report neither. */
-        public static final Machine UNKNOWN = new Machine("", 0);
+    public record Machine(String version, long diskBytes, long keptBytes) {
+        /** Version 0.3 and older report none of these. */
+        public static final Machine UNKNOWN = new Machine("", 0, 0);
     }
 
     /** @param end the end of the last range; 0 if there is none */
@@ -76,6 +78,13 @@ public record NodeStatus(
     public long logBytes() {
         return Math.max(0, end.position() - startPosition - gaps.bytes);
     }
+    /** Returns its disk as a leader sees it. The oldest versions report neither their free space nor their time. */
+    public ReplicaDisks.Follower disk() {
+        return timeMs == 0
+                ? ReplicaDisks.Follower.UNKNOWN
+                : new ReplicaDisks.Follower(applied.position() + freeBytes, machine.keptBytes);
+    }
+
     /** Whether the node is a suitable leader. */
     public enum Phase {
         /** The node runs an older version, which reports no phase and does not serve the inter-node RPC. */
@@ -129,6 +138,7 @@ public record NodeStatus(
             out.writeLong(gaps.end);
             out.writeUTF(machine.version);
             out.writeLong(machine.diskBytes);
+            out.writeLong(machine.keptBytes);
         } catch (IOException e) {
             throw new IllegalStateException("bytes in memory", e);
         }
@@ -181,6 +191,6 @@ public record NodeStatus(
                 relayKey,
                 in.available() > 0 ? in.readUTF() : "",
                 in.available() >= 2 * Long.BYTES ? new Gaps(in.readLong(), in.readLong()) : Gaps.NONE,
-                in.available() > 0 ? new Machine(in.readUTF(), in.readLong()) : Machine.UNKNOWN);
+                in.available() > 0 ? new Machine(in.readUTF(), in.readLong(), in.readLong()) : Machine.UNKNOWN);
     }
 }

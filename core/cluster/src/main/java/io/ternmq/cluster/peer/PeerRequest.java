@@ -6,7 +6,10 @@ import java.nio.charset.StandardCharsets;
 
 /** Inter-node requests other than Raft replication. Each starts with a type byte and a start position. */
 public enum PeerRequest {
-    /** {@link NodeStatus}. */
+    /**
+     * Returns the {@link NodeStatus}. A position above 0 is the size of the largest log that the requester has room for,
+     * and asks for freeing space. Version 0.3 ignores it.
+     */
     STATUS(1),
     /**
      * Reads log bytes from a position. Response: the segment's base position (8), then the bytes. For a deleted

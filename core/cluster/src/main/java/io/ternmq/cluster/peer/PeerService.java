@@ -58,7 +58,7 @@ public final class PeerService {
     private ByteBuffer respond(ByteBuffer request) {
         try {
             return switch (PeerRequest.of(request)) {
-                case STATUS -> ByteBuffer.wrap(status.get().encode());
+                case STATUS -> status(request.getLong());
                 case LOG -> log(request.getLong());
                 case CHECKPOINT -> checkpoint(request.getLong());
                 case HAND_OVER -> transferLeadership(request);
@@ -69,6 +69,14 @@ public final class PeerService {
         } catch (IOException e) {
             throw new CompletionException(e);
         }
+    }
+
+    private ByteBuffer status(long roomBytes) {
+        CommitLog current = log.get();
+        if (roomBytes > 0 && current != null) {
+            current.replicaDisks().requestSmallerLog(roomBytes);
+        }
+        return ByteBuffer.wrap(status.get().encode());
     }
 
     private PeerMessagePages messages() {

@@ -64,7 +64,12 @@ public final class Peers implements AutoCloseable {
     }
 
     public NodeStatus status(RaftPeerId node) throws IOException {
-        ByteBuffer response = request(node, PeerRequest.STATUS, 0);
+        return status(node, 0);
+    }
+
+    /** @param roomBytes see {@link PeerRequest#STATUS} */
+    public NodeStatus status(RaftPeerId node, long roomBytes) throws IOException {
+        ByteBuffer response = request(node, PeerRequest.STATUS, roomBytes);
         byte[] bytes = new byte[response.remaining()];
         response.get(bytes);
         return NodeStatus.decode(bytes);

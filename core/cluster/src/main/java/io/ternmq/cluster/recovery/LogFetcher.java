@@ -173,7 +173,7 @@ public final class LogFetcher {
         }
         long freeBytes = freeSpace.getAsLong();
         return freeBytes < lagBytes + FREE_BYTES_MIN
-                && freeBytes + ShardFiles.segmentBytes(directory) >= source.logBytes() + 2 * FREE_BYTES_MIN;
+                && ShardFiles.roomBytes(directory, freeBytes) >= source.logBytes();
     }
 
     /** Returns the applied index that holds once the local log has everything that the source has. */
@@ -236,7 +236,8 @@ public final class LogFetcher {
     }
 
     private void replace(LogTransfer transfer, NodeStatus source, Local local) throws IOException {
-        LOG.info("Copying the log from {}: {} MiB", transfer.name(), source.logBytes() >> 20);
+        long logBytes = transfer.awaitLogWithin(ShardFiles.roomBytes(directory, freeSpace.getAsLong()), source);
+        LOG.info("Copying the log from {}: {} MiB", transfer.name(), logBytes >> 20);
         Path staging = ShardFiles.staging(directory);
         if (local == Local.OBSOLETE && Files.exists(directory.resolve("log")) && !Files.exists(staging)) {
             ShardFiles.move(directory, staging); // the copy keeps the segments that the source still has

@@ -1,5 +1,7 @@
 package io.ternmq.cluster.recovery;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.peer.PeerRequest;
 import io.ternmq.log.CommitLog;
@@ -16,9 +18,14 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 
 /** Reads one source's log, one MiB at a time. The source keeps serving during the transfer. Single-threaded. */
 final class LogTransfer {
+    private static final Logger LOG = LoggerFactory.getLogger(LogTransfer.class);
+
     private static final int ENTRY_BYTES_MAX = 25 * 1024 * 1024;
     private static final long DISK_FULL_PAUSE_MS = 300;
     private static final int REQUESTS_PER_STATUS = 4;
+
+    /** About 30 seconds, in which a leader counts its messages and frees the first segment. */
+    private static final int POLLS_WITHOUT_SHRINKING_MAX = 100;
     /** An entry ends with the checksums of its records, so two histories differ this close to any entry's end. */
     private static final int COMPARED_BYTES = 4 * 1024;
 
@@ -65,6 +72,38 @@ final class LogTransfer {
         }
         throttle.observeEnd(status.end().position());
         return status;
+    }
+
+    /**
+     * If the source leads and its log is too large for this disk, asks it to free space, and waits while its log
+     * shrinks. The copy is tried in any case, because the limit has a margin.
+     *
+     * @return the size of its log
+     */
+    long awaitLogWithin(long roomBytes, NodeStatus first) throws IOException {
+        NodeStatus status = first;
+        long leastBytes = first.logBytes();
+        int pollCount = 0;
+        while (roomBytes > 0
+                && status.serves()
+                && status.logBytes() > roomBytes
+                && pollCount++ < POLLS_WITHOUT_SHRINKING_MAX) {
+            if (pollCount == 1 && leastBytes == first.logBytes()) {
+                LOG.warn(
+                        "The log of {} has {} MiB, and this disk has room for {} MiB; waiting for it to free space",
+                        name(),
+                        leastBytes >> 20,
+                        roomBytes >> 20);
+            }
+            ByteBuffer unused = request(PeerRequest.STATUS, roomBytes);
+            pause(DISK_FULL_PAUSE_MS);
+            status = status();
+            if (status.logBytes() < leastBytes) {
+                leastBytes = status.logBytes();
+                pollCount = 0;
+            }
+        }
+        return status.logBytes();
     }
 
     /**

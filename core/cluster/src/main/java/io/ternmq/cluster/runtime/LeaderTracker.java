@@ -1,5 +1,6 @@
 package io.ternmq.cluster.runtime;
 
+import io.ternmq.cluster.storage.ShardFiles;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.DifferentSettingsException;
 import io.ternmq.cluster.config.NodeAddress;
@@ -59,12 +60,19 @@ public final class LeaderTracker implements AutoCloseable {
                 this::findLeader,
                 local.host()::servedBy,
                 onStatus.andThen(this::failIfDiverged).andThen(this::takeOverFromOlderVersion),
+                this::roomBytesIfFull,
                 clock,
                 settings.identity());
     }
 
     void start() {
         monitor.start();
+    }
+
+    private long roomBytesIfFull() {
+        return state.remote() != null || local.disk().hasFreeSpace()
+                ? 0
+                : ShardFiles.roomBytes(local.settings().shardDirectory(), local.disk().freeBytes());
     }
 
     /** Runs on a thread that never blocks on the disk. */

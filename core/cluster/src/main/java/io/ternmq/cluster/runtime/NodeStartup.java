@@ -1,5 +1,7 @@
 package io.ternmq.cluster.runtime;
 
+import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.cluster.storage.StartReserve;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.DifferentSettingsException;
@@ -201,6 +203,7 @@ public final class NodeStartup implements AutoCloseable {
             membership.store(membership.get().with(members));
             state.joined();
         }
+        StartReserve.fill(DiskDirectory.open(settings.directory()));
         onMember.run();
         return true;
     }

@@ -78,6 +78,7 @@ public final class ShardFiles {
         delete(staging(settings.shardDirectory()));
         delete(settings.directory().resolve(RaftStorageFiles.DIRECTORY));
         Files.deleteIfExists(settings.directory().resolve("applied"));
+        Files.deleteIfExists(settings.directory().resolve(StartReserve.NAME));
     }
 
     /** Deletes a directory tree, if it exists. */
@@ -97,7 +98,12 @@ public final class ShardFiles {
         return segmentBytes(settings.shardDirectory()) + segmentBytes(staging(settings.shardDirectory()));
     }
 
-    public static long segmentBytes(Path shardDirectory) {
+    /** Returns the size of the largest log that could replace the local one and its unfinished copy. */
+    public static long roomBytes(Path shardDirectory, long freeBytes) {
+        return freeBytes - 2 * FREE_BYTES_MIN + segmentBytes(shardDirectory) + segmentBytes(staging(shardDirectory));
+    }
+
+    private static long segmentBytes(Path shardDirectory) {
         File[] files = shardDirectory.resolve("log").toFile().listFiles();
         return files == null
                 ? 0

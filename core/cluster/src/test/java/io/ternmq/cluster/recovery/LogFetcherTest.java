@@ -176,6 +176,31 @@ class LogFetcherTest {
         assertThat(Files.exists(own.data.resolve("shard-0.replaced"))).isEqualTo(isMovedAside);
     }
 
+    @Test
+    void aNodeWithoutRoomForTheLogAsksTheLeaderToFreeSpaceBeforeItCopies() throws IOException {
+        StoredReplica leader = node();
+        append(leader, new FeatureLevelRaised(FeatureLevel.NEWEST));
+        List<Path> segments = leader.apply(80, "a").checkpoint().segments();
+        leader.isServing = true;
+        CommitLog log = open(leader);
+        long roomBytes = log.sizeBytes() - 1_000;
+        StoredReplica own = node();
+        own.freeBytes = 2 * ShardFiles.FREE_BYTES_MIN + roomBytes;
+
+        restore(own, leader.serve(log, () -> {
+            if (log.replicaDisks().wantedLogBytes() == roomBytes && log.sizeBytes() > roomBytes) {
+                assertThat(ShardFiles.staging(own.shard())).doesNotExist();
+                long begin = position(segments.get(1));
+                long end = position(segments.get(3));
+                OfflineSettings.append(log, new LogFreed(begin, end));
+                log.free(begin, end, log.endPosition() - 1);
+            }
+        }));
+
+        assertThat(log.sizeBytes()).isLessThan(roomBytes);
+        assertThat(own.end()).isEqualTo(log.end());
+    }
+
     private static void append(StoredReplica node, ControlRecord record) throws IOException {
         try (ShardLog log = node.open(0)) {
             OfflineSettings.append(log.log(), record);

@@ -43,7 +43,7 @@ final class StoredReplica implements ShardHost {
             .withOpenMessagesMax(1_024);
 
     final Path data;
-    long freeBytes = Long.MAX_VALUE;
+    long freeBytes = Long.MAX_VALUE / 2;
     boolean isServing;
 
     /** Runs before each step of a fetch that the test can see. */
@@ -156,7 +156,9 @@ final class StoredReplica implements ShardHost {
                 beforeRequest.run();
                 ByteBuffer response = ByteBuffer.allocate(PeerRequest.BYTES_MAX);
                 String checkpoint = log.newestCheckpoint();
-                if (request == PeerRequest.LOG) {
+                if (request == PeerRequest.STATUS) {
+                    log.replicaDisks().requestSmallerLog(position);
+                } else if (request == PeerRequest.LOG) {
                     return PeerService.logBytes(log, position);
                 } else if (checkpoint != null) {
                     byte[] bytes = Files.readAllBytes(shard().resolve(checkpoint));

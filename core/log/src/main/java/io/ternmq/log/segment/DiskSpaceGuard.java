@@ -16,6 +16,8 @@ import org.agrona.concurrent.EpochClock;
  * end of the log, may use the reserve. After that they may use the zero-filled space preallocated in segment files,
  * which no other process can take.
  *
+ * <p>On a leader, a write must also fit on the disks of a quorum ({@link ReplicaDisks}).
+ *
  * <p>Writer thread only, except for {@link #full} and where stated.
  */
 public final class DiskSpaceGuard {
@@ -28,6 +30,13 @@ public final class DiskSpaceGuard {
     /** A failed write is attributed to a full disk if the write would have left fewer free bytes than this. */
     private static final long SLACK_BYTES = 1024 * 1024;
 
+    /** What copies leave free on the followers, for their checkpoints and for the small records that free space. */
+    private static final long FOLLOWER_RESERVE_BYTES = 8L * 1024 * 1024;
+
+    /** The largest write that may use that reserve. It is more than a deletion needs, and less than a copy. */
+    private static final long SMALL_WRITE_BYTES_MAX = 96 * 1024;
+
+    private final ReplicaDisks replicas;
     private final SegmentFiles files;
     private final LogFailureLatch logFailureLatch;
     private final BooleanSupplier reserveIndexSpace;
@@ -58,6 +67,7 @@ public final class DiskSpaceGuard {
             int aheadBytes,
             EpochClock clock,
             LogListener listener) {
+        this.replicas = new ReplicaDisks(clock);
         this.files = files;
         this.logFailureLatch = logFailureLatch;
         this.reserveIndexSpace = reserveIndexSpace;
@@ -65,6 +75,21 @@ public final class DiskSpaceGuard {
         this.aheadBytes = aheadBytes;
         this.clock = clock;
         this.listener = listener;
+    }
+
+    /** Thread-safe. */
+    public ReplicaDisks replicas() {
+        return replicas;
+    }
+
+    /** Returns the free space of the fullest follower that a quorum needs, or {@link ReplicaDisks#UNLIMITED}. Thread-safe. */
+    public long quorumFreeBytes() {
+        return replicas.freeBytesAt(files.writtenPosition());
+    }
+
+    /** Returns how much of this free space copies may use, given that the followers store them too. Thread-safe. */
+    public long bytesForCopies(long freeBytes) {
+        return Math.min(freeBytes, Math.max(0, quorumFreeBytes() - FOLLOWER_RESERVE_BYTES));
     }
 
     public void full(boolean newFull) {
@@ -83,7 +108,7 @@ public final class DiskSpaceGuard {
 
     /** Returns whether the last rejected send, or any other, would be rejected with this free space. Thread-safe. */
     public boolean rejectsSends(long freeBytes) {
-        return stalled || full || freeBytes - rejectedBytes < reservedBytes();
+        return stalled || full || freeBytes - rejectedBytes < reservedBytes() || !fitsQuorum(rejectedBytes, false);
     }
 
     /** Like {@link #fits} for a client's messages, but records no rejection. */
@@ -136,10 +161,17 @@ public final class DiskSpaceGuard {
 
     private boolean admits(long bytes, boolean mayUseReserve) {
         return !stalled
+                && fitsQuorum(bytes, mayUseReserve)
                 && (mayUseReserve
                         ? isPreallocated(bytes) || isFree(bytes)
                         : !full && isFree(bytes + reserveBytes + copyReserveBytes))
                 && (isFree(bytes + Math.max(reserveBytes, LOW_SPACE_BYTES)) || reserveIndexSpace.getAsBoolean());
+    }
+
+    private boolean fitsQuorum(long bytes, boolean mayUseReserve) {
+        return mayUseReserve
+                ? bytes <= SMALL_WRITE_BYTES_MAX || quorumFreeBytes() - bytes >= FOLLOWER_RESERVE_BYTES
+                : quorumFreeBytes() - bytes >= Math.max(reserveBytes, FOLLOWER_RESERVE_BYTES) + copyReserveBytes;
     }
 
     /**

@@ -99,9 +99,9 @@ public final class DiskPressure {
         return slackBytes < Math.min(deadBytes, withMargin(segmentCopyBytes) + (long) (sentBytesPerMs * lapMs));
     }
 
-    /** Returns what clients may still write. Trimmed segments count, since they go when their space is needed. */
+    /** Returns what clients may still write. */
     private long headroomBytes() {
-        return log.diskSpace().usableBytes() - log.reservedBytes() + log.trimmedBytes();
+        return log.growthBytesMax() - log.reservedBytes();
     }
 
     private long sentBytes() {
@@ -116,11 +116,25 @@ public final class DiskPressure {
                         : withMargin(Math.min(segmentCopyBytes, retainedBytes)));
     }
 
+    /**
+     * Returns the copy reserve of a follower. It deletes the files that it keeps for backups before they take that
+     * space, because its leader would reject sends.
+     */
+    public static long followerReserveBytes(long logBytes, long segmentBytes, int shardCount) {
+        return logBytes >= LARGE_LOG_SEGMENTS * segmentBytes ? shardCount * withMargin(segmentBytes) : 0;
+    }
+
+    /** Returns whether a replica waits for a smaller log, and freeing the dead messages would make it small enough. */
+    boolean isTooLargeForReplica(long logBytes, long liveBytes) {
+        long wantedBytes = log.replicaDisks().wantedLogBytes();
+        return logBytes > wantedBytes && liveBytes < wantedBytes;
+    }
+
     /** A larger reserve could keep the log from reaching the size limit that frees its space. */
     private boolean isLimitWithinDisk(long logBytes) {
         long bytesMax = log.retention().bytesMax();
         return bytesMax != Long.MAX_VALUE
-                && bytesMax - logBytes - log.trimmedBytes() <= log.diskSpace().usableBytes();
+                && bytesMax - logBytes <= log.growthBytesMax();
     }
 
     /** Adds the other records that may be written while copying. */

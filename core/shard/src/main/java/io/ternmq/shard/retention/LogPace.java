@@ -181,7 +181,7 @@ public final class LogPace {
 
     private double allowedGrowth(Expiry.Totals totals, long retainedBytes) {
         boolean isFull = log.isDiskFull();
-        isShort = isFull || pressure.isShort(deadBytes, totals.growthBytes(), retainedBytes);
+        isShort = isFull || pressure.isShort(deadBytes, totals.growthBytes(), retainedBytes) || pressure.isTooLargeForReplica(totals.logBytes(), retainedBytes);
         if (isFull || isUrgent()) {
             return GROWTH_ON_FULL_DISK;
         }
@@ -229,7 +229,7 @@ public final class LogPace {
         }
         boolean isCheap = bytes <= CHEAP_SHARE * (position - log.startPosition())
                 && state.halfMessages().idsIn(0, position).isEmpty();
-        boolean fits = bytes == 0 || log.diskSpace().usableBytes() >= bytes + bytes / 8 + Decision.RECORDS_BYTES;
+        boolean fits = bytes == 0 || log.bytesForCopies() >= bytes + bytes / 8 + Decision.RECORDS_BYTES;
         if (segmentCount > 1 && (!isCheap || bytes > segmentBytes || !fits)) {
             segmentCount = 1;
             scannedLogBytes = NONE;

@@ -196,7 +196,7 @@ public final class SegmentCleaner {
                     && usage.segment().sealedMs() < sealedBeforeMs(share, nowMs)
                     && usages.mayJoinRun(usage.segment())
                     && (due == null || usage.segment().begin() != due.begin());
-            long liveBytesMax = Math.min(segmentBytes, log.diskSpace().usableBytes()) / 2;
+            long liveBytesMax = Math.min(segmentBytes, log.bytesForCopies()) / 2;
             begin(SegmentRun.around(chosen, all, mayJoin, liveBytesMax), share, liveness);
         }
         return COPY_PAUSE_MS;
@@ -215,7 +215,7 @@ public final class SegmentCleaner {
         deadBytes = logBytes - liveBytes;
         pressure.setRetained(liveBytes);
         boolean isFull = log.isDiskFull();
-        isShort = isFull || pressure.isShort(deadBytes, 0, segmentBytes);
+        isShort = isFull || pressure.isShort(deadBytes, 0, segmentBytes) || pressure.isTooLargeForReplica(logBytes, liveBytes);
         if (isShort) {
             return isFull ? FULL_DISK_SHARE : SHORT_DISK_SHARE;
         }
@@ -244,7 +244,7 @@ public final class SegmentCleaner {
         long sealedBeforeMs = sealedBeforeMs(share, nowMs);
         long dueSealedBeforeMs = nowMs - log.retention().erasureMs() / 8;
         long checkpointed = log.checkpointedPosition();
-        long freeBytes = log.diskSpace().usableBytes();
+        long freeBytes = log.bytesForCopies();
         boolean isFull = log.isDiskFull();
         boolean waitsForCheckpoint = false;
         boolean waitsForCheaper = false;
@@ -313,7 +313,7 @@ public final class SegmentCleaner {
         if (!isUnreadable
                 && bytes <= shareMax * run.bytes()
                 && (run.isSingle() || bytes <= segmentBytes)
-                && fits(bytes, log.diskSpace().usableBytes())) {
+                && fits(bytes, log.bytesForCopies())) {
             foundBytes = found.bytes();
             hasObsolete = found.hasObsolete();
             copiedBytes = 0;

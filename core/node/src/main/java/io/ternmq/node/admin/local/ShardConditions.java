@@ -72,8 +72,14 @@ record ShardConditions(LocalShard shard, AdminSettings settings) {
     Optional<HealthProblem> ofDisk() {
         Broker broker = shard.broker();
         ShardSpace space = broker.space();
-        if (!space.isFull() && space.freeBytes() - space.reservedBytes() >= settings.reserveBytes()) {
+        long freeBytes = Math.min(space.freeBytes(), space.quorumFreeBytes());
+        if (!space.isFull() && freeBytes - space.reservedBytes() >= settings.reserveBytes()) {
             return Optional.empty();
+        }
+        if (space.freeBytes() - space.reservedBytes() >= settings.reserveBytes() && freeBytes < space.freeBytes()) {
+            String use = " (on a follower that the quorum needs; the log takes " + broker.stats().logBytes() / MIB
+                    + " MiB, of which " + space.deadBytes() / MIB + " MiB can be freed)";
+            return Optional.of(NodeRules.space(space.isFull(), freeBytes, space.reservedBytes(), use));
         }
         long logBytes = broker.stats().logBytes() + space.graceBytes();
         long usedBytes = broker.diskUse().totalBytes() - space.freeBytes();
