@@ -1110,6 +1110,11 @@ public final class CommitLog implements AutoCloseable {
         boundaries.requestRoll();
     }
 
+    /** See {@link SegmentBoundaries#separateCopies}. Needs {@link Feature#FREED_RANGES}. */
+    public void separateCopies(boolean separates) {
+        boundaries.separateCopies(separates);
+    }
+
     /** Returns ranges that include each removal that is not deleted. Each range begins with an entry. */
     public PositionRanges removalPositions() {
         indexes.removals().drop(bounds.deleted());

@@ -189,6 +189,16 @@ final class RetentionTask {
         return Math.max(holdsPollMs, Math.min(Math.min(nextMs, cleaner.nextMs()), expiry.nextMs()));
     }
 
+    /** Returns whether the shard's next round must be {@link #decideWholeRound} and nothing else. */
+    boolean needsWholeRound() {
+        return segments.needsWholeRound();
+    }
+
+    void decideWholeRound(long nowMs, Consumer<Command> executor) {
+        nextMs = segments.step(nowMs, executor);
+        reportIfBlocked();
+    }
+
     /** Submits commands for the steps that are due, and returns their count. */
     int decide(long nowMs, Consumer<Command> executor) {
         if (pressure.observe(nowMs) && isPerTopic) {

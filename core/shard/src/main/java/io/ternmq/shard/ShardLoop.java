@@ -462,6 +462,11 @@ final class ShardLoop {
         clockSkewMonitor.check(nowMs);
         batch.clear(nowMs);
         writers = 0;
+        if (retentionTask.needsWholeRound()) {
+            retentionTask.decideWholeRound(nowMs, batch::add);
+            commitRound();
+            return 1 + housekeeping.work(nowMs);
+        }
         memory.releaseExpired(nowMs);
         int done = batch.resumeYielded() + memory.purgeAbandoned(nowMs);
         if (!isReadOnly()) {
@@ -481,11 +486,15 @@ final class ShardLoop {
         done += waiters.expire(nowMs);
         memory.update();
         if (done > 0) {
-            batchInProgress = ++batchCount;
-            commit();
-            batchInProgress = 0;
+            commitRound();
         }
         return done + housekeeping.work(nowMs);
+    }
+
+    private void commitRound() {
+        batchInProgress = ++batchCount;
+        commit();
+        batchInProgress = 0;
     }
 
     /**

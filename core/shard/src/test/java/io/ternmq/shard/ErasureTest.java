@@ -2,6 +2,9 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.protocol.message.MessageRecord;
+import java.util.stream.IntStream;
+import java.util.List;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.PropertyNames;
@@ -125,6 +128,77 @@ class ErasureTest {
         disk.paths().stream().filter(path -> path.startsWith("index/")).forEach(disk::lose);
         shard.reopenAfterCrash();
         assertThat(shard.read(Names.MQTT_RETAINED_TOPIC)).containsExactly("current", successor);
+    }
+
+    /** As with Kafka Streams, which deletes the records of its repartition topics all day. */
+    @Test
+    void anArchiveIsCopiedOnceHoweverManyErasuresFollow() throws IOException {
+        List<String> archive = fillArchiveBeside("erased");
+        List<Long> original = positions("kept");
+
+        purgeAndSendDuringErasure("erased");
+        List<Long> copied = positions("kept");
+        purgeAndSendDuringErasure("erased");
+        purgeAndSendDuringErasure("erased");
+
+        assertThat(copied).doesNotContainAnyElementsOf(original);
+        // The few messages of the last, nearly empty segment were freed for their space, and mixed once more.
+        assertThat(positions("kept").stream().filter(copied::contains)).hasSizeGreaterThan(archive.size() * 9 / 10);
+        assertThat(shard.read("kept")).isEqualTo(archive);
+        assertThat(RetentionSimulation.logText(disk).contains(SECRET)).isFalse();
+    }
+
+    @Test
+    void aTopicThatOptsOutCausesNoCopiesEvenInThePassOfAnotherTopic() throws IOException {
+        shard.ask(ShardFixture.put("stream", 1, Map.of("erasure.required", "false")));
+        List<String> archive = fillArchiveBeside("stream");
+        List<Long> original = positions("kept");
+        assertThat(shard.purge("stream").result).isEqualTo(archive.size());
+        assertThat(shard.erasure()).isEqualTo(ErasureState.IDLE);
+
+        fillSegment();
+        shard.send("erased", "<other>");
+        assertThat(shard.purge("erased").result).isOne();
+        elapse(ERASURE_MS);
+
+        assertThat(RetentionSimulation.logText(disk).contains("<other>")).isFalse();
+        assertThat(positions("kept")).startsWith(original.toArray(Long[]::new));
+    }
+
+    @Test
+    void optingOutNeedsTheNewestFeatureLevel() {
+        var older = new ShardFixture(new FaultyDisk(2)::root, RetentionSimulation.SETTINGS, FeatureLevel.V0_3);
+
+        assertThat(older.tell(ShardFixture.put("stream", 1, Map.of("erasure.required", "false"))).detail)
+                .startsWith("erasure.required: false needs feature level 5");
+        older.stopQuietly();
+    }
+
+    private List<String> fillArchiveBeside(String topic) {
+        List<String> archive =
+                IntStream.range(0, 40).mapToObj(i -> i + "x".repeat(4_000)).toList();
+        for (String body : archive) {
+            shard.send(topic, SECRET);
+            shard.send("kept", body);
+        }
+        return archive;
+    }
+
+    private List<Long> positions(String topic) {
+        return shard.read(topic, 0, MessageRecord::position);
+    }
+
+    /** Sends whenever the shard has written something, so that each copy has a new message behind it. */
+    private void purgeAndSendDuringErasure(String topic) {
+        assertThat(shard.purge(topic).result).isPositive();
+        long end = 0;
+        for (long ms = 0; ms < ERASURE_MS; ms += 20) {
+            if (shard.log().endPosition() > end) {
+                assertThat(shard.send(topic, "event").stored).isTrue();
+                end = shard.log().endPosition();
+            }
+            elapse(20);
+        }
     }
 
     private void retain(String name, String body) {

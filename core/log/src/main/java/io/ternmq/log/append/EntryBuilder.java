@@ -163,6 +163,7 @@ public final class EntryBuilder implements AutoCloseable {
      * @return the record's log position
      */
     public long appendMessage(DirectBuffer src, int index, int recordLength, long queueOffset) {
+        boundaries.beforeMessage();
         int at = addRecord(recordLength);
         batch.buffer().putBytes(at, src, index, recordLength);
         MessageRecordPlaceholders.fill(batch.buffer(), at, queueOffset, beginPosition + at, timeMs);
@@ -176,6 +177,7 @@ public final class EntryBuilder implements AutoCloseable {
      * @return the copy's log position
      */
     public long appendMoved(DirectBuffer src, int index, int recordLength) {
+        boundaries.beforeCopy();
         int at = addRecord(recordLength);
         batch.buffer().putBytes(at, src, index, recordLength);
         MessageRecordPlaceholders.move(batch.buffer(), at, beginPosition + at);

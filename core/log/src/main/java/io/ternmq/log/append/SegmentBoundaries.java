@@ -16,6 +16,10 @@ public final class SegmentBoundaries {
     private long decidedBegin;
 
     private boolean isRollRequested;
+    private boolean separatesCopies;
+
+    /** Whether the last segment was begun for copies, and has no new message. */
+    private boolean hasOnlyCopies;
 
     /**
      * @param isEnabled whether the feature level allows it; if not, each replica goes by its own segment size
@@ -30,6 +34,25 @@ public final class SegmentBoundaries {
     /** Makes the next entry begin a segment. */
     public void requestRoll() {
         isRollRequested = true;
+    }
+
+    /** While this is set, copies get segments of their own. No entry may then mix them with new messages. */
+    public void separateCopies(boolean separates) {
+        separatesCopies = separates;
+    }
+
+    void beforeCopy() {
+        if (separatesCopies && !hasOnlyCopies) {
+            hasOnlyCopies = true;
+            isRollRequested = true;
+        }
+    }
+
+    void beforeMessage() {
+        if (hasOnlyCopies) {
+            hasOnlyCopies = false;
+            isRollRequested = true;
+        }
     }
 
     boolean isEnabled() {

@@ -33,6 +33,9 @@ public enum TopicSetting {
     RETENTION_SIZE(
             Scope.ALL_ENGINES, new Range(TopicRetention::expectedSize, TopicRetention::isSize), SizeText::portable),
 
+    /** With false, the topic's deleted messages stay on the disk until their segments are freed for their space. */
+    ERASURE_REQUIRED(Scope.SERVER, flag(), UnaryOperator.identity(), "true"),
+
     // RocketMQ's tools write these. They have no effect.
     QUEUE_TYPE(
             Scope.ROCKETMQ,

@@ -61,6 +61,8 @@ public enum Feature {
     /** Users have quotas, and the state table records what counts against them. */
     USER_QUOTAS(FeatureLevel.V0_4),
 
+    /** A topic can opt out of the deadline for erasure. */
+    OPTIONAL_ERASURE(FeatureLevel.V0_4),
     /** An alert rule can watch the list of problems. */
     HEALTH_RULES(FeatureLevel.V0_4);
 

@@ -12,7 +12,7 @@ class TopicSettingTest {
     void anUnknownNameIsRejectedWithTheNamesThatTheEngineAccepts() {
         assertThat(TopicSetting.problem("colour", "red", Scope.values()))
                 .isEqualTo("attribute: colour (expected: cleanup.policy, message.type, deduplication.window, "
-                        + "retention.time, retention.size, or one of Kafka's topic settings)");
+                        + "retention.time, retention.size, erasure.required, or one of Kafka's topic settings)");
         assertThat(TopicSetting.problem("retention.ms", "1000", Scope.ALL_ENGINES))
                 .isEqualTo("attribute: retention.ms (expected: message.type, deduplication.window, "
                         + "retention.time, retention.size)");

@@ -67,6 +67,9 @@ public final class Attributes {
             if (isNew && !value.equals(current.get(name))) {
                 level.require(Feature.KAFKA_TOPIC_SETTINGS, name + ": " + value);
             }
+            if (name.equals(TopicSetting.ERASURE_REQUIRED.key()) && !value.equals(current.get(name))) {
+                level.require(Feature.OPTIONAL_ERASURE, name + ": " + value);
+            }
         });
         attributes.replaceAll(TopicSetting::stored);
         return topic.withAttributes(RetentionAliases.resolve(attributes, current));

@@ -1,5 +1,7 @@
 package io.ternmq.shard.catalog;
 
+import io.ternmq.protocol.attribute.TopicSetting;
+import java.util.Map;
 import io.ternmq.protocol.attribute.CompactionSettings;
 import io.ternmq.protocol.attribute.Deduplication;
 import io.ternmq.protocol.attribute.SendRules;
@@ -161,5 +163,11 @@ public final class Topic {
     /** Like {@link #queueNos}, but never empty: the first number identifies the topic even if it has no queue here. */
     public int[] reservedQueueNos() {
         return queueNos.clone();
+    }
+
+    /** Returns whether its deleted messages must leave the disk within the server's erasure time. */
+    public boolean requiresErasure() {
+        Map<String, String> attributes = config().attributes();
+        return attributes.isEmpty() || Boolean.parseBoolean(TopicSetting.ERASURE_REQUIRED.value(attributes));
     }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.shard.command;
 
+import io.ternmq.shard.catalog.Topic;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.state.ErasureState;
 
@@ -8,7 +9,13 @@ public final class ErasureRequests {
     private ErasureRequests() {}
 
     /** Call with a purge or the deletion of a topic. */
-    public static void onDeletion(Decision decision) {
+    public static void onDeletion(Decision decision, Topic topic) {
+        if (topic.requiresErasure()) {
+            onDeletion(decision);
+        }
+    }
+
+    private static void onDeletion(Decision decision) {
         if (decision.featureLevel().has(Feature.FREED_RANGES)) {
             store(decision, ErasureState.of(decision.state()).afterDeletion(decision.nowMs()));
         }

@@ -69,7 +69,7 @@ public final class TopicDeletion {
         }
         if (mayHaveMessages) {
             decision.put(RETENTION_UNTIL, OPEN);
-            ErasureRequests.onDeletion(decision);
+            ErasureRequests.onDeletion(decision, topic);
         }
         return position;
     }

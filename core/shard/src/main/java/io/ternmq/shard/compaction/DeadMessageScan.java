@@ -1,5 +1,6 @@
 package io.ternmq.shard.compaction;
 
+import java.util.function.IntPredicate;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.EntryReader;
 import io.ternmq.log.ReadScratch;
@@ -23,6 +24,7 @@ public final class DeadMessageScan {
 
     private final CommitLog log;
     private final Liveness liveness;
+    private final IntPredicate isExempt;
     private final long begin;
     private final long end;
     private final IndexEntries entries = new IndexEntries(ENTRIES_PER_COPY);
@@ -35,10 +37,14 @@ public final class DeadMessageScan {
     private boolean hasDead;
     private volatile boolean done;
 
-    /** @param end at most the committed position when the snapshot was taken */
-    public DeadMessageScan(CommitLog log, Liveness liveness, long begin, long end) {
+    /**
+     * @param isExempt tests for the queues whose dead messages do not count
+     * @param end at most the committed position when the snapshot was taken
+     */
+    public DeadMessageScan(CommitLog log, Liveness liveness, IntPredicate isExempt, long begin, long end) {
         this.log = log;
         this.liveness = liveness;
+        this.isExempt = isExempt;
         this.begin = begin;
         this.position = begin;
         this.end = end;
@@ -76,7 +82,7 @@ public final class DeadMessageScan {
     private void visit(EntryView entry) {
         for (entry.beginRows(); !hasDead && entry.nextRow(); ) {
             TableRows row = entry.row();
-            if (RecordKind.isMessage(entry.kind()) && row.destinationCount() > 0) {
+            if (RecordKind.isMessage(entry.kind()) && row.destinationCount() > 0 && !isExempt.test(row.queueNo(0))) {
                 MessageRecord batch = row.batch() == null ? null : entry.message();
                 int blankCount = batch == null ? 0 : ThinnedBatch.blankCount(batch.flag());
                 hasDead = liveCount(row) + blankCount < row.messageCount();

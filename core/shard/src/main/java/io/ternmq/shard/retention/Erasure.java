@@ -1,5 +1,7 @@
 package io.ternmq.shard.retention;
 
+import java.util.stream.IntStream;
+import org.agrona.collections.IntHashSet;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.SegmentExtent;
@@ -52,7 +54,7 @@ final class Erasure {
     /** Call in the command that removes messages of a compacted topic. */
     void onRemoval(Decision decision, String name) {
         Topic topic = state.topics().get(name);
-        CompactionSettings settings = topic == null ? null : topic.compaction();
+        CompactionSettings settings = topic == null || !topic.requiresErasure() ? null : topic.compaction();
         if (settings != null && settings.maxLagMs() != Long.MAX_VALUE) {
             long delayMs = Math.min(delayMsMax(), Math.max(settings.maxLagMs(), log.sizeBytes() / BYTES_PER_MS_MAX));
             long dueMs = Math.max(decision.nowMs(), passMs + delayMs);
@@ -109,7 +111,7 @@ final class Erasure {
             } else if (finished == null || scannedBegin != next.begin()) {
                 scannedBegin = next.begin();
                 scannedEnd = next.isActive() ? erasure.end() : Math.min(next.end(), erasure.end());
-                scan = new DeadMessageScan(log, liveness.get(), scannedBegin, scannedEnd);
+                scan = new DeadMessageScan(log, liveness.get(), exemptQueueNos(erasure)::contains, scannedBegin, scannedEnd);
                 log.wakeBackground();
             } else if (finished.hasDead()) {
                 return sealed(next, executor);
@@ -118,6 +120,17 @@ final class Erasure {
             }
         }
         return null;
+    }
+
+    /** A pass also removes stale copies, which an index rebuild would bring back whatever their topic requires. */
+    private IntHashSet exemptQueueNos(ErasureState erasure) {
+        var queueNos = new IntHashSet();
+        state.topics().forEach(topic -> {
+            if (erasure.staleEnd() == 0 && !topic.requiresErasure()) {
+                IntStream.of(topic.queueNos()).forEach(queueNos::add);
+            }
+        });
+        return queueNos;
     }
 
     private SegmentExtent segmentAt(long position) {

@@ -54,7 +54,7 @@ public final class Purge {
                 firsts.add(Math.max(first, wanted));
             }
             if (!advanced.isEmpty()) {
-                append(decision, new QueuesTrimmed(name, advanced));
+                append(decision, topic, new QueuesTrimmed(name, advanced));
             }
             return firsts;
         });
@@ -85,7 +85,7 @@ public final class Purge {
             }
         }
         if (count > 0) {
-            append(decision, new QueuesTrimmed(name, firsts));
+            append(decision, topic, new QueuesTrimmed(name, firsts));
         }
         return count;
     }
@@ -101,10 +101,10 @@ public final class Purge {
         return topic;
     }
 
-    private static void append(Decision decision, QueuesTrimmed trimmed) {
+    private static void append(Decision decision, Topic topic, QueuesTrimmed trimmed) {
         decision.requireSpace(Expiry.SPARE_BYTES + trimmed.bytes());
         Expiry.activate(decision);
-        ErasureRequests.onDeletion(decision);
+        ErasureRequests.onDeletion(decision, topic);
         decision.append(trimmed);
     }
 }

@@ -34,6 +34,7 @@ public final class SegmentCleaner {
     private static final double OVER_LIMIT_SHARE = 0.8;
     private static final double SHORT_DISK_SHARE = 0.9;
     private static final double FULL_DISK_SHARE = 0.98;
+    private static final double ERASED_SHARE = Double.POSITIVE_INFINITY;
 
     /** Followers, and duplicate detection after a failover, need the younger segments. */
     private static final long SEGMENT_AGE_MS_MIN = 60_000;
@@ -63,6 +64,7 @@ public final class SegmentCleaner {
     private final LongFunction<Relocator> halfMessagesFrom;
     private final CheckpointPrompt prompt;
     private final Erasure erasure;
+    private final CopyRun copyRun;
     private final SegmentUsage usages = new SegmentUsage();
     private final ReadScratch scratch = new ReadScratch();
 
@@ -82,6 +84,7 @@ public final class SegmentCleaner {
     private double shareMax;
     private long foundBytes = NONE;
     private boolean hasObsolete;
+    private boolean copiesInRuns;
     private long copiedBytes;
     private long copyBegin;
     private long stepEnd;
@@ -104,6 +107,7 @@ public final class SegmentCleaner {
         this.compaction = compaction;
         this.halfMessagesFrom = halfMessagesFrom;
         this.prompt = new CheckpointPrompt(log);
+        this.copyRun = new CopyRun(log, segmentBytes);
         this.erasure = new Erasure(log, state, prompt);
     }
 
@@ -126,6 +130,11 @@ public final class SegmentCleaner {
     /** Returns whether a segment is being freed. */
     public boolean isBusy() {
         return evacuation != null;
+    }
+
+    /** Returns whether the shard's next round must be a {@link #step} and nothing else. */
+    public boolean needsWholeRound() {
+        return copyRun.isActive();
     }
 
     /** Call in the command that removes messages of a compacted topic. */
@@ -187,7 +196,7 @@ public final class SegmentCleaner {
         Liveness liveness = LivenessSnapshot.forFreeing(state, totals);
         boolean isErased = due != null && chosen.segment().begin() == due.begin();
         if (isErased) {
-            begin(new SegmentRun(List.of(chosen)), Double.POSITIVE_INFINITY, liveness);
+            begin(new SegmentRun(List.of(chosen)), ERASED_SHARE, liveness);
         } else {
             long endMax = Math.min(
                     log.checkpointedPosition(), chosen.segment().end() <= heldPosition ? heldPosition : Long.MAX_VALUE);
@@ -316,6 +325,7 @@ public final class SegmentCleaner {
                 && fits(bytes, log.bytesForCopies())) {
             foundBytes = found.bytes();
             hasObsolete = found.hasObsolete();
+            copiesInRuns = shareMax == ERASED_SHARE && !isShort && copyRun.isWorthwhile(bytes);
             copiedBytes = 0;
             copyBegin = log.endPosition();
             stepEnd = copyBegin;
@@ -327,9 +337,28 @@ public final class SegmentCleaner {
     }
 
     private long advance(Evacuation current, long nowMs, Consumer<Command> executor) {
+        if (!copiesInRuns) {
+            // On a disk that is short of space, copy twice as much as clients have written since the last step.
+            long wantedBytes = isShort ? Math.min(STEP_BYTES_MAX, 2 * (log.endPosition() - stepEnd)) : 0;
+            return copy(current, wantedBytes, nowMs, executor);
+        }
+        if (!copyRun.isActive()) {
+            copyRun.begin(nowMs);
+            return 0;
+        }
+        copyRun.beginRound();
+        long pauseMs = copy(current, CopyRun.ROUND_BYTES, nowMs, executor);
+        if (copyRun.isActive() && copyRun.endRound(nowMs)) {
+            return 0;
+        }
+        copyRun.end();
+        return Math.max(pauseMs, copyRun.pauseMs(nowMs));
+    }
+
+    /** Submits one command, or as many as it takes to copy so many bytes. */
+    private long copy(Evacuation current, long wantedBytes, long nowMs, Consumer<Command> executor) {
         long before = log.endPosition();
-        // On a disk that is short of space, copy twice as much as clients have written since the last step.
-        long wantedEnd = before + (isShort ? Math.min(STEP_BYTES_MAX, 2 * (before - stepEnd)) : 0);
+        long wantedEnd = before + wantedBytes;
         boolean isCopied;
         do {
             stepEnd = log.endPosition();
@@ -368,6 +397,7 @@ public final class SegmentCleaner {
     private void endEvacuation() {
         if (evacuation != null) {
             evacuation = null;
+            copyRun.end();
             compaction.cancel();
         }
     }

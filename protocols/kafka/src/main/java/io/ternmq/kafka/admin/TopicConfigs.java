@@ -143,6 +143,7 @@ final class TopicConfigs implements ConfigResource {
     private static boolean isSetting(String name) {
         return name.equals(CLEANUP_POLICY)
                 || name.equals(TopicSetting.DEDUPLICATION_WINDOW.key())
+                || name.equals(TopicSetting.ERASURE_REQUIRED.key())
                 || TopicSetting.isKafkas(name);
     }
 
