@@ -1,5 +1,6 @@
 package io.ternmq.backup;
 
+import io.ternmq.log.fault.SegmentFreedException;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.BackupAdmin.Base;
 import io.ternmq.admin.BackupAdmin.Extent;
@@ -30,6 +31,9 @@ final class LogPins implements AutoCloseable {
 
     /** An idle pin is released after this time, so that a crashed backup does not block retention. */
     static final long IDLE_MS_MAX = TimeUnit.MINUTES.toMillis(5);
+
+    /** The error code of a read whose segment was deleted for its space. A new pin does not list that segment. */
+    static final String SEGMENT_FREED = "segment-freed";
 
     private static final long CHECK_MS = TimeUnit.SECONDS.toMillis(30);
     private static final int TRIES_MAX = 5;
@@ -154,6 +158,9 @@ final class LogPins implements AutoCloseable {
     }
 
     private static AdminException unreadable(IOException cause) {
+        if (cause instanceof SegmentFreedException) {
+            return new AdminException(AdminException.Kind.NOT_FOUND, SEGMENT_FREED, String.valueOf(cause.getMessage()));
+        }
         return new AdminException(
                 AdminException.Kind.UNAVAILABLE, "stopped", "the log cannot be read: " + cause.getMessage());
     }

@@ -1,5 +1,8 @@
 package io.ternmq.backup;
 
+import java.util.Comparator;
+import java.util.Collection;
+import java.util.Set;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.BackupAdmin.Base;
@@ -30,10 +33,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Copies one shard into a backup. The previous backup's pieces are reused only up to an entry that the log still has.
  * The log id is not enough, because a log that was restored, or truncated by a power failure, keeps its id.
- * After a leader change, the log is pinned again and the copy continues. Not thread-safe.
+ * After a leader change, or if the server has deleted a segment for its space, the log is pinned again and the copy
+ * continues. Not thread-safe.
  */
 final class ShardBackup {
     private static final int FAILURES_MAX = 30;
+
+    /** A backup that is slower than the sends would otherwise follow the log for ever. */
+    static final int FREED_SEGMENTS_MAX = 10;
+
     private static final long RETRY_MS = 1_000;
 
     private final BackupAdmin source;
@@ -136,6 +144,7 @@ final class ShardBackup {
 
     private ShardImage withPin(Pass pass) throws IOException {
         int failures = 0;
+        int freedCount = 0;
         while (true) {
             int countBefore = copied.size();
             PinnedLog log = null;
@@ -149,11 +158,22 @@ final class ShardBackup {
                 if (failures == FAILURES_MAX || isFinal(failure)) {
                     throw failure;
                 }
+                if (isSegmentFreed(failure) && ++freedCount == FREED_SEGMENTS_MAX) {
+                    throw new IOException(
+                            "shard " + number + " has deleted segments " + freedCount + " times before the backup could"
+                                    + " read them, because its disk is short of space. Raise the backup's rate above"
+                                    + " that of the sends, or enlarge the disk",
+                            failure);
+                }
             } finally {
                 release(log);
             }
             pacer.pause(RETRY_MS);
         }
+    }
+
+    private static boolean isSegmentFreed(RuntimeException failure) {
+        return failure instanceof AdminException rejection && rejection.code().equals(LogPins.SEGMENT_FREED);
     }
 
     private static boolean isFinal(RuntimeException failure) {
@@ -194,13 +214,14 @@ final class ShardBackup {
                         && (before.tail().position() < 0
                                 || gone.contains(before.tail().position())));
         if (!has(log, copiedTail)) {
-            copied.clear();
-            copiedTail = Tail.NONE;
+            Proven proven = proven(log, List.copyOf(copied.values()), copiedTail, gone);
+            copied.values().retainAll(Set.copyOf(proven.pieces));
+            copiedTail = proven.tail;
         }
 
         List<BackupPiece> earlier = shared != null
                 ? shared.log()
-                : before != null && isSameLog ? provenPieces(log, before, gone) : List.of();
+                : before != null && isSameLog ? proven(log, before.log(), before.tail(), gone).pieces : List.of();
         NavigableMap<Long, BackupPiece> pieces = new TreeMap<>();
         Stream.concat(earlier.stream(), copied.values().stream())
                 .filter(piece -> piece.isIn(stored))
@@ -219,7 +240,15 @@ final class ShardBackup {
                 : gone.without(gone.without(bases.firstEntry().getValue().deleted()));
         pieces.values().removeIf(piece -> unneeded.covers(piece.position(), piece.end()));
         addBases(log, gone.without(LogRanges.of(pieces.values())), shared, bases);
-        copyMissing(log, missing(log.segments(), pieces), shared, pieces, listener);
+        PositionRanges useless = deletedInAll(bases.values());
+        pieces.values().removeIf(piece -> useless.covers(piece.position(), piece.end()));
+        PositionRanges freed = LogRanges.ofExtents(log.freed());
+        // The segments that are freed already come first, because the server deletes them if it needs their space.
+        List<Extent> wanted = log.segments().stream()
+                .filter(segment -> !useless.covers(segment.begin(), segment.end()))
+                .sorted(Comparator.comparing(segment -> !freed.covers(segment.begin(), segment.end())))
+                .toList();
+        copyMissing(log, missing(wanted, pieces), shared, pieces, listener);
         return new ShardImage(
                 log.logId(),
                 log.timeMs(),
@@ -228,6 +257,14 @@ final class ShardBackup {
                 List.copyOf(pieces.values()),
                 clock,
                 ShardImage.NO_EXTENSION);
+    }
+
+    /** Returns the ranges that no restore from these bases reads. */
+    private static PositionRanges deletedInAll(Collection<StoredBase> bases) {
+        return bases.stream()
+                .map(StoredBase::deleted)
+                .reduce((some, others) -> some.without(some.without(others)))
+                .orElseThrow();
     }
 
     private void copyMissing(
@@ -270,20 +307,25 @@ final class ShardBackup {
         return LogRanges.ofExtents(log.freed()).with(0, start(log)).without(LogRanges.ofExtents(log.segments()));
     }
 
+    /** Pieces that are known to belong to the log's history, and their last entry. */
+    private record Proven(List<BackupPiece> pieces, Tail tail) {
+        static final Proven NONE = new Proven(List.of(), Tail.NONE);
+    }
+
     /**
-     * For a backup whose last entry was freed, returns its pieces up to the last one that the log still has, if that
-     * one shows the same history. Otherwise each such backup would copy a whole archive again.
+     * For pieces whose last entry was freed, returns those up to the last one that the log still has, if that one shows
+     * the same history. Otherwise each such backup would copy a whole archive again.
      */
-    private List<BackupPiece> provenPieces(PinnedLog log, ShardImage before, PositionRanges gone) throws IOException {
-        for (int i = before.log().size() - 1;
-                i >= 0 && gone.contains(before.tail().position());
-                i--) {
-            BackupPiece piece = before.log().get(i);
+    private Proven proven(PinnedLog log, List<BackupPiece> pieces, Tail lastTail, PositionRanges gone)
+            throws IOException {
+        for (int i = pieces.size() - 1; i >= 0 && gone.contains(lastTail.position()); i--) {
+            BackupPiece piece = pieces.get(i);
             if (!gone.contains(piece.end() - 1) && !piece.isCorrupt() && piece.isIn(stored)) {
-                return has(log, tailOf(piece, log.logId())) ? before.log().subList(0, i + 1) : List.of();
+                Tail tail = tailOf(piece, log.logId());
+                return has(log, tail) ? new Proven(pieces.subList(0, i + 1), tail) : Proven.NONE;
             }
         }
-        return List.of();
+        return Proven.NONE;
     }
 
     private Tail tailOf(BackupPiece piece, long logId) throws IOException {

@@ -3,6 +3,10 @@ package io.ternmq.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.log.LogPin;
+import io.ternmq.log.storage.LogDirectory;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.Capability;
@@ -64,6 +68,9 @@ final class BackedUpNode implements AutoCloseable {
     private final Node node;
     private final NodeAdmin nodeAdmin;
 
+    /** Makes the disk seem so large that its free space is a negligible part. */
+    volatile boolean isDiskShort;
+
     BackedUpNode(Path data, AtomicLong clock, long retentionBytes) throws IOException {
         this(data, clock, new LogSettings.RetentionPolicy(Long.MAX_VALUE, retentionBytes), 7);
     }
@@ -84,7 +91,7 @@ final class BackedUpNode implements AutoCloseable {
                 replies.flush();
             }
         };
-        ShardLog opened = ShardLog.open(settings, DiskDirectory.open(data.resolve("shard-0")), clock::get, listener);
+        ShardLog opened = ShardLog.open(settings, onOwnDisk(DiskDirectory.open(data.resolve("shard-0"))), clock::get, listener);
         log = opened.log();
         shard = Shard.lead(settings, opened, clock::get, () -> TimeUnit.MILLISECONDS.toNanos(clock.get()), listener);
         shard.start();
@@ -99,6 +106,27 @@ final class BackedUpNode implements AutoCloseable {
                 new AdminSettings(number -> data, 0, false, false, 10, List::of),
                 new AdminServices(none.schedules(), backups::of, none.alerts(), none.settings(), null, null));
         admin = nodeAdmin.as(AdminCaller.OWNER);
+    }
+
+    private LogDirectory onOwnDisk(LogDirectory directory) {
+        return (LogDirectory) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {LogDirectory.class}, (proxy, method, arguments) -> {
+                    try {
+                        Object result = isDiskShort && method.getName().equals("totalBytes")
+                                ? Long.MAX_VALUE
+                                : method.invoke(directory, arguments);
+                        return result instanceof LogDirectory child ? onOwnDisk(child) : result;
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+
+    /** Returns whether a segment's file has the position. */
+    boolean hasFileOf(long position) throws IOException {
+        try (LogPin pin = log.pin()) {
+            return pin.extents().stream().anyMatch(extent -> extent.begin() <= position && position < extent.end());
+        }
     }
 
     private ServerAdmin owner() {

@@ -3,6 +3,12 @@ package io.ternmq.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.admin.BackupAdmin.BackupSummary;
+import io.ternmq.admin.ServerAdmin;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.log.LogSettings;
 import io.ternmq.protocol.naming.SettingKey;
@@ -22,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class FreedRangesBackupTest {
     private static final int BATCH_COUNT = 80;
+    private static final long HOUR_MS = 3_600_000;
     private static final SettingPut FILLER = new SettingPut(new SettingKey("filler", "key"), "x".repeat(1_500));
 
     private final AtomicLong clock = new AtomicLong(1_700_000_000_000L);
@@ -30,19 +37,13 @@ class FreedRangesBackupTest {
     private Path folder;
 
     @ParameterizedTest
-    @ValueSource(longs = {0, 3_600_000})
+    @ValueSource(longs = {0, HOUR_MS})
     void eachBackupRestoresItsOwnState(long graceMs) throws IOException {
         BackupStore store = BackupStore.of(folder.resolve("backups").toString(), clock::get);
-        var policy = new LogSettings.RetentionPolicy(Long.MAX_VALUE, Long.MAX_VALUE, graceMs, false);
         long firstMs;
         Set<String> firstKeys;
         Set<String> lastKeys;
-        try (var node = new BackedUpNode(folder.resolve("data"), clock, policy, 7)) {
-            var forever = new TopicAdmin.Change(1, null, null, null, null, Map.of("retention.time", "forever"));
-            node.admin.topics().create("archive", forever);
-            for (int i = 0; i < BATCH_COUNT; i++) {
-                node.sendBatch("archive", 10);
-            }
+        try (var node = withArchive(graceMs)) {
             freeMore(node);
             firstKeys = Set.copyOf(node.keys());
             node.backUp(store, 0);
@@ -55,6 +56,84 @@ class FreedRangesBackupTest {
 
         checkRestore(Restore.of(store, null, firstMs), firstKeys, BATCH_COUNT * 10);
         checkRestore(Restore.of(store, null, Restore.EVERYTHING), lastKeys, BATCH_COUNT * 10 + 10);
+    }
+
+    @Test
+    void aBackupWhoseSegmentsAreDeletedForTheirSpaceGoesOnWithoutCopyingTheArchiveAgain() throws IOException {
+        BackupStore store = BackupStore.of(folder.resolve("backups").toString(), clock::get);
+        List<Long> readPositions = new ArrayList<>();
+        var pinCount = new AtomicInteger();
+        Set<String> keys;
+        try (var node = withArchive(HOUR_MS)) {
+            long archiveEnd = node.shard.stats().committedPosition();
+            freeMore(node);
+            long end = node.shard.stats().committedPosition();
+            ServerAdmin source = node.observed(call -> {
+                pinCount.addAndGet(call.operation().name().equals("backups.pin") ? 1 : 0);
+                if (call.operation().name().equals("backups.readLog")) {
+                    long position = (Long) call.arguments().get(1);
+                    boolean isPastArchive = position > archiveEnd && readPositions.contains(0L);
+                    readPositions.add(position);
+                    if (isPastArchive && !node.isDiskShort) {
+                        node.isDiskShort = true;
+                        freeUntilGone(node, end - 1);
+                    }
+                }
+            });
+            node.backUp(source, store, 0);
+            keys = Set.copyOf(node.keys());
+        }
+
+        assertThat(pinCount).hasValueGreaterThan(1);
+        assertThat(readPositions).containsOnlyOnce(0L);
+        checkRestore(Restore.of(store, null, Restore.EVERYTHING), keys, BATCH_COUNT * 10);
+    }
+
+    @Test
+    void keptSegmentsThatNoRestorePointNeedsAreNotCopied() throws IOException {
+        BackupStore store = BackupStore.of(folder.resolve("backups").toString(), clock::get);
+        Set<String> keys;
+        long keptBytes;
+        BackupSummary backup;
+        try (var node = withArchive(HOUR_MS)) {
+            node.isDiskShort = true;
+            freeUntilGone(node, node.shard.stats().committedPosition() + 16 * 1024);
+            node.isDiskShort = false;
+            // A destination that never gets another backup keeps all files, but the checkpoints only for an hour.
+            node.admin.backups().copied("elsewhere", 0);
+            for (int i = 0; i < 4; i++) {
+                freeMore(node);
+                clock.addAndGet(HOUR_MS);
+            }
+            freeMore(node);
+            keys = Set.copyOf(node.keys());
+            keptBytes = node.shard.space().graceBytes();
+            backup = node.backUp(store, 0).backup();
+            long logBytes = BackupManifest.read(store, backup.id()).shards().get(0).log().stream()
+                    .mapToLong(BackupPiece::bytes)
+                    .sum();
+            assertThat(logBytes).isLessThan(node.shard.stats().logBytes() + keptBytes * 3 / 4);
+        }
+
+        checkRestore(Restore.of(store, null, Restore.EVERYTHING), keys, BATCH_COUNT * 10);
+    }
+
+    private BackedUpNode withArchive(long graceMs) throws IOException {
+        var policy = new LogSettings.RetentionPolicy(Long.MAX_VALUE, Long.MAX_VALUE, graceMs, false);
+        var node = new BackedUpNode(folder.resolve("data"), clock, policy, 7);
+        var forever = new TopicAdmin.Change(1, null, null, null, null, Map.of("retention.time", "forever"));
+        node.admin.topics().create("archive", forever);
+        for (int i = 0; i < BATCH_COUNT; i++) {
+            node.sendBatch("archive", 10);
+        }
+        return node;
+    }
+
+    private void freeUntilGone(BackedUpNode node, long position) {
+        await().atMost(Duration.ofMinutes(1)).pollInSameThread().until(() -> {
+            freeMore(node);
+            return !node.hasFileOf(position);
+        });
     }
 
     private void freeMore(BackedUpNode node) {

@@ -147,6 +147,7 @@ public final class CommitLog implements AutoCloseable {
     private final CheckpointWriter checkpointWriter;
     private final Maintenance maintenance;
     private final CopyHold copyHold;
+    private final OpenPins openPins = new OpenPins();
     private final CommandOffsets offsets = new CommandOffsets();
     /** Checkpointing and compaction take turns to write. True while it is the checkpoint's turn. */
     private boolean checkpointsTurn;
@@ -221,7 +222,7 @@ public final class CommitLog implements AutoCloseable {
             checkpoints = new Checkpoints(directory);
             checkpointProducer = new CheckpointProducer(indexes, state);
             retention = new Retention(files, checkpoints, bounds, settings.retention(), entryLocator);
-            deferredDeletion = new DeferredDeletion(files, checkpoints, state, diskSpaceGuard::reservedBytes);
+            deferredDeletion = new DeferredDeletion(files, openPins, checkpoints, state, diskSpaceGuard::reservedBytes);
             backgroundFsync = new BackgroundFsync(flusher);
             scrubber = new Scrubber(files, flusher, corruptionTracker, settings.scrubBytesPerSecond());
             checkpointWriter = new CheckpointWriter(checkpointProducer, checkpoints, indexes, flusher, listener);
@@ -729,6 +730,11 @@ public final class CommitLog implements AutoCloseable {
         return bounds.deleted().without(files.missing()).bytes();
     }
 
+    /** Returns the part of the {@link #trimmedBytes} that a running backup has not read yet. Thread-safe. */
+    public long pinnedBytes() {
+        return deferredDeletion.pinnedBytes();
+    }
+
     public String storageName() {
         return storageName;
     }
@@ -888,7 +894,7 @@ public final class CommitLog implements AutoCloseable {
 
     /** Pins the committed log and its checkpoints for a backup. Thread-safe. */
     public LogPin pin() throws IOException {
-        return LogPin.of(this, files, checkpoints, directory, deferredDeletion::released);
+        return LogPin.of(this, files, openPins, checkpoints, directory, deferredDeletion::released);
     }
 
     // ---- positions and readers: any thread

@@ -1,5 +1,8 @@
 package io.ternmq.log;
 
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import io.ternmq.log.checkpoint.CheckpointSummary;
 import io.ternmq.log.checkpoint.Checkpoints;
 import io.ternmq.log.index.PositionRanges;
@@ -21,7 +24,9 @@ import java.util.function.Predicate;
  *
  * <p>If backups are taken, a segment stays until every destination has it. Otherwise it stays for the grace period.
  * It never stays if the disk is nearly full or the log exceeds its size limit, and always while a checkpoint needs it.
- * Each replica decides for itself. Writer thread only, except {@link #released}.
+ * A file that a running backup has yet to read stays longer, but not until sends are rejected. The file that was freed
+ * first goes first, because an undo needs all the files that were freed after its point in time.
+ * Each replica decides for itself. Writer thread only, except where stated.
  */
 final class DeferredDeletion {
     /** A destination without a schedule counts as abandoned if it has had no backup for this long. */
@@ -35,7 +40,11 @@ final class DeferredDeletion {
     private static final long FREE_BYTES_MIN = 256L * 1024 * 1024;
     private static final int FREE_DISK_DIVISOR = 20;
 
+    /** A file that a running backup needs goes only if less than this part of the disk is free, besides the reserve. */
+    private static final int PINNED_FREE_DISK_DIVISOR = 10;
+
     private final SegmentFiles files;
+    private final OpenPins pins;
     private final Checkpoints checkpoints;
     private final LogState state;
     private final LongSupplier reserveBytes;
@@ -44,15 +53,22 @@ final class DeferredDeletion {
     private final Queue<Freed> pending = new ArrayDeque<>();
 
     private volatile PositionRanges released = PositionRanges.EMPTY;
+
+    /** The released segments that still have files, in the order in which they were freed. */
+    private final Set<Segment> kept = new LinkedHashSet<>();
+
+    private volatile long pinnedBytes;
     private boolean isChanged;
+    private int checkedPinCount;
     private long checkedMs;
     private long checkedCheckpoint;
     private boolean waitsForCheckpoint;
 
     private record Freed(long begin, long end, long recordPosition) {}
 
-    DeferredDeletion(SegmentFiles files, Checkpoints checkpoints, LogState state, LongSupplier reserveBytes) {
+    DeferredDeletion(SegmentFiles files, OpenPins pins, Checkpoints checkpoints, LogState state, LongSupplier reserveBytes) {
         this.files = files;
+        this.pins = pins;
         this.checkpoints = checkpoints;
         this.state = state;
         this.reserveBytes = reserveBytes;
@@ -63,10 +79,19 @@ final class DeferredDeletion {
         return released;
     }
 
+    /** Returns the size of the files that are kept because a running backup has not read them. Thread-safe. */
+    long pinnedBytes() {
+        return pinnedBytes;
+    }
+
     /** Call after recovery, when everything is durable. */
     void resume(PositionRanges deleted) {
         pending.clear();
         released = deleted;
+        kept.clear();
+        files.coveredBy(released).stream()
+                .sorted(Comparator.comparingLong(segment -> checkpoints.firstWithout(segment.begin(), segment.end())))
+                .forEachOrdered(kept::add);
         isChanged = true;
     }
 
@@ -89,6 +114,7 @@ final class DeferredDeletion {
 
     private void release(long begin, long end) {
         released = released.with(begin, end);
+        kept.addAll(files.coveredBy(released));
         isChanged = true;
     }
 
@@ -99,11 +125,12 @@ final class DeferredDeletion {
 
     /** Retires the segments that are due, and returns whether there were any. Checks a few times a second. */
     boolean update(LogSettings.RetentionPolicy policy, long nowMs) {
-        if (!isChanged && Math.abs(nowMs - checkedMs) < CHECK_MS && checkpoints.newestPosition() == checkedCheckpoint) {
+        if (!isChanged && pins.closedCount() == checkedPinCount && Math.abs(nowMs - checkedMs) < CHECK_MS && checkpoints.newestPosition() == checkedCheckpoint) {
             return false;
         }
         isChanged = false;
         checkedMs = nowMs;
+        checkedPinCount = pins.closedCount();
         checkedCheckpoint = checkpoints.newestPosition();
         PositionRanges beforeGrace = checkpoints.keepStateOf(nowMs - policy.graceMs(), policy.graceMs(), gone());
         OptionalLong backedUp = backedUpPosition(policy, nowMs);
@@ -127,12 +154,36 @@ final class DeferredDeletion {
     }
 
     private boolean retire(LogSettings.RetentionPolicy policy, Predicate<Segment> isWanted) {
-        List<Segment> unneeded = files.coveredBy(released);
+        kept.addAll(files.coveredBy(released)); // a segment may have been the active one when it was released
+        waitsForCheckpoint = false;
+        if (kept.isEmpty()) {
+            pinnedBytes = 0;
+            return false;
+        }
+        DiskSpace disk = DiskSpace.of(files.directory());
+        long excessBytes = files.writtenPosition() - files.missing().bytes() - policy.bytesMax();
+        synchronized (pins) {
+            List<Segment> pinned = new ArrayList<>();
+            List<Segment> others = new ArrayList<>();
+            kept.forEach(segment -> (pins.needs(segment) ? pinned : others).add(segment));
+            List<Segment> due =
+                    chooseDue(others, isWanted, Math.max(excessBytes, freeBytesMin(disk) - spareBytes(disk)));
+            long pinnedFreeBytesMin = Math.min(freeBytesMin(disk), disk.totalBytes() / PINNED_FREE_DISK_DIVISOR);
+            List<Segment> unpinned = chooseDue(pinned, any -> true, pinnedFreeBytesMin - spareBytes(disk) - bytes(due));
+            pinnedBytes = bytes(pinned) - bytes(unpinned);
+            due.addAll(unpinned);
+            due.forEach(kept::remove);
+            files.retire(due);
+            return !due.isEmpty();
+        }
+    }
+
+    /** Returns the segments that are not wanted, and as many of the first ones as free so many bytes. */
+    private List<Segment> chooseDue(List<Segment> segments, Predicate<Segment> isWanted, long wantedBytes) {
         List<Segment> due = new ArrayList<>();
         List<CheckpointSummary> retained = checkpoints.retained();
-        long missingBytes = unneeded.isEmpty() ? 0 : missingBytes(policy);
-        waitsForCheckpoint = false;
-        for (Segment segment : unneeded) {
+        long missingBytes = wantedBytes;
+        for (Segment segment : segments) {
             if (missingBytes <= 0 && isWanted.test(segment)) {
                 // The grace period begins with the first checkpoint that does not need the segment.
                 waitsForCheckpoint |=
@@ -146,8 +197,11 @@ final class DeferredDeletion {
                 waitsForCheckpoint = true;
             }
         }
-        files.retire(due);
-        return !due.isEmpty();
+        return due;
+    }
+
+    private static long bytes(List<Segment> segments) {
+        return segments.stream().mapToLong(segment -> segment.end() - segment.begin()).sum();
     }
 
     private OptionalLong backedUpPosition(LogSettings.RetentionPolicy policy, long nowMs) {
@@ -162,14 +216,13 @@ final class DeferredDeletion {
                 .min();
     }
 
-    /** Returns by how much the files exceed the log's size limit, or their share of the disk. */
-    private long missingBytes(LogSettings.RetentionPolicy policy) {
-        DiskSpace disk = DiskSpace.of(files.directory());
-        long freeBytes = Math.max(
+    private long freeBytesMin(DiskSpace disk) {
+        return Math.max(
                 Math.max(FREE_BYTES_MIN, FREE_SEGMENTS_MIN * (long) files.segmentBytes()),
                 disk.totalBytes() / FREE_DISK_DIVISOR);
-        return Math.max(
-                freeBytes - Math.max(0, disk.usableBytes() - reserveBytes.getAsLong()),
-                files.writtenPosition() - files.missing().bytes() - policy.bytesMax());
+    }
+
+    private long spareBytes(DiskSpace disk) {
+        return Math.max(0, disk.usableBytes() - reserveBytes.getAsLong());
     }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.log;
 
+import io.ternmq.log.fault.SegmentFreedException;
 import io.ternmq.log.checkpoint.CheckpointSummary;
 import io.ternmq.log.checkpoint.Checkpoints;
 import io.ternmq.log.entry.ChainLink;
@@ -25,8 +26,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of the committed log and its checkpoints, for a backup. The files stay readable while the log is written,
- * and retention does not free their space until they are read or the pin is closed. Thread-safe; blocks on the disk.
+ * A snapshot of the committed log and its checkpoints, for a backup. The file of a freed segment stays until it is read
+ * or the pin is closed, unless sends need its space. Reading it then throws {@link SegmentFreedException}. Thread-safe;
+ * blocks on the disk.
  */
 public final class LogPin implements AutoCloseable {
     /** The checksum value for a position without a valid entry. */
@@ -34,10 +36,13 @@ public final class LogPin implements AutoCloseable {
 
     private final CommitLog log;
     private final EntryScan scan;
-    private final List<Segment> segments = new ArrayList<>();
+    private final SegmentFiles files;
+    private final OpenPins openPins;
     private final List<Extent> extents = new ArrayList<>();
     private final List<Base> bases = new ArrayList<>();
     private final Map<Long, StorageFile> checkpointFiles = new HashMap<>();
+    private volatile PositionRanges unread = PositionRanges.of(0, Long.MAX_VALUE);
+    private long readBegin = -1;
     private long endPosition;
     private PositionRanges deleted = PositionRanges.EMPTY;
     private ByteBuffer chunk = ByteBuffer.allocate(0);
@@ -74,7 +79,9 @@ public final class LogPin implements AutoCloseable {
         T run() throws IOException;
     }
 
-    private LogPin(CommitLog log) {
+    private LogPin(CommitLog log, SegmentFiles files, OpenPins openPins) {
+        this.files = files;
+        this.openPins = openPins;
         this.log = log;
         this.scan = new EntryScan(log.logId(), new UnreadablePages(UnreadablePages.COUNT_MAX));
     }
@@ -82,11 +89,13 @@ public final class LogPin implements AutoCloseable {
     static LogPin of(
             CommitLog log,
             SegmentFiles files,
+            OpenPins openPins,
             Checkpoints checkpoints,
             LogDirectory directory,
             Supplier<PositionRanges> released)
             throws IOException {
-        LogPin pin = new LogPin(log);
+        LogPin pin = new LogPin(log, files, openPins);
+        openPins.add(pin);
         try {
             return pin.whileOpen(() -> {
                 // In this order, the log end is not before any checkpoint, and the segments reach the log end. It is
@@ -95,8 +104,9 @@ public final class LogPin implements AutoCloseable {
                 do {
                     pin.deleted = released.get();
                     retained = new ArrayList<>(checkpoints.retained());
-                    pin.acquire(files, log.committedPosition());
+                    pin.listSegments(log.committedPosition());
                 } while (!pin.deleted.equals(released.get()));
+                pin.unread = PositionRanges.of(0, pin.endPosition);
                 pin.addBases(retained, checkpoints, directory);
                 return pin;
             });
@@ -106,14 +116,11 @@ public final class LogPin implements AutoCloseable {
         }
     }
 
-    private void acquire(SegmentFiles files, long end) {
-        segments.forEach(Segment::release);
-        segments.clear();
+    private void listSegments(long end) {
         extents.clear();
         endPosition = end;
         for (Segment segment : files.all()) {
-            if (segment.begin() < end && segment.acquire()) {
-                segments.add(segment);
+            if (segment.begin() < end) {
                 extents.add(new Extent(segment.begin(), Math.min(end, segment.end())));
             }
         }
@@ -199,24 +206,35 @@ public final class LogPin implements AutoCloseable {
     }
 
     /**
-     * Reads and verifies entries of one segment, and releases the segments before it.
+     * Reads and verifies entries of one segment. A backup reads the segments that were {@link #deleted} when it began in
+     * ascending order, and so the others. This call therefore releases the earlier segments of the same kind.
      *
      * @param bytesMax the size limit; an entry that is larger than this is returned alone
      */
     public Run read(long position, int bytesMax) throws IOException {
         return whileOpen(() -> {
-            Segment segment = segmentAt(position);
-            if (segment == null) {
+            Extent extent = extentAt(position);
+            if (extent == null) {
                 throw new IllegalArgumentException("position: " + position + " (expected: one that is pinned)");
             }
-            while (segments.get(0).begin() < segment.begin()) {
-                segments.remove(0).release();
-            }
+            releaseBefore(extent);
             scan.unread().clear();
-            scan.select(segment);
-            long end = Math.min(endPosition, segment.end());
-            return scan.read(position) ? readEntries(position, end, bytesMax) : readCorrupt(position, end, bytesMax);
+            return withSegment(position, () -> scan.read(position) ? readEntries(position, extent.end(), bytesMax) : readCorrupt(position, extent.end(), bytesMax));
         });
+    }
+
+    private void releaseBefore(Extent extent) {
+        if (extent.begin() != readBegin && extent.begin() > 0) {
+            readBegin = extent.begin();
+            PositionRanges before = PositionRanges.of(0, extent.begin());
+            PositionRanges live = before.without(deleted);
+            unread = unread.without(deleted.covers(extent.begin(), extent.end()) ? before.without(live) : live);
+        }
+    }
+
+    /** Returns whether the backup may still read the segment. Does not wait for a read in progress. */
+    boolean needs(Segment segment) {
+        return unread.ceiling(segment.begin()) < segment.end();
     }
 
     private Run readEntries(long begin, long end, int bytesMax) throws IOException {
@@ -269,17 +287,26 @@ public final class LogPin implements AutoCloseable {
     }
 
     private boolean readEntry(long position) throws IOException {
-        Segment segment = segmentAt(position);
-        if (segment != null) {
-            scan.select(segment);
-        }
-        return segment != null && scan.read(position);
+        return extentAt(position) != null && withSegment(position, () -> scan.read(position));
     }
 
-    private @Nullable Segment segmentAt(long position) {
-        for (Segment segment : segments) {
-            if (position >= segment.begin() && position < Math.min(endPosition, segment.end())) {
-                return segment;
+    private <T> T withSegment(long position, Read<T> read) throws IOException {
+        Segment segment = files.acquire(position);
+        if (segment == null) {
+            throw new SegmentFreedException(position);
+        }
+        try {
+            scan.select(segment);
+            return read.run();
+        } finally {
+            segment.release();
+        }
+    }
+
+    private @Nullable Extent extentAt(long position) {
+        for (Extent extent : extents) {
+            if (position >= extent.begin() && position < extent.end()) {
+                return extent;
             }
         }
         return null;
@@ -301,7 +328,7 @@ public final class LogPin implements AutoCloseable {
                 throw new IOException("the log is closed");
             }
         } catch (UncheckedIOException e) {
-            throw new IOException(e.getMessage(), e);
+            throw e.getCause() instanceof SegmentFreedException freed ? freed : new IOException(e.getMessage(), e);
         }
         return result.get(0);
     }
@@ -312,7 +339,7 @@ public final class LogPin implements AutoCloseable {
             return;
         }
         isClosed = true;
-        segments.forEach(Segment::release);
+        openPins.remove(this);
         scan.close();
         for (StorageFile file : checkpointFiles.values()) {
             file.close();

@@ -426,7 +426,8 @@ public final class Shard implements AutoCloseable {
                 log.quorumFreeBytes(),
                 log.reservedBytes(),
                 loop.deadBytes(),
-                log.trimmedBytes());
+                log.trimmedBytes(),
+                log.pinnedBytes());
     }
 
     /** Pins the committed log for a backup. Callable from any broker thread. */

@@ -8,8 +8,9 @@ package io.ternmq.shard;
  * @param reservedBytes the free space below which they are
  * @param deadBytes an estimate of what deleted messages still take in the log
  * @param graceBytes the files of freed segments that are kept for backups
+ * @param pinnedBytes the part of those that a running backup has not read yet
  */
-public record ShardSpace(boolean isFull, long freeBytes, long quorumFreeBytes, long reservedBytes, long deadBytes, long graceBytes) {
+public record ShardSpace(boolean isFull, long freeBytes, long quorumFreeBytes, long reservedBytes, long deadBytes, long graceBytes, long pinnedBytes) {
     /** Estimates what is freed when the disk needs it. */
     public long reclaimableBytes() {
         return deadBytes + graceBytes;

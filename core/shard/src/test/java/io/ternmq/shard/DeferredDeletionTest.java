@@ -1,7 +1,15 @@
 package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.stream.IntStream;
+import io.ternmq.log.segment.Segment;
+import io.ternmq.log.fault.SegmentFreedException;
+import io.ternmq.log.LogPin;
+import java.io.IOException;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.FaultyDisk;
@@ -64,6 +72,61 @@ class DeferredDeletionTest {
         try (ShardFixture shard = purged(new ShardFixture(disk::root, settings(Long.MAX_VALUE, true)))) {
             assertThat(disk.paths()).noneMatch(path -> path.endsWith("00000000000000000000.log"));
             assertThat(shard.events).isEmpty();
+        }
+    }
+
+    @Test
+    void aRunningBackupKeepsThemUntilSendsNeedTheirSpace() throws IOException {
+        var disk = new FaultyDisk(1);
+        disk.capacity(100 << 20);
+        try (var shard = new ShardFixture(disk::root, settings(Long.MAX_VALUE, false))) {
+            shard.topic("orders", 1);
+            shard.send("orders", "x".repeat(20_000));
+            try (LogPin pin = shard.log().pin()) {
+                purged(shard);
+                assertThat(pin.read(0, 1_024).isCorrupt()).isFalse();
+                assertThat(shard.shard().space().pinnedBytes()).isPositive();
+
+                disk.capacity(disk.usedBytes() * 21 / 20);
+                shard.run(60_000);
+
+                assertThat(disk.paths()).noneMatch(path -> path.endsWith("00000000000000000000.log"));
+                assertThat(shard.shard().space().pinnedBytes()).isZero();
+                assertThatThrownBy(() -> pin.read(0, 1_024)).isInstanceOf(SegmentFreedException.class);
+            }
+        }
+    }
+
+    /** Otherwise the latest purge could not be undone, although older files are kept that no undo can use. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void thoseThatWereFreedFirstGoFirstWhereverTheyAreInTheLog(boolean restarts) {
+        var disk = new FaultyDisk(1);
+        try (var shard = new ShardFixture(disk::root, settings(Long.MAX_VALUE, true))) {
+            for (String topic : List.of("older", "newer")) {
+                shard.topic(topic, 1);
+                IntStream.range(0, 100).forEach(i -> shard.send(topic, "x".repeat(1_000)));
+            }
+            long end = shard.log().endPosition();
+            for (String topic : List.of("newer", "older")) {
+                shard.purge(topic);
+                shard.run(HOUR_MS / 3);
+                shard.topic("after-" + topic, 1);
+                shard.run(HOUR_MS / 3);
+            }
+            if (restarts) {
+                shard.restart();
+            }
+            List<String> before = disk.paths();
+
+            shard.log().setRetention(settings(shard.log().endPosition() - 30_000, true).retention());
+            shard.run(60_000);
+
+            assertThat(before.stream()
+                            .filter(path -> path.endsWith(".log") && !disk.paths().contains(path))
+                            .map(path -> Segment.begin(path.substring("log/".length()))))
+                    .hasSizeGreaterThan(1)
+                    .allMatch(begin -> begin == 0 || begin > end / 2); // the first segment has no message
         }
     }
 

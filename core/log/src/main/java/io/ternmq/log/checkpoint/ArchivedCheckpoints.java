@@ -102,6 +102,15 @@ final class ArchivedCheckpoints {
         return base.deleted;
     }
 
+    /** See {@link Checkpoints#firstWithout}. */
+    long firstWithout(long begin, long end, List<CheckpointSummary> retained) {
+        return Stream.concat(all.stream(), retained.stream().map(Archived::of))
+                .filter(archived -> archived.deleted.covers(begin, end))
+                .mapToLong(Archived::position)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     /** Deletes the files that are no longer needed, and takes over the obsolete checkpoint's file if one is due. */
     void offer(CheckpointSummary obsolete) throws IOException {
         Needs current = needs;

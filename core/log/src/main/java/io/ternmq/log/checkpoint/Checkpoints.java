@@ -101,6 +101,11 @@ public final class Checkpoints {
         return archive.keepStateOf(timeMs, periodMs, gone, retained());
     }
 
+    /** Returns the position of the oldest known checkpoint that does not need a range, or {@link Long#MAX_VALUE}. */
+    public long firstWithout(long begin, long end) {
+        return archive.firstWithout(begin, end, retained());
+    }
+
     /** Returns the oldest valid archived checkpoint for which the log is whole, or null. */
     public @Nullable CheckpointSummary oldestArchived(long logId, PositionRanges gone) {
         for (String name : archive.names(gone)) {

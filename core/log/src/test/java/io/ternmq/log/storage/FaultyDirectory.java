@@ -92,6 +92,11 @@ final class FaultyDirectory implements LogDirectory {
     }
 
     @Override
+    public long totalBytes() {
+        return disk.totalBytes();
+    }
+
+    @Override
     public Closeable lock(String name) throws IOException {
         synchronized (disk) {
             disk.requireAlive(generation);

@@ -227,6 +227,10 @@ public final class FaultyDisk {
         locks.remove(path);
     }
 
+    synchronized long totalBytes() {
+        return capacityBytes;
+    }
+
     synchronized long usableBytes() {
         return Math.max(0, capacityBytes - usedBytes());
     }

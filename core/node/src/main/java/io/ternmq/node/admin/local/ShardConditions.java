@@ -84,8 +84,15 @@ record ShardConditions(LocalShard shard, AdminSettings settings) {
         long logBytes = broker.stats().logBytes() + space.graceBytes();
         long usedBytes = broker.diskUse().totalBytes() - space.freeBytes();
         String use = " (the log takes " + logBytes / MIB + " MiB, of which " + space.reclaimableBytes() / MIB
-                + " MiB can be freed, and indexes and other files " + Math.max(0, usedBytes - logBytes) / MIB + " MiB)";
+                + " MiB can be freed" + holders(space) + ", and indexes and other files " + Math.max(0, usedBytes - logBytes) / MIB + " MiB)";
         return Optional.of(NodeRules.space(space.isFull(), space.freeBytes(), space.reservedBytes(), use));
+    }
+
+    private static String holders(ShardSpace space) {
+        long keptMib = (space.graceBytes() - space.pinnedBytes()) / MIB;
+        long pinnedMib = space.pinnedBytes() / MIB;
+        return (pinnedMib > 0 ? ", with " + pinnedMib + " MiB that a running backup holds" : "")
+                + (keptMib > 0 ? ", with " + keptMib + " MiB kept for the next backup or an undo" : "");
     }
 
     private HealthProblem problem(ProblemKind kind, String detail) {
