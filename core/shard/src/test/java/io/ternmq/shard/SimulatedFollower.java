@@ -105,16 +105,14 @@ final class SimulatedFollower {
         }
     }
 
-    void maintain() {
-        while (follower.log().workOnCheckpoint(shard.clock.time()) > 0 || follower.log().maintain()) {
-            follower.log().fsync();
+    /** Keeps up, and tells the leader about this disk, as the only follower of its quorum. */
+    void followAndReportDisk() throws IOException {
+        catchUpWithoutBackgroundWork();
+        CommitLog log = follower.log();
+        while (log.workOnCheckpoint(shard.clock.time()) > 0 || log.maintain()) {
+            log.fsync();
         }
         follower.publish();
-    }
-
-    /** Tells the leader about this disk, as the only follower of its quorum. */
-    void reportDisk() {
-        CommitLog log = follower.log();
         long fullPosition = log.endPosition() + log.diskSpace().usableBytes();
         shard.log().replicaDisks().setQuorum(new ReplicaDisks.Follower(fullPosition, log.trimmedBytes()));
     }

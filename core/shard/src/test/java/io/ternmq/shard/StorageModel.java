@@ -94,15 +94,6 @@ final class StorageModel {
         return policy.timeMs() == Long.MAX_VALUE && policy.bytes() == Long.MAX_VALUE;
     }
 
-    /** Returns the keys that a lookup must find. */
-    List<String> keys() {
-        return stable().values().stream()
-                .filter(message -> message.request().state == State.COMMITTED)
-                .map(Message::key)
-                .distinct()
-                .toList();
-    }
-
     /** Returns the messages before the first open one. */
     private NavigableMap<Long, Message> stable() {
         return messages.headMap(

@@ -3,8 +3,10 @@ package io.ternmq.shard;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.segment.ReplicaDisks;
+import io.ternmq.log.LogPin;
+import java.util.Collections;
 import io.ternmq.log.CommitLog;
-import io.ternmq.log.KeySearch;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.MarkerSink;
 import io.ternmq.log.ReadLimits;
@@ -56,7 +58,7 @@ import java.util.stream.Stream;
  * A shard that ages on a small disk, in virtual time. The seed draws its level, its sizes and its operations. After
  * each step, readers must get what the {@link StorageModel} allows. At rest, the log must be within its bound, accept
  * sends, and copy nothing. From level 4 on, no start offset may move by itself, no file may keep an erased value, and a
- * follower must have the leader's files.
+ * follower must have the leader's files. Lookups must agree with reads, and a backup or an undo with the earlier state.
  */
 final class StorageSimulation implements AutoCloseable {
     private static final long NEVER = Long.MAX_VALUE;
@@ -69,7 +71,14 @@ final class StorageSimulation implements AutoCloseable {
     /** The most that a timed, delayed or half message takes besides its body. */
     private static final long WAITING_BYTES = 320;
 
+    private static final long GRACE_MS = 3 * MINUTE_MS;
+
     private final Random random;
+
+    /** Draws the lookups and backups, so that they do not change the steps of the seeds that have once failed. */
+    private final Random observer;
+
+    private final LogSettings settings;
     private final FaultyDisk disk;
     private final int segmentBytes;
     private final ShardFixture shard;
@@ -104,6 +113,7 @@ final class StorageSimulation implements AutoCloseable {
 
     StorageSimulation(long seed) throws IOException {
         random = new Random(new SplittableRandom(seed).nextLong());
+        observer = new Random(seed);
         disk = new FaultyDisk(seed);
         extraTopicsStep = seed % 4 == 0 ? new SplittableRandom(-seed).nextInt(1, 60) : -1;
         segmentBytes = 16_384 << random.nextInt(3);
@@ -113,14 +123,14 @@ final class StorageSimulation implements AutoCloseable {
         hadOlderLevel = level != FeatureLevel.NEWEST;
         hasCompactionLag = random.nextInt(3) == 0;
         serverLimitBytes = random.nextBoolean() ? NEVER : 2 * LIMIT_BYTES;
-        LogSettings settings = RetentionSimulation.SETTINGS
+        settings = RetentionSimulation.SETTINGS
                 .withSizes(segmentBytes, 4_096, 4_096)
                 .withKeyRunEntries(4_096)
                 .withSpace(
                         new LogSettings.RetentionPolicy(
                                 100_000 * MINUTE_MS,
                                 serverLimitBytes,
-                                0,
+                                seed % 3 == 2 && serverLimitBytes == NEVER ? GRACE_MS : 0,
                                 false,
                                 (random.nextBoolean() ? 10 : 180) * MINUTE_MS),
                         32 << 20);
@@ -143,7 +153,12 @@ final class StorageSimulation implements AutoCloseable {
             createCompacted();
         }
         for (int steps = 60 + random.nextInt(60); steps > 0; steps--) {
-            step(List.copyOf(models.values()).get(random.nextInt(models.size())));
+            StorageModel model = List.copyOf(models.values()).get(random.nextInt(models.size()));
+            if (observer.nextInt(12) == 0) {
+                stepDuringBackup(model);
+            } else {
+                step(model);
+            }
             if (steps == extraTopicsStep) {
                 scatterIndexBlocks();
                 eraseInternalCopies();
@@ -219,7 +234,7 @@ final class StorageSimulation implements AutoCloseable {
 
     private void step(StorageModel model) throws IOException {
         switch (random.nextInt(48)) {
-            case 0 -> purgeOrDelete(model);
+            case 0 -> undo(() -> purgeOrDelete(model));
             case 1, 2 -> restart();
             case 3 -> finalizeUpgrade();
             case 4, 38, 39 -> endTransaction();
@@ -234,8 +249,59 @@ final class StorageSimulation implements AutoCloseable {
             case 7, 8 -> follow();
             case 9, 10, 11, 36, 37 -> send(model, level != FeatureLevel.V0_1);
             case 12, 13, 14, 15 -> flood();
-            case 16, 17, 18, 19, 20, 21, 22, 23 -> advance();
+            case 16, 17, 18, 19, 20, 21, 22, 23 -> advance(random);
             default -> send(model, false);
+        }
+    }
+
+    /** Whatever happens while a backup runs, it restores the state at its start, unless the shard was restarted. */
+    private void stepDuringBackup(StorageModel model) throws IOException {
+        program.add("back up");
+        Map<Integer, Map<Long, Read>> before = readAll();
+        CommitLog pinned = shard.log();
+        int fillCount = Collections.frequency(program, "fill");
+        try (LogPin pin = pinned.pin()) {
+            step(model);
+            if (shard.log().equals(pinned) && Collections.frequency(program, "fill") == fillCount) {
+                advance(observer);
+                checkRestore(pin, NEVER, before);
+            }
+        }
+    }
+
+    /** Within the grace period, a later backup still restores the state from before a mistake. */
+    private void undo(Runnable mistake) throws IOException {
+        Map<Integer, Map<Long, Read>> before = readAll();
+        long beforeMs = shard.log().lastTimeMs();
+        shard.clock.advance(1);
+        mistake.run();
+        if (settings.retention().graceMs() > 0 && !program.contains("fill")) {
+            program.add("undo");
+            advance(observer);
+            try (LogPin pin = shard.log().pin()) {
+                checkRestore(pin, Math.max(beforeMs, shard.clock.time() - GRACE_MS / 2), before);
+            }
+        }
+    }
+
+    private Map<Integer, Map<Long, Read>> readAll() {
+        return models.keySet().stream()
+                .collect(Collectors.toMap(this::queueNo, topic -> read(shard.log(), topic)));
+    }
+
+    private int queueNo(String topic) {
+        return shard.shard().catalog().topic(topic).queueNo(0);
+    }
+
+    private void checkRestore(LogPin pin, long untilMs, Map<Integer, Map<Long, Read>> expected) throws IOException {
+        try (ShardLog restored = SimulatedBackup.restore(pin, untilMs, settings, shard.clock)) {
+            assertThat(restored.log().corruptionCount()).as("corrupt ranges of the restore").isZero();
+            expected.forEach((queueNo, messages) -> {
+                Map<Long, Read> found = read(restored.log(), queueNo, false).messages;
+                assertThat(found.equals(messages))
+                        .as("the restore agrees on queue %d", queueNo)
+                        .isTrue();
+            });
         }
     }
 
@@ -437,25 +503,40 @@ final class StorageSimulation implements AutoCloseable {
     }
 
     /** Fills the disk with the archive and a topic of a sixth of its size, whose deletion must let sends resume. */
-    private void fillDisk() {
+    private void fillDisk() throws IOException {
         if (program.contains("fill") || shard.log().sizeBytes() > 20L * segmentBytes) {
             return;
         }
         program.add("fill");
         create("debug");
-        disk.capacity(disk.usedBytes() + (32 << 20) + 60L * segmentBytes);
+        // The full disk is either the leader's own, or that of a follower in its quorum.
+        boolean isFollowers = level == FeatureLevel.NEWEST && observer.nextBoolean();
+        if (isFollowers) {
+            follower.catchUp(observer);
+        }
+        FaultyDisk small = isFollowers ? follower.disk() : disk;
+        small.capacity(small.usedBytes() + (32 << 20) + 60L * segmentBytes);
         int count = 0;
         while (sendLarge(models.get(count++ % 6 == 0 ? "debug" : "archive"))) {
             shard.advance(200);
+            if (isFollowers) {
+                follower.followAndReportDisk();
+            }
         }
-        long before = RetentionSimulation.logFileBytes(disk, shard.log());
+        long before = RetentionSimulation.logFileBytes(small, shard.log());
         long deleted = models.remove("debug").liveBytes();
         shard.delete("debug");
-        shard.run(5 * MINUTE_MS);
-        assertThat(before - RetentionSimulation.logFileBytes(disk, shard.log()))
+        for (int i = 0; isFollowers && i < 5 * MINUTE_MS / 100; i++) {
+            shard.advance(100);
+            shard.maintain();
+            follower.followAndReportDisk();
+        }
+        shard.run(isFollowers ? 0 : 5 * MINUTE_MS);
+        assertThat(before - RetentionSimulation.logFileBytes(small, shard.log()))
                 .as("bytes freed on a full disk, of %d", deleted)
                 .isGreaterThan(deleted / 2 - 2L * segmentBytes);
-        disk.capacity(Long.MAX_VALUE / 2);
+        small.capacity(Long.MAX_VALUE / 2);
+        shard.log().replicaDisks().setQuorum(ReplicaDisks.Follower.UNKNOWN);
         shard.run(MINUTE_MS);
         check(false);
         purge(models.get("archive"));
@@ -547,10 +628,10 @@ final class StorageSimulation implements AutoCloseable {
     }
 
     /** Often ends in the middle of a survey, of copying or of a checkpoint. */
-    private void advance() {
+    private void advance(Random source) {
         program.add("advance");
-        shard.advance(random.nextBoolean() ? 70_000 : 10_000);
-        for (int i = random.nextInt(120); i > 0; i--) {
+        shard.advance(source.nextBoolean() ? 70_000 : 10_000);
+        for (int i = source.nextInt(120); i > 0; i--) {
             for (int k = 0; k == 0 || (k < 8 && shard.log().isCheckpointing()); k++) {
                 shard.maintain();
                 shard.work();
@@ -564,6 +645,8 @@ final class StorageSimulation implements AutoCloseable {
         program.add("follow");
         follower.catchUp(random);
         for (String topic : models.keySet()) {
+            new LookupCheck(shard.log(), shard.shard().catalog(), topic, scratch).run(observer);
+            new LookupCheck(follower.log(), follower.catalog(), topic, scratch).run(observer);
             assertThat(read(follower.log(), topic).equals(read(shard.log(), topic)))
                     .as("the follower agrees on %s", topic)
                     .isTrue();
@@ -589,18 +672,6 @@ final class StorageSimulation implements AutoCloseable {
         assertThat(RetentionSimulation.logFileBytes(disk, shard.log()))
                 .as("the log, with %d live bytes", liveBytes)
                 .isLessThan(2 * liveBytes + 3L * segmentBytes);
-        checkKeys();
-    }
-
-    private void checkKeys() {
-        var search = new KeySearch(shard.log().keys(), shard.log().reader(), scratch);
-        List<String> keys = models.get("archive").keys();
-        for (int i = 0; i < Math.min(10, keys.size()); i++) {
-            String key = keys.get(random.nextInt(keys.size()));
-            assertThat(search.find("archive", key, 0, Long.MAX_VALUE, 1_000))
-                    .as("positions of key %s", key)
-                    .isNotEmpty();
-        }
     }
 
     private void check(boolean isSettled) {
@@ -623,15 +694,14 @@ final class StorageSimulation implements AutoCloseable {
     private record Content(Map<Long, Read> messages, Map<Long, StorageModel.Marker> markers) {}
 
     private Content readUncommitted(CommitLog log, String topic) {
-        return read(log, topic, true);
+        return read(log, queueNo(topic), true);
     }
 
     private Map<Long, Read> read(CommitLog log, String topic) {
-        return read(log, topic, false).messages;
+        return read(log, queueNo(topic), false).messages;
     }
 
-    private Content read(CommitLog log, String topic, boolean isUncommitted) {
-        int queueNo = shard.shard().catalog().topic(topic).queueNo(0);
+    private Content read(CommitLog log, int queueNo, boolean isUncommitted) {
         Map<Long, Read> found = new HashMap<>();
         var record = new MessageRecord();
         RecordSink sink = (buffer, index, length, offset) -> {

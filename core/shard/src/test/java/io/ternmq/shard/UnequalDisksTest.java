@@ -92,9 +92,7 @@ class UnequalDisksTest {
         for (int i = 0; i < 10 * seconds; i++) {
             shard.advance(100);
             shard.maintain();
-            follower.catchUpWithoutBackgroundWork();
-            follower.maintain();
-            follower.reportDisk();
+            follower.followAndReportDisk();
         }
     }
 }

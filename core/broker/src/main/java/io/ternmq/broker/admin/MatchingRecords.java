@@ -4,9 +4,6 @@ import io.ternmq.admin.MessageKeyQuery;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.RecordSink;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 import org.agrona.DirectBuffer;
 
 /**
@@ -17,17 +14,10 @@ final class MatchingRecords implements RecordSink {
     private final MessageKeyQuery query;
     private final RecordSink next;
     private final MessageRecord record = new MessageRecord();
-    private final boolean hasMoved;
-    private final Set<List<Long>> seen = new HashSet<>();
     private int found;
     private boolean full;
 
-    /**
-     * @param hasMoved whether any of the topic's messages were relocated in the log; the index lacks the store times of
-     *     such messages and may list them twice
-     */
-    MatchingRecords(MessageKeyQuery query, boolean hasMoved, RecordSink next) {
-        this.hasMoved = hasMoved;
+    MatchingRecords(MessageKeyQuery query, RecordSink next) {
         this.query = query;
         this.next = next;
     }
@@ -39,17 +29,11 @@ final class MatchingRecords implements RecordSink {
     @Override
     public boolean accept(DirectBuffer buffer, int index, int length, long offset) {
         record.wrap(buffer, index, length);
-        if (record.topic().equals(query.topic()) && hasKey() && (!hasMoved || isNewAndInTime())) {
+        if (record.topic().equals(query.topic()) && hasKey()) {
             full = !next.accept(buffer, index, length, offset);
             found++;
         }
         return true;
-    }
-
-    private boolean isNewAndInTime() {
-        return record.storeTimestamp() >= query.fromMs()
-                && record.storeTimestamp() <= query.toMs()
-                && seen.add(List.of((long) record.queueId(), record.queueOffset()));
     }
 
     private boolean hasKey() {

@@ -1,5 +1,7 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
@@ -28,7 +30,7 @@ public final class MessageViews {
     /** Copies a validated record, truncating its body to {@code bodyBytesMax}. */
     static MessageView of(MessageRecord record, int bodyBytesMax, ShardAccess shard) {
         String topic = record.topic();
-        return of(record, topic, bodyBytesMax, shard.label(), shard.partitionNumber(topic, record.queueId()));
+        return of(record, origin(record, topic, shard), topic, bodyBytesMax, shard.label(), shard.partitionNumber(topic, record.queueId()));
     }
 
     /** Copies a record as a consumer sees it: the body is complete, and a retry message shows its original topic. */
@@ -38,21 +40,32 @@ public final class MessageViews {
         String original = Names.isRetryTopic(topic) ? record.property(PropertyNames.RETRY_TOPIC) : null;
         return of(
                 record,
+                // Where a transactional message was committed is known only to the shard.
+                FormerPosition.isCommitted(record) ? record.position() : FormerPosition.first(record),
                 original == null ? topic : original,
                 Integer.MAX_VALUE,
                 broker,
                 original == null ? partitionNumber : null);
     }
 
+    /** Returns the position for the message's offset id, which must not change when the record is moved. */
+    private static long origin(MessageRecord record, String name, ShardAccess shard) {
+        Topic topic = shard.catalog().topic(name);
+        return topic == null || !topic.hasQueue(record.queueId())
+                ? record.position()
+                : FormerPosition.origin(shard.reader(), shard.queues(), topic.queueNo(record.queueId()), record);
+    }
+
     private static MessageView of(
             MessageRecord record,
+            long origin,
             String topic,
             int bodyBytesMax,
             @Nullable String broker,
             @Nullable Integer partitionNumber) {
         Map<String, String> properties = new LinkedHashMap<>();
         record.forEachProperty(properties::put);
-        String offsetId = new OffsetMessageId(record.storeHost(), record.position()).encode();
+        String offsetId = new OffsetMessageId(record.storeHost(), origin).encode();
         byte[] stored = record.body();
         byte[] body = BodyDecompression.decompress(record.sysFlag(), stored);
         boolean isPacked = (record.sysFlag() & SysFlag.COMPRESSED) != 0 && body == stored;

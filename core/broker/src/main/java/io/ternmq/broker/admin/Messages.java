@@ -1,5 +1,6 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.shard.command.NewestMessages;
 import io.ternmq.admin.IndexPage;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageKeyQuery;
@@ -14,7 +15,6 @@ import io.ternmq.admin.common.PageSize;
 import io.ternmq.admin.common.ScanCursor;
 import io.ternmq.admin.common.SearchRules;
 import io.ternmq.admin.common.TraceRules;
-import io.ternmq.log.KeySearch;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.TagFilter;
@@ -137,8 +137,8 @@ public final class Messages implements MessageAdmin {
      * @param sink receives the records until it returns false
      */
     public void find(MessageKeyQuery query, RecordSink sink) {
-        long[] positions = query.byTag() ? positionsByTag(query) : positionsByKey(query);
-        MatchingRecords matching = new MatchingRecords(query, hasMoved(query.topic()), sink);
+        long[] positions = candidates(query);
+        MatchingRecords matching = new MatchingRecords(query, sink);
         for (int i = 0; i < positions.length && matching.wantsMore(); i++) {
             boolean unused = shard.reader().readAt(positions[i], onlyVisible(matching), shard.scratch());
         }
@@ -153,31 +153,19 @@ public final class Messages implements MessageAdmin {
                 && sink.accept(buffer, index, length, offset);
     }
 
-    private long[] positionsByTag(MessageKeyQuery query) {
-        Topic topic = shard.find(query.topic());
-        return topic == null
-                ? new long[0]
-                : new TagSearch(shard.queues(), shard.reader(), shard.scratch()).find(topic, query);
-    }
-
-    /**
-     * Returns whether any of the topic's messages were relocated in the log. For such a message, the key index has the
-     * time of the relocation, which is later than the store time.
-     */
-    private boolean hasMoved(String name) {
-        Topic topic = shard.broker().catalog().topic(name);
-        return topic != null
-                && IntStream.of(topic.queueNos())
-                        .anyMatch(queueNo -> shard.queues().movedEnd(queueNo) > 0);
-    }
-
-    private long[] positionsByKey(MessageKeyQuery query) {
-        return new KeySearch(shard.shard().keys(), shard.reader(), shard.scratch())
-                .find(
-                        query.topic(),
+    private long[] candidates(MessageKeyQuery query) {
+        Topic topic = query.byTag() ? shard.find(query.topic()) : shard.catalog().topic(query.topic());
+        if (topic == null) {
+            return new long[0];
+        }
+        var newest = new NewestMessages(topic, shard.reader(), shard.queues(), shard.scratch());
+        return query.byTag()
+                ? newest.ordered(new TagSearch(shard.queues(), shard.reader(), shard.scratch()).find(topic, query))
+                : newest.withKey(
+                        shard.shard().keys(),
                         query.key(),
                         query.fromMs(),
-                        hasMoved(query.topic()) ? Long.MAX_VALUE : query.toMs(),
+                        query.toMs(),
                         query.countMax() * CANDIDATES_PER_MESSAGE);
     }
 

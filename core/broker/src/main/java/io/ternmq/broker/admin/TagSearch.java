@@ -7,7 +7,6 @@ import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.message.TagHash;
 import io.ternmq.shard.catalog.Topic;
-import java.util.Arrays;
 import org.agrona.collections.LongArrayList;
 
 /**
@@ -31,21 +30,14 @@ final class TagSearch {
         this.scratch = scratch;
     }
 
-    /** Returns log positions, newest first, up to the requested count per queue. */
+    /** Returns the positions of the newest messages of each queue, up to the requested count per queue. */
     long[] find(Topic topic, MessageKeyQuery query) {
         LongArrayList found = new LongArrayList();
         int scanMax = Math.max(BLOCK, SCAN_MAX / Math.max(1, topic.queueCount()));
         for (int queueNo : topic.queueNos()) {
             find(queueNo, query, scanMax, found);
         }
-        long[] positions = found.toLongArray();
-        Arrays.sort(positions);
-        for (int i = 0, k = positions.length - 1; i < k; i++, k--) {
-            long newer = positions[k];
-            positions[k] = positions[i];
-            positions[i] = newer;
-        }
-        return positions;
+        return found.toLongArray();
     }
 
     private void find(int queueNo, MessageKeyQuery query, int scanMax, LongArrayList found) {

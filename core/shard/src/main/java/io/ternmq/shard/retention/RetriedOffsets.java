@@ -1,5 +1,6 @@
 package io.ternmq.shard.retention;
 
+import java.util.Set;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadScratch;
@@ -56,18 +57,22 @@ final class RetriedOffsets {
         if (nowMs >= nextMs) {
             nextMs = nowMs + INTERVAL_MS;
             oldestMs = Long.MAX_VALUE;
-            find(nowMs).entrySet().stream()
+            // A position tells the age only of a message that retention has not moved.
+            Set<Map.Entry<Integer, Long>> firsts = find(nowMs).entrySet();
+            firsts.stream().filter(this::mayBeMoved).forEach(this::readTime);
+            firsts.stream()
+                    .filter(first -> !mayBeMoved(first))
                     .min(Comparator.comparingLong(this::position))
                     .ifPresent(this::readTime);
         }
         return oldestMs;
     }
 
-    /** A message that retention has moved is older than its position suggests. */
+    private boolean mayBeMoved(Map.Entry<Integer, Long> first) {
+        return first.getValue() < log.queues().movedEnd(first.getKey());
+    }
+
     private long position(Map.Entry<Integer, Long> first) {
-        if (first.getValue() < log.queues().movedEnd(first.getKey())) {
-            return 0;
-        }
         return log.queues().copy(first.getKey(), first.getValue(), 1, entry) > 0 ? entry.position(0) : Long.MAX_VALUE;
     }
 
@@ -80,9 +85,7 @@ final class RetriedOffsets {
                         new ReadLimits(1, 1, 1),
                         TagFilter.ALL,
                         (buffer, index, length, offset) -> {
-                            oldestMs = new MessageRecord()
-                                    .wrap(buffer, index, length)
-                                    .storeTimestamp();
+                            oldestMs = Math.min(oldestMs, new MessageRecord().wrap(buffer, index, length).storeTimestamp());
                             return true;
                         },
                         scratch);
