@@ -1,5 +1,6 @@
 package io.ternmq.log;
 
+import io.ternmq.log.checkpoint.KeptIndexes;
 import io.ternmq.log.segment.ReplicaDisks;
 import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.append.CommandOffsets;
@@ -93,7 +94,7 @@ public final class CommitLog implements AutoCloseable {
     /** The file that the process which has the log open keeps locked. */
     public static final String LOCK = "lock";
 
-    private static final String INDEX = "index";
+    private static final String INDEX = KeptIndexes.DIRECTORY;
 
     /** A batch that reaches this size is written to the file early, without being fsynced or published. */
     private static final int SPILL_BYTES = 1024 * 1024;
@@ -295,7 +296,8 @@ public final class CommitLog implements AutoCloseable {
         entries.resume(outcome.logId(), outcome.next());
         flusher.resume(outcome.logId(), end);
         scrubber.resume(outcome.logId(), files.startPosition());
-        checkpointProducer.resume(outcome.report().checkpointPosition());
+        // A copied checkpoint does not describe the indexes, so it is due for replacement.
+        checkpointProducer.resume(checkpoints.hasKeptIndexes() ? 0 : outcome.report().checkpointPosition());
         report = outcome.report();
         readOnlyReason = report.readOnlyReason();
         unread = outcome.unread();

@@ -4,6 +4,11 @@ import static io.ternmq.shard.RetentionSimulation.SEGMENT_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.protocol.message.MessageRecord;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.log.checkpoint.KeptIndexes;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import java.io.IOException;
@@ -170,6 +175,35 @@ class SegmentCleanerTest {
         assertThat(shard.log().deleted().end() > position).isEqualTo(isShort);
         shard.run(3 * MINUTE_MS);
         assertThat(shard.log().sizeBytes()).isLessThan(position + 3 * SEGMENT_BYTES);
+    }
+
+    @Test
+    void aFollowerThatMissedAFreedSegmentDoesNotReadItsArchiveAgain() throws IOException {
+        var random = new Random(1);
+        var follower = new SimulatedFollower(2, RetentionSimulation.SETTINGS, shard, disk);
+        keepArchiveBesideClicks();
+        follower.catchUp(random);
+        assertThat(follower.log().checkpointNow(shard.clock.time())).isTrue();
+        shard.send("archive", "moved");
+        long unused = streamClicks(2);
+
+        follower.catchUp(random);
+
+        assertThat(follower.copyCount()).isOne();
+        assertThat(follower.log().recoveryReport().indexRebuilt()).isFalse();
+        int queueNo = shard.shard().catalog().topic("archive").queueNo(0);
+        try (var scratch = new ReadScratch()) {
+            assertThat(Stream.of(0, 99, 100)
+                            .map(offset -> follower.log().reader().readOne(queueNo, offset, scratch, MessageRecord::body))
+                            .map(body -> new String(body, StandardCharsets.UTF_8)))
+                    .containsExactly(BODY, BODY, "moved");
+        }
+        assertThat(follower.log().checkpointNow(shard.clock.time())).isTrue();
+        assertThat(follower.disk().paths())
+                .doesNotContain(KeptIndexes.CHECKPOINT)
+                .filteredOn(path -> path.startsWith("checkpoint-"))
+                .hasSize(1);
+        follower.close();
     }
 
     private void keepArchiveBesideClicks() {

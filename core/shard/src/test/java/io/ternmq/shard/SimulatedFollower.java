@@ -2,6 +2,8 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.protocol.upgrade.Feature;
+import io.ternmq.log.checkpoint.KeptIndexes;
 import io.ternmq.log.segment.ReplicaDisks;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogSettings;
@@ -67,10 +69,22 @@ final class SimulatedFollower {
             return;
         }
         if (follower.log().endPosition() < leader.deleted().end()) {
+            boolean keepsIndexes = ++copyCount % 4 != 0 && follower.featureLevel().has(Feature.KEPT_INDEXES);
             follower.close();
-            followerDisk = new FaultyDisk(seed + ++copyCount);
+            if (keepsIndexes) {
+                KeptIndexes.keep(followerDisk.root());
+                followerDisk.paths().stream()
+                        .filter(path -> !path.startsWith(KeptIndexes.DIRECTORY) && !path.equals(KeptIndexes.CHECKPOINT))
+                        .forEach(followerDisk::lose);
+            } else {
+                followerDisk = new FaultyDisk(seed + copyCount);
+            }
             copyFiles(leader);
             follower = openFollower();
+            if (copyCount % 3 == 0) { // before it has a checkpoint of its own
+                followerDisk.kill();
+                follower = openFollower();
+            }
         } else if (random.nextInt(20) == 0) {
             followerDisk.kill();
             follower = openFollower();

@@ -2,6 +2,9 @@ package io.ternmq.cluster.recovery;
 
 import static io.ternmq.cluster.storage.ShardFiles.FREE_BYTES_MIN;
 
+import io.ternmq.protocol.upgrade.Feature;
+import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.log.checkpoint.KeptIndexes;
 import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.replica.LogDamage;
 import io.ternmq.cluster.replica.ShardHost;
@@ -60,6 +63,8 @@ public final class LogFetcher {
         COMPLETE,
         /** The source has deleted entries that it lacks, or they do not fit on the disk. */
         OBSOLETE,
+        /** Like {@link #OBSOLETE}, and its indexes are still of use. */
+        OUTDATED,
         DAMAGED,
         /** The logs do not fit together. The fault may be the source's. */
         DIVERGENT
@@ -210,7 +215,7 @@ public final class LogFetcher {
                 return end == 0 ? Local.OBSOLETE : Local.DIVERGENT;
             }
             if (end < Math.max(source.startPosition(), source.gaps().end())) {
-                return Local.OBSOLETE;
+                return own.featureLevel().has(Feature.KEPT_INDEXES) ? Local.OUTDATED : Local.OBSOLETE;
             }
             long sourceEnd = source.end().position();
             if (end >= sourceEnd) {
@@ -239,10 +244,18 @@ public final class LogFetcher {
         long logBytes = transfer.awaitLogWithin(ShardFiles.roomBytes(directory, freeSpace.getAsLong()), source);
         LOG.info("Copying the log from {}: {} MiB", transfer.name(), logBytes >> 20);
         Path staging = ShardFiles.staging(directory);
-        if (local == Local.OBSOLETE && Files.exists(directory.resolve("log")) && !Files.exists(staging)) {
+        boolean isBehind = local == Local.OBSOLETE || local == Local.OUTDATED;
+        if (isBehind && Files.exists(directory.resolve("log")) && !Files.exists(staging)) {
             ShardFiles.move(directory, staging); // the copy keeps the segments that the source still has
-        } else if (local == Local.OBSOLETE) {
+            if (local == Local.OUTDATED) {
+                KeptIndexes.keep(DiskDirectory.open(staging));
+            }
+        } else if (isBehind) {
             ShardFiles.deleteLog(directory); // first, because the disk may be too small for both logs
+        }
+        if (appliedIndexTracker.flushed().index() < 0) {
+            // The source has freed the entries that would show a common history, so only an applied index does.
+            Files.deleteIfExists(staging.resolve(KeptIndexes.CHECKPOINT));
         }
         try {
             transfer.copyTo(staging);

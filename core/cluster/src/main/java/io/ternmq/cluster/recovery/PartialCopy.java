@@ -1,5 +1,6 @@
 package io.ternmq.cluster.recovery;
 
+import io.ternmq.log.checkpoint.KeptIndexes;
 import io.ternmq.cluster.storage.ShardFiles;
 import io.ternmq.log.segment.Segment;
 import java.io.IOException;
@@ -18,11 +19,15 @@ import java.util.stream.Stream;
 final class PartialCopy {
     private final NavigableMap<Long, Path> segments = new TreeMap<>();
 
-    /** Deletes everything but the segments, because the copy resumes with a new checkpoint. */
+    /**
+     * Deletes everything but the segments and any {@link KeptIndexes}, because the copy resumes with a new checkpoint.
+     */
     PartialCopy(Path directory) throws IOException {
+        Path ofIndexes = directory.resolve(KeptIndexes.CHECKPOINT);
+        List<Path> kept = Files.exists(ofIndexes) ? List.of(ofIndexes, directory.resolve(KeptIndexes.DIRECTORY)) : List.of();
         Path log = directory.resolve(Segment.DIRECTORY);
         for (Path file : list(directory)) {
-            if (!file.equals(log)) {
+            if (!file.equals(log) && !kept.contains(file)) {
                 ShardFiles.delete(file);
             }
         }

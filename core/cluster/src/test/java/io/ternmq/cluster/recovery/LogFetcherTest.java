@@ -3,6 +3,8 @@ package io.ternmq.cluster.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.atomic.AtomicReference;
+import io.ternmq.log.checkpoint.KeptIndexes;
 import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.peer.PeerRequest;
 import io.ternmq.cluster.replica.LogDamage;
@@ -126,7 +128,7 @@ class LogFetcherTest {
     void aCopySkipsFreedSegmentsAndKeepsThoseThatTheNodeHas(boolean hasOlderLog) throws IOException {
         StoredReplica leader = node();
         append(leader, new FeatureLevelRaised(FeatureLevel.NEWEST));
-        StoredReplica own = hasOlderLog ? leader.apply(20, "a").copyTo(node().data) : node();
+        StoredReplica own = hasOlderLog ? leader.apply(20, "a").checkpoint().copyTo(node().data) : node();
         List<Path> segments = leader.apply(80, "a").checkpoint().segments();
         Path link = directory.resolve("link");
         if (hasOlderLog) {
@@ -136,6 +138,8 @@ class LogFetcherTest {
         leader.apply(1, "a").checkpoint().apply(1, "a").checkpoint();
         Files.deleteIfExists(segments.get(2));
         Files.deleteIfExists(segments.get(3));
+        var wereKept = new AtomicReference<>(false);
+        own.beforeOpen = () -> wereKept.compareAndSet(false, Files.exists(own.shard().resolve(KeptIndexes.CHECKPOINT)));
         CommitLog log = open(leader);
 
         restore(own, leader.serve(log, () -> {}));
@@ -148,6 +152,8 @@ class LogFetcherTest {
                 .noneMatch(log.deleted()::contains);
         assertThat(Files.exists(link) && Files.isSameFile(link, own.segments().get(0)))
                 .isEqualTo(hasOlderLog);
+        assertThat(wereKept).hasValue(hasOlderLog);
+        assertThat(own.shard().resolve(KeptIndexes.CHECKPOINT)).doesNotExist();
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.ternmq.log.checkpoint;
 
+import org.jspecify.annotations.Nullable;
 import io.ternmq.log.append.Indexes;
 import io.ternmq.log.fault.LogOpenException;
 import io.ternmq.log.index.CorruptIndexException;
@@ -28,6 +29,40 @@ public final class CheckpointRestore {
         }
         checkpoints.read(checkpoint.name(), this::restoreSlice);
         return indexesMatch;
+    }
+
+    /**
+     * Restores the state from a copied checkpoint, and the indexes as they were at this replica's own, earlier one.
+     *
+     * @return false if the indexes must be rebuilt
+     */
+    public boolean restore(CheckpointSummary copied, @Nullable CheckpointSummary own) throws IOException {
+        // After a trim beyond that checkpoint, the missed offsets would become holes, and not move the queues' starts.
+        indexesMatch = own != null
+                && own.logId() == copied.logId()
+                && own.replay().position() >= copied.startPosition()
+                && own.position() <= copied.replay().position();
+        indexes.assumeDeltas();
+        if (own != null && indexesMatch) {
+            replayPosition = own.replay().position();
+            checkpoints.read(own.name(), (owner, number, stamp, in) -> {
+                if (isIndex(owner)) {
+                    restoreIndex(owner, stamp, in);
+                }
+            });
+        }
+        checkpoints.read(copied.name(), (owner, number, stamp, in) -> {
+            if (owner == CheckpointLayout.OWNER_QUEUES) {
+                indexes.queues().expectEnds(in, stamp);
+            } else if (!isIndex(owner)) {
+                restoreSlice(owner, number, stamp, in);
+            }
+        });
+        return indexesMatch;
+    }
+
+    private static boolean isIndex(int owner) {
+        return owner == CheckpointLayout.OWNER_QUEUES || owner == CheckpointLayout.OWNER_KEYS;
     }
 
     private void restoreSlice(int owner, int number, long stamp, SliceInput in) throws IOException {

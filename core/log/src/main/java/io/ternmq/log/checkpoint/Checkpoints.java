@@ -96,6 +96,16 @@ public final class Checkpoints {
                 .orElse(null);
     }
 
+    /** Returns whether the index files are described by {@link #ofKeptIndexes}, and not by the newest checkpoint. */
+    public boolean hasKeptIndexes() throws IOException {
+        return KeptIndexes.existIn(directory);
+    }
+
+    /** Returns null if that checkpoint is corrupt. See {@link KeptIndexes}. */
+    public @Nullable CheckpointSummary ofKeptIndexes() {
+        return verify(KeptIndexes.CHECKPOINT);
+    }
+
     /** See {@link ArchivedCheckpoints#keepStateOf}. */
     public PositionRanges keepStateOf(long timeMs, long periodMs, PositionRanges gone) {
         return archive.keepStateOf(timeMs, periodMs, gone, retained());
@@ -155,8 +165,10 @@ public final class Checkpoints {
         List<CheckpointSummary> updated = new ArrayList<>();
         updated.add(summary);
         List<CheckpointSummary> before = retained();
+        // Recovery must never fall back to the copied checkpoint, whose blocks are those of other files.
+        boolean replacesCopied = hasKeptIndexes();
         for (CheckpointSummary older : before) {
-            if (!older.name().equals(name) && updated.size() < RETAINED_COUNT) {
+            if (!older.name().equals(name) && updated.size() < RETAINED_COUNT && !replacesCopied) {
                 updated.add(older);
             }
         }
@@ -169,6 +181,11 @@ public final class Checkpoints {
             }
         }
         deleteOthers(updated);
+        if (replacesCopied) {
+            directory.fsync();
+            directory.delete(KeptIndexes.CHECKPOINT);
+            directory.fsync();
+        }
         return summary;
     }
 

@@ -614,6 +614,15 @@ public final class QueueIndex implements AutoCloseable {
         }
     }
 
+    /** Like {@link #restoreEnds}, for a restored index and the slices of a later checkpoint of another replica. */
+    public void expectEnds(SliceInput in, long stamp) throws IOException {
+        boolean isLast = in.readByte() == ALLOCATOR_SLICE;
+        long unusedGeneration = in.readLong();
+        if (!isLast) {
+            checkpointedEndOffsets.read(in, stamp);
+        }
+    }
+
     /** Called on the shard thread when replay has finished. */
     public void recovered() throws IOException {
         checkpointedEndOffsets.forEach(this::raiseEnd);

@@ -226,7 +226,14 @@ public final class Recovery {
     private boolean restore(FoundSegments found, EntryScan scan, CheckpointSummary checkpoint, IndexReplay index)
             throws IOException {
         CheckpointRestore restore = new CheckpointRestore(checkpoints, indexes, state);
-        if (restore.restore(checkpoint)) {
+        if (checkpoints.hasKeptIndexes()) {
+            CheckpointSummary own = checkpoints.ofKeptIndexes();
+            if (restore.restore(checkpoint, own) && own != null) {
+                progress.begin(own.replay().position(), found.endPosition());
+                index.run(found, scan, own.replay().position(), checkpoint.replay().position());
+                return false; // after a mismatch, the caller rebuilds them
+            }
+        } else if (restore.restore(checkpoint)) {
             return false;
         }
         rebuild(found, scan, checkpoint, index, checkpoint.replay().position());

@@ -63,6 +63,8 @@ public enum Feature {
 
     /** A topic can opt out of the deadline for erasure. */
     OPTIONAL_ERASURE(FeatureLevel.V0_4),
+    /** A replica that copies another one's checkpoint keeps its own indexes. */
+    KEPT_INDEXES(FeatureLevel.V0_4),
     /** An alert rule can watch the list of problems. */
     HEALTH_RULES(FeatureLevel.V0_4);
 
