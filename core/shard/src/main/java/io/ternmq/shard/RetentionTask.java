@@ -1,5 +1,12 @@
 package io.ternmq.shard;
 
+import java.util.function.Supplier;
+import io.ternmq.shard.retention.PrefixTrim;
+import io.ternmq.shard.retention.TrimByAge;
+import io.ternmq.shard.retention.SegmentReclaimer;
+import io.ternmq.shard.retention.SpaceReclaimer;
+import io.ternmq.shard.retention.legacy.OldestFirstReclaimer;
+import io.ternmq.shard.retention.legacy.LogPace;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogSettings;
 import io.ternmq.protocol.attribute.TopicRetention;
@@ -17,8 +24,6 @@ import io.ternmq.shard.retention.DiskPressure;
 import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.retention.Expiry;
 import io.ternmq.shard.retention.HeldTopics;
-import io.ternmq.shard.retention.LapErasure;
-import io.ternmq.shard.retention.LogPace;
 import io.ternmq.shard.retention.PeerGroups;
 import io.ternmq.shard.retention.SegmentCleaner;
 import io.ternmq.shard.state.RetentionHold;
@@ -32,73 +37,36 @@ import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Enforces retention without losing data that is still needed. Normally it advances the start of the log.
- *
- * <p>Messages waiting in a delay level keep their part of the log from being deleted until they are delivered, which
- * takes at most two hours. Timers, pending half messages and the latest message per key of compacted topics are first
- * copied to the end of the log, in small steps. Old data is deleted only after all copies are durable.
- *
- * <p>An open transaction that would hold back the log activates retention per topic, which moves its messages. From
- * {@link Feature#FREED_RANGES} on, so does anything else.
- *
- * <p>With retention per topic, {@link Expiry} deletes messages, and {@link SegmentCleaner} frees segments. Shard thread
- * only.
+ * Runs the steps that delete data, in their order: {@link Expiry} deletes messages, a {@link SpaceReclaimer} frees
+ * segments, and {@link LogCleaner} compacts topics. Shard thread only.
  */
 final class RetentionTask {
     private static final long INTERVAL_MS = 10_000;
-    /** Pause between steps, and while waiting for the copies to become durable. */
-    private static final long PAUSE_MS = 10;
-    /** Pause between the steps that copy whole topics. */
-    private static final long COPY_PAUSE_MS = 2;
-
-    /**
-     * The free space required to write the record that trims the log. It is small because trimming is what frees space.
-     * Other writes are rejected earlier, so this space stays available.
-     */
-    private static final long RECORD_BYTES = 1_024;
-
-    /** The most that one step copies to keep up with clients. */
-    private static final long STEP_BYTES_MAX = 4 << 20;
 
     /** How often the holds are looked up while they are unknown. */
     private static final long HOLDS_POLL_MS = 100;
 
-    private static final long NONE = -1;
-
     private final CommitLog log;
     private final ShardState state;
-    private final ClockJumps clockJumps;
-    private final DelayedDelivery delayed;
-    private final TimedDelivery timed;
     private final Compaction compaction;
-    private final List<Relocator> relocators;
     private final ShardListener listener;
     private final ExpiredCounts expired;
     private final Expiry expiry;
-    private final LogPace pace;
-    private final SegmentCleaner segments;
     private final DiskPressure pressure;
     private final LogCleaner cleaner;
     private final CheckpointPrompt prompt;
+    private final SpaceReclaimer newestReclaimer;
+    private final Supplier<SpaceReclaimer> olderReclaimer;
+    private volatile SpaceReclaimer reclaimer;
     private boolean isPerTopic;
     private long plannedVersion;
     private LogSettings.RetentionPolicy plannedPolicy;
     private int commandCount;
-    private long copiedBytes;
-    private long stepEnd;
-    private boolean paused;
-    private boolean failed;
-    private long reportedPosition = NONE;
+    private long reportedPosition = -1;
     private long nextMs;
+
     /** While the holds are unknown, when to look again; otherwise 0. */
     private long holdsPollMs;
-
-    private long target = NONE;
-    /**
-     * The log's end position, recorded once all pending data before {@code target} has been delivered or copied.
-     * {@link #NONE} until then.
-     */
-    private long clearedPosition = NONE;
 
     RetentionTask(
             LogSettings settings,
@@ -114,25 +82,23 @@ final class RetentionTask {
             long nowMs) {
         this.log = log;
         this.state = state;
-        this.clockJumps = clockJumps;
-        this.delayed = delayed;
-        this.timed = timed;
         this.compaction = compaction;
-        this.relocators = List.of(timed, halfMessagesFrom.apply(0), compaction);
         this.listener = listener;
         this.expired = new ExpiredCounts(log.queues());
         this.expiry = new Expiry(log, state, settings.segmentBytes(), clockJumps::agesAt, expired, compaction);
         this.pressure = new DiskPressure(log, settings, shardCount, nowMs);
-        var erasure = new LapErasure(log, state);
-        this.pace = new LogPace(log, state, settings, pressure, erasure, expiry, compaction, delayed, timed);
-        this.segments = new SegmentCleaner(log, state, settings, pressure, expiry, compaction, halfMessagesFrom);
+        var segments = new SegmentCleaner(log, state, settings, pressure, expiry, compaction, halfMessagesFrom);
+        var byAge = new TrimByAge(log, state, clockJumps::agesAt, delayed, timed, compaction, expired);
+        var trim = new PrefixTrim(log, List.of(timed, halfMessagesFrom.apply(0)), compaction, pressure);
+        this.newestReclaimer = new SegmentReclaimer(segments, byAge, trim, expiry, compaction);
+        this.olderReclaimer = () -> {
+            var pace = new LogPace(log, state, settings, pressure, expiry, compaction, delayed, timed);
+            return new OldestFirstReclaimer(log, pace, byAge, trim, expiry, compaction, listener::retentionPaused);
+        };
+        this.reclaimer = newestReclaimer;
         this.cleaner = new LogCleaner(log, state, clockJumps::agesAt, (decision, topic, queueId) -> {
             expiry.recount(topic, queueId);
-            if (freesRanges()) {
-                segments.onRemoval(decision, topic);
-            } else {
-                erasure.onRemoval(topic);
-            }
+            reclaimer.onRemoval(decision, topic);
         });
         this.prompt = new CheckpointPrompt(log);
         log.addBackgroundWork(segments::work);
@@ -140,11 +106,6 @@ final class RetentionTask {
         log.addBackgroundWork(cleaner::work);
         this.plannedPolicy = log.retention();
         this.nextMs = nowMs + INTERVAL_MS;
-    }
-
-    /** Thread-safe. */
-    private boolean freesRanges() {
-        return state.featureLevel().has(Feature.FREED_RANGES);
     }
 
     /** Call before the first message is appended. */
@@ -176,7 +137,7 @@ final class RetentionTask {
 
     /** Thread-safe. */
     long deadBytes() {
-        return freesRanges() ? segments.deadBytes() : pace.deadBytes();
+        return reclaimer.deadBytes();
     }
 
     /** See {@link Expiry#admitsSweep}. */
@@ -189,18 +150,23 @@ final class RetentionTask {
         return Math.max(holdsPollMs, Math.min(Math.min(nextMs, cleaner.nextMs()), expiry.nextMs()));
     }
 
-    /** Returns whether the shard's next round must be {@link #decideWholeRound} and nothing else. */
+    /** Returns whether the shard's next round must be {@link #reclaim} and nothing else. */
     boolean needsWholeRound() {
-        return segments.needsWholeRound();
+        return reclaimer.needsWholeRound();
     }
 
-    void decideWholeRound(long nowMs, Consumer<Command> executor) {
-        nextMs = segments.step(nowMs, executor);
-        reportIfBlocked();
+    /** Runs one step of freeing space. */
+    void reclaim(long nowMs, Consumer<Command> executor) {
+        nextMs = reclaimer.step(nowMs, executor);
+        if (compaction.blockedPosition() != reportedPosition) {
+            reportedPosition = compaction.blockedPosition();
+            listener.retentionBlocked(reportedPosition);
+        }
     }
 
     /** Submits commands for the steps that are due, and returns their count. */
     int decide(long nowMs, Consumer<Command> executor) {
+        followFeatureLevel();
         if (pressure.observe(nowMs) && isPerTopic) {
             expiry.surveyNow();
         }
@@ -212,7 +178,7 @@ final class RetentionTask {
             return 0;
         }
         holdsPollMs = 0;
-        if (target == NONE && !segments.isBusy() && RetentionHold.isActive(state, log, nowMs)) {
+        if (!reclaimer.isBusy() && RetentionHold.isActive(state, log, nowMs)) {
             nextMs = nowMs + INTERVAL_MS;
             expiry.postpone(nextMs);
             cleaner.postpone(nextMs);
@@ -227,35 +193,33 @@ final class RetentionTask {
         restartIfChanged();
         boolean isSurveyed = expiry.decide(nowMs, counting);
         restartIfChanged();
-        if (target == NONE && isPerTopic && freesRanges()) {
-            clean(isSurveyed, nowMs, counting);
-        } else if (target == NONE && (isSurveyed || nowMs >= nextMs)) {
-            choose(nowMs, counting);
+        if (isSurveyed) {
+            reclaimer.onSurveyed();
         }
-        int stepCount = target != NONE && nowMs >= nextMs ? advance(nowMs, counting) : 0;
+        if (nowMs >= nextMs || (isSurveyed && !reclaimer.isBusy())) {
+            reclaim(nowMs, counting);
+        }
         if (!expiry.isSurveying()) {
             cleaner.decide(nowMs, counting);
         } else {
             cleaner.postpone(expiry.nextMs());
         }
         prompt.runForIndex(nowMs, counting);
-        return stepCount + commandCount;
-    }
-
-    private void clean(boolean isSurveyed, long nowMs, Consumer<Command> executor) {
-        if (isSurveyed) {
-            segments.onSurveyed();
-        }
-        if (nowMs >= nextMs || (isSurveyed && !segments.isBusy())) {
-            nextMs = segments.step(nowMs, executor);
-            reportIfBlocked();
-        }
+        return commandCount;
     }
 
     /**
-     * Abandons a planned log trim if the retention settings have changed, because the trim might delete data that must
-     * now be kept.
+     * Chooses the reclaimer, before its first step and when the level rises. That abandons an unfinished trim. Raising
+     * the level has left the originals of its copies to an erasure.
      */
+    private void followFeatureLevel() {
+        boolean freesRanges = state.featureLevel().has(Feature.FREED_RANGES);
+        if (freesRanges != reclaimer.equals(newestReclaimer)) {
+            reclaimer = freesRanges ? newestReclaimer : olderReclaimer.get();
+            reclaimer.restart(isPerTopic);
+        }
+    }
+
     private void restartIfChanged() {
         boolean isActive = expiry.isActive();
         LogSettings.RetentionPolicy policy = log.retention();
@@ -265,141 +229,8 @@ final class RetentionTask {
             isPerTopic = isActive;
             plannedPolicy = policy;
             plannedVersion = state.topics().retentionVersion();
-            target = NONE;
-            if (!isActive) {
-                segments.stop();
-            }
-            if (!segments.isBusy()) { // it frees only what stored offsets have deleted, whatever the settings
-                compaction.cancel();
-            }
-            pace.reset();
+            reclaimer.restart(isActive);
             expiry.surveyNow();
         }
-    }
-
-    private void choose(long nowMs, Consumer<Command> executor) {
-        if (!isPerTopic) {
-            nextMs = chooseTarget(nowMs, executor) ? nowMs : nowMs + INTERVAL_MS;
-            return;
-        }
-        long position = pace.choose(nowMs, executor);
-        if (position < 0) {
-            nextMs = nowMs + (position == LogPace.PENDING ? PAUSE_MS : INTERVAL_MS);
-        } else {
-            nextMs = nowMs;
-            target = position;
-            clearedPosition = NONE;
-            copiedBytes = 0;
-            stepEnd = log.endPosition();
-        }
-    }
-
-    private boolean chooseTarget(long nowMs, Consumer<Command> executor) {
-        LongUnaryOperator ageMs = timeMs -> clockJumps.ageMs(timeMs, nowMs);
-        long expiredEnd = log.retentionPosition(ageMs, delayed.firstWaitingPosition());
-        long wanted = log.retentionPosition(
-                ageMs, Math.min(expiredEnd, state.producerTransactions().heldPosition()));
-        if (wanted <= log.startPosition()) {
-            if ((freesRanges() ? log.retentionPosition(ageMs, Long.MAX_VALUE) : expiredEnd) > wanted) {
-                activateExpiry(executor);
-            }
-            return false;
-        }
-        if (expiry.keepsAuditBefore(wanted)) {
-            activateExpiry(executor);
-            return false;
-        }
-        long position = compaction.scannedPosition(log.startPosition(), wanted);
-        if (position <= log.startPosition()) {
-            return false;
-        }
-        if (!timed.isWorthRelocating(log.startPosition(), position)) {
-            if (freesRanges()) {
-                activateExpiry(executor);
-            } else if (!paused) {
-                paused = true;
-                listener.retentionPaused(position - log.startPosition());
-            }
-            return false;
-        }
-        paused = false;
-        target = position;
-        clearedPosition = NONE;
-        return true;
-    }
-
-    private void activateExpiry(Consumer<Command> executor) {
-        if (log.hasSpace(Decision.RECORDS_BYTES, true)) {
-            executor.accept(new InternalCommand(Expiry::activate));
-            expiry.surveyNow();
-        }
-    }
-
-    private int advance(long nowMs, Consumer<Command> executor) {
-        if (clearedPosition == NONE) {
-            failed = false;
-            long before = log.endPosition();
-            for (Relocator relocator : relocators) {
-                if (!relocator.relocate(target, command -> executeCopy(command, executor))) {
-                    if (relocator.equals(compaction)) {
-                        keepUp(before, executor);
-                    }
-                    reportIfBlocked();
-                    nextMs = nowMs
-                            + (failed
-                                    ? Decision.RETRY_MS
-                                    : isPerTopic && log.endPosition() > before ? COPY_PAUSE_MS : PAUSE_MS);
-                    return 1;
-                }
-            }
-            clearedPosition = log.endPosition();
-        }
-        if (log.durablePosition() < clearedPosition) {
-            nextMs = nowMs + PAUSE_MS;
-            return 0;
-        }
-        if (!log.hasSpace(RECORD_BYTES, true)) {
-            nextMs = nowMs + Decision.RETRY_MS;
-            return 0;
-        }
-        long position = target;
-        target = NONE;
-        nextMs = nowMs + INTERVAL_MS;
-        executor.accept(new InternalCommand(decision -> {
-            if (!isPerTopic) {
-                expired.beforeTrim(position, decision);
-            }
-            decision.append(new LogTrimmed(position));
-        }));
-        if (isPerTopic) {
-            pace.trimmed(copiedBytes, nowMs);
-        }
-        return 1;
-    }
-
-    /** On a disk that is short of space, copies twice as much as clients have written since the last step. */
-    private void keepUp(long stepPosition, Consumer<Command> executor) {
-        long wantedEnd = stepPosition + (pace.isUrgent() ? Math.min(STEP_BYTES_MAX, 2 * (stepPosition - stepEnd)) : 0);
-        stepEnd = stepPosition;
-        while (log.endPosition() > stepEnd && log.endPosition() < wantedEnd) {
-            stepEnd = log.endPosition();
-            boolean unused = compaction.relocate(target, command -> executeCopy(command, executor));
-        }
-        stepEnd = log.endPosition();
-    }
-
-    private void reportIfBlocked() {
-        if (compaction.blockedPosition() != reportedPosition) {
-            reportedPosition = compaction.blockedPosition();
-            listener.retentionBlocked(reportedPosition);
-        }
-    }
-
-    private void executeCopy(Command command, Consumer<Command> executor) {
-        long before = log.endPosition();
-        executor.accept(command);
-        copiedBytes += log.endPosition() - before;
-        pressure.onCopied(log.endPosition() - before);
-        failed |= command.isRejected();
     }
 }

@@ -463,7 +463,7 @@ final class ShardLoop {
         batch.clear(nowMs);
         writers = 0;
         if (retentionTask.needsWholeRound()) {
-            retentionTask.decideWholeRound(nowMs, batch::add);
+            retentionTask.reclaim(nowMs, batch::add);
             commitRound();
             return 1 + housekeeping.work(nowMs);
         }

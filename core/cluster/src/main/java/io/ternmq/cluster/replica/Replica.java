@@ -82,17 +82,11 @@ public final class Replica implements EntryCommitter {
 
     private final BooleanSupplier hasFreeSpace;
     private final StateCheck stateCheck = new StateCheck();
-    private volatile boolean hasDiverged;
     private long newLogId;
     /** Only a replica without peers runs on a damaged log. */
     private boolean wasDamagedAtStart;
 
-    private boolean isHosted;
-    private boolean isIndexPersisted = true;
-    /** The disk is too full to open the log. */
-    private boolean waitsForSpace;
-
-    private volatile boolean failed;
+    private volatile ReplicaState state = ReplicaState.FOLLOWING;
     private @Nullable Applied unwritten;
     private final AtomicReference<@Nullable Runnable> spaceRecovery = new AtomicReference<>();
 
@@ -301,7 +295,7 @@ public final class Replica implements EntryCommitter {
         }
         try {
             work.run();
-            waitsForSpace = shardLog == null;
+            transition(shardLog == null ? ReplicaState.WAITING_FOR_SPACE : ReplicaState.FOLLOWING);
         } catch (RuntimeException e) {
             stopWriting("it failed to replace its log", e);
         }
@@ -349,7 +343,7 @@ public final class Replica implements EntryCommitter {
 
     /** Returns whether this replica's state has ever diverged from the leader's. */
     boolean hasDiverged() {
-        return hasDiverged;
+        return stateCheck.hasDiverged();
     }
 
     /** Returns the lag in milliseconds of a follower at the given Raft index, or 0 if it is caught up. Thread-safe. */
@@ -358,25 +352,49 @@ public final class Replica implements EntryCommitter {
     }
 
     public boolean isFailed() {
-        return failed;
+        return state == ReplicaState.FAILED;
+    }
+
+    private boolean isHosting() {
+        return state == ReplicaState.HOSTING;
+    }
+
+    /** A failed replica ignores all transitions, because its queued tasks still run. */
+    private void transition(ReplicaState next) {
+        if (!isFailed()) {
+            require(state.canTransitionTo(next), "become " + next);
+            state = next;
+        }
+    }
+
+    private void require(boolean isAllowed, String action) {
+        if (!isAllowed) {
+            throw new IllegalStateException("a replica in state " + state + " cannot " + action);
+        }
+    }
+
+    /** Call between events. A violation fails this node before it writes or deletes anything more. */
+    private void checkInvariants() {
+        require(!isLeading() || isHosting(), "lead without a shard");
+        require(!isHosting() || unwritten == null, "run a shard whose log lacks a committed batch");
     }
 
     /** Waits for one event and processes it. */
     public void doWork(long waitMs) {
-        Runnable recovery = failed || isHosted ? null : spaceRecovery.getAndSet(null);
+        Runnable recovery = isFailed() || isHosting() ? null : spaceRecovery.getAndSet(null);
         if (recovery != null) {
             recoverSpace(recovery);
             return;
         }
-        if (waitsForSpace && !failed) {
+        if (state == ReplicaState.WAITING_FOR_SPACE) {
             retryOpen();
             return;
         }
         ShardLog current = shardLog;
-        boolean busy = !isHosted && current != null && current.log().isCheckpointing();
+        boolean busy = !isHosting() && current != null && current.log().isCheckpointing();
         Applied again = unwritten;
         Event event = again != null ? again : events.poll(busy ? Math.min(waitMs, CHECKPOINT_PAUSE_MS) : waitMs);
-        if (event != null && !failed) {
+        if (event != null && !isFailed()) {
             try {
                 work(event);
             } catch (IOException | RuntimeException e) {
@@ -388,14 +406,14 @@ public final class Replica implements EntryCommitter {
         } else if (event instanceof Task task) {
             task.work().run();
         }
-        if (!failed && !waitsForSpace) {
+        if (state == ReplicaState.FOLLOWING || isHosting()) {
             runHousekeeping();
         }
     }
 
     private void work(Event event) throws IOException {
         if (event instanceof Applied batch) {
-            if (isHosted) {
+            if (isHosting()) {
                 resign();
             }
             follow(batch);
@@ -444,25 +462,22 @@ public final class Replica implements EntryCommitter {
      * rebuilt from the log. A second divergence indicates disk corruption or a bug.
      */
     private void compare(ByteBuffer rest) throws IOException {
-        if (rest.remaining() != StateCheck.BYTES) {
+        boolean hadDiverged = stateCheck.hasDiverged();
+        if (!stateCheck.differs(rest, requiredLog())) {
             return;
         }
-        if (!StateCheck.differs(rest, requiredLog())) {
-            return;
-        }
-        if (hasDiverged) {
+        if (hadDiverged) {
             throw new IllegalStateException(
                     "the state diverges from the leader's even after it was rebuilt from the log. Stop this "
                             + "node, move its data directory away and restart it, so that it copies the log");
         }
-        hasDiverged = true;
         LOG.error("The state diverges from the leader's; rebuilding it from the log");
         closeLog();
         reopen();
     }
 
     private void lead(long term) throws IOException {
-        if (isHosted) {
+        if (isHosting()) {
             resign();
         }
         ShardLog log = requiredLog();
@@ -482,7 +497,7 @@ public final class Replica implements EntryCommitter {
             reopen();
             return;
         }
-        isHosted = true;
+        transition(ReplicaState.HOSTING);
         try {
             host.lead(log);
         } catch (RuntimeException e) {
@@ -504,7 +519,7 @@ public final class Replica implements EntryCommitter {
 
     /** Stops the shard and becomes a follower. */
     void resign() throws IOException {
-        if (!isHosted) {
+        if (!isHosting()) {
             return;
         }
         endShard();
@@ -514,7 +529,7 @@ public final class Replica implements EntryCommitter {
     private void endShard() {
         host.resign(!isLeading());
         leadingTerm = NOT_LEADING;
-        isHosted = false;
+        transition(ReplicaState.FOLLOWING);
     }
 
     /**
@@ -523,7 +538,7 @@ public final class Replica implements EntryCommitter {
      * @param transfer returns once the transfer has succeeded or failed
      */
     public void transferLeadership(Runnable transfer) throws IOException {
-        if (isHosted) {
+        if (isHosting()) {
             endShard();
             transfer.run();
             reopen();
@@ -536,7 +551,7 @@ public final class Replica implements EntryCommitter {
             pause();
             return;
         }
-        waitsForSpace = false;
+        transition(ReplicaState.FOLLOWING);
         try {
             reopen();
         } catch (IOException | RuntimeException e) {
@@ -546,6 +561,7 @@ public final class Replica implements EntryCommitter {
 
     /** Discards the in-memory state, including uncommitted changes. On a full disk, opening is deferred. */
     public void reopen() throws IOException {
+        require(!isHosting(), "open a second log");
         shardLog = null;
         try {
             openLog();
@@ -556,7 +572,7 @@ public final class Replica implements EntryCommitter {
             LOG.warn(
                     "Cannot open the log because the disk is full; retrying once there is free space: {}",
                     e.toString());
-            waitsForSpace = true;
+            transition(ReplicaState.WAITING_FOR_SPACE);
             return;
         }
         long appliedPosition = appliedIndexTracker.written().position();
@@ -581,6 +597,7 @@ public final class Replica implements EntryCommitter {
 
     /** Closes the log so that its directory can be modified; {@link #reopen} must follow. */
     public void closeLog() throws IOException {
+        require(!isHosting(), "close the log of its running shard");
         ShardLog current = shardLog;
         shardLog = null;
         if (current != null) {
@@ -602,8 +619,9 @@ public final class Replica implements EntryCommitter {
             return;
         }
         try {
+            checkInvariants();
             CommitLog log = current.log();
-            if (!isHosted) {
+            if (!isHosting()) {
                 if (!log.movesSettled()) {
                     // The checkpoint cannot proceed until the messages that were copied to the end of the log are
                     // flushed.
@@ -611,25 +629,9 @@ public final class Replica implements EntryCommitter {
                 }
                 int unused = log.workOnCheckpoint(clock.time());
             }
-            persistAppliedIndex(log);
+            appliedIndexTracker.persistOrRetry(clock.time(), log);
         } catch (RuntimeException e) {
             stopWriting("it cannot write", e);
-        }
-    }
-
-    /**
-     * On a full disk the applied index is not persisted. Until space is free again, the Raft log keeps growing, and
-     * the next start replays more entries.
-     */
-    private void persistAppliedIndex(CommitLog log) {
-        try {
-            appliedIndexTracker.persistIfDue(clock.time(), log);
-            isIndexPersisted = true;
-        } catch (IOException e) {
-            if (isIndexPersisted) {
-                LOG.warn("Failed to persist the applied index, retrying", e);
-            }
-            isIndexPersisted = false;
         }
     }
 
@@ -643,9 +645,8 @@ public final class Replica implements EntryCommitter {
             return;
         }
         LOG.warn("The disk is full; replication resumes once there is free space. {}: {}", reason, cause.toString());
-        waitsForSpace = true;
         try {
-            if (isHosted) {
+            if (isHosting()) {
                 endShard();
                 requiredConsensus().stepDown();
             } else {
@@ -654,20 +655,22 @@ public final class Replica implements EntryCommitter {
         } catch (IOException | RuntimeException e) {
             LOG.debug("Failed to close the log after a write failure", e);
         }
+        leadingTerm = NOT_LEADING;
+        transition(ReplicaState.WAITING_FOR_SPACE);
         shardLog = null;
     }
 
     /** Stops permanently and notifies the host. */
     public void fail(String reason, Throwable cause) {
-        failed = true;
+        boolean wasHosting = isHosting();
+        transition(ReplicaState.FAILED);
         leadingTerm = NOT_LEADING;
         host.failed(reason, cause);
         Consensus current = consensus;
         if (current != null) {
             current.leave(); // leave the Raft group, so that this node cannot be elected without a running shard
         }
-        if (isHosted) { // disconnects clients, so that they move to the next leader
-            isHosted = false;
+        if (wasHosting) { // disconnects clients, so that they move to the next leader
             shardLog = null;
             host.resign(true);
         }
@@ -685,8 +688,8 @@ public final class Replica implements EntryCommitter {
     /** Stops the shard or closes the log. The last action of the replica thread. */
     public void close() throws IOException {
         events.close();
-        if (isHosted) {
-            isHosted = false;
+        if (isHosting()) {
+            transition(ReplicaState.FOLLOWING);
             host.resign(!isLeading());
         } else {
             closeLog();

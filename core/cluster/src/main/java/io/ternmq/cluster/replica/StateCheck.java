@@ -17,6 +17,7 @@ final class StateCheck {
 
     private long nextMs;
     private int nextPart;
+    private volatile boolean hasDiverged;
 
     /** Returns the trailer for the batch being committed; null if none is due or available. Shard thread only. */
     @Nullable
@@ -43,12 +44,21 @@ final class StateCheck {
      * @param rest the bytes of the batch after its entries
      * @param log the log with that batch applied
      */
-    static boolean differs(ByteBuffer rest, ShardLog log) {
+    boolean differs(ByteBuffer rest, ShardLog log) {
         if (rest.remaining() != BYTES) {
             return false;
         }
         int part = rest.getShort();
         long expected = rest.getLong();
-        return part >= 0 && part < ShardLog.digestParts() && log.digest(part).orElse(expected) != expected;
+        boolean differs = part >= 0 && part < ShardLog.digestParts() && log.digest(part).orElse(expected) != expected;
+        if (differs) {
+            hasDiverged = true;
+        }
+        return differs;
+    }
+
+    /** Returns whether the state has ever differed. Thread-safe. */
+    boolean hasDiverged() {
+        return hasDiverged;
     }
 }

@@ -1,5 +1,7 @@
 package io.ternmq.cluster.storage;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.ternmq.log.CommitLog;
 import java.io.IOException;
 
@@ -9,6 +11,8 @@ import java.io.IOException;
  * {@link #onLeadership}, which the log's writer calls.
  */
 public final class AppliedIndexTracker {
+    private static final Logger LOG = LoggerFactory.getLogger(AppliedIndexTracker.class);
+
     private static final long INTERVAL_MS = 1_000;
     /**
      * A flush of the log is requested after this many bytes, because a larger flush would delay the Raft log's fsyncs.
@@ -25,6 +29,7 @@ public final class AppliedIndexTracker {
     private long nextMs;
     private long flushRequestedPosition;
     private long leadPosition;
+    private boolean isFailing;
 
     public AppliedIndexTracker(AppliedIndexFile file) throws IOException {
         this.file = file;
@@ -64,9 +69,21 @@ public final class AppliedIndexTracker {
 
     /**
      * Requests a flush of the log when one is due. Once the flush has completed, a later call persists the flushed Raft
-     * index.
+     * index. On a full disk that is retried. Until then the Raft log keeps growing, and a start replays more entries.
      */
-    public void persistIfDue(long nowMs, CommitLog log) throws IOException {
+    public void persistOrRetry(long nowMs, CommitLog log) {
+        try {
+            persistIfDue(nowMs, log);
+            isFailing = false;
+        } catch (IOException e) {
+            if (!isFailing) {
+                LOG.warn("Failed to persist the applied index, retrying", e);
+            }
+            isFailing = true;
+        }
+    }
+
+    private void persistIfDue(long nowMs, CommitLog log) throws IOException {
         if (candidate.index() > flushed.index() && log.durablePosition() >= candidate.position()) {
             persist(candidate);
         }

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.io.UncheckedIOException;
+import java.io.IOException;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.TurnedClock;
 import io.ternmq.protocol.naming.SettingKey;
@@ -50,6 +53,31 @@ class ReplicaTest {
         await().atMost(Duration.ofMinutes(1)).until(() -> updater.getState() == Thread.State.WAITING);
 
         node.replica().closeRaft(() -> assertThat(delivery).succeedsWithin(Duration.ofMinutes(1)));
+    }
+
+    /** The task of a copy would go on to delete that log. */
+    @Test
+    void aTaskThatClosesTheLogOfARunningShardFailsTheNode() {
+        var random = new Random(1);
+        var node = new SimulatedNode(0, 1, new SimulatedOrder(random), new TurnedClock(1_700_000_000_000L));
+        while (node.shard() == null) {
+            node.lead();
+        }
+        var hasGoneOn = new AtomicBoolean();
+
+        node.replica().execute(() -> {
+            try {
+                node.replica().closeLog();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            hasGoneOn.set(true);
+        });
+        node.replica().doWork(0);
+
+        assertThat(hasGoneOn).isFalse();
+        assertThat(node.replica().isFailed()).isTrue();
+        assertThat(node.shard()).isNull();
     }
 
     @Test

@@ -241,6 +241,12 @@ public final class Compaction implements Relocator {
         return counts;
     }
 
+    /** Returns whether {@link #relocate} would move all live messages before this position. */
+    public boolean movesAllBefore(long position) {
+        CompactionScan current = scan;
+        return movesAll && current != null && current.before() == position;
+    }
+
     /** Discards the scan. The log must not be trimmed without a new one. */
     public void cancel() {
         scan = null;

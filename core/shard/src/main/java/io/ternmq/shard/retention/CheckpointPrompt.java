@@ -24,12 +24,12 @@ public final class CheckpointPrompt {
     }
 
     /** Call after a segment was trimmed or freed. */
-    void onDeleted(long nowMs) {
+    public void onDeleted(long nowMs) {
         followerRecordMs = nowMs + FOLLOWER_CHECKPOINT_MS;
     }
 
     /** @param isNeededHere whether a segment waits for a checkpoint of this replica */
-    void run(boolean isNeededHere, long nowMs, Consumer<Command> executor) {
+    public void run(boolean isNeededHere, long nowMs, Consumer<Command> executor) {
         if ((isNeededHere || nowMs >= followerRecordMs) && log.hasSpace(Expiry.SPARE_BYTES, true)) {
             followerRecordMs = Long.MAX_VALUE;
             append(executor);

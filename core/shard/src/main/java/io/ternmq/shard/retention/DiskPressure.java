@@ -77,12 +77,12 @@ public final class DiskPressure {
         copiedBytes += bytes;
     }
 
-    void onSegmentScanned(long copyBytes) {
+    public void onSegmentScanned(long copyBytes) {
         segmentCopyBytes = Math.max(segmentCopyBytes, copyBytes);
     }
 
     /** @param bytes 0 if per-topic retention is not active */
-    void setRetained(long bytes) {
+    public void setRetained(long bytes) {
         retainedBytes = bytes;
         reserve();
     }
@@ -93,7 +93,7 @@ public final class DiskPressure {
      * @param growthBytes by how much the retained data grows when it is copied
      * @param copyBytes what may have to be copied first
      */
-    boolean isShort(long deadBytes, long growthBytes, long copyBytes) {
+    public boolean isShort(long deadBytes, long growthBytes, long copyBytes) {
         long slackBytes = headroomBytes() - growthBytes - withMargin(segmentCopyBytes);
         long lapMs = LEAD_MS + copyBytes / COPIED_BYTES_PER_MS;
         return slackBytes < Math.min(deadBytes, withMargin(segmentCopyBytes) + (long) (sentBytesPerMs * lapMs));
@@ -125,7 +125,7 @@ public final class DiskPressure {
     }
 
     /** Returns whether a replica waits for a smaller log, and freeing the dead messages would make it small enough. */
-    boolean isTooLargeForReplica(long logBytes, long liveBytes) {
+    public boolean isTooLargeForReplica(long logBytes, long liveBytes) {
         long wantedBytes = log.replicaDisks().wantedLogBytes();
         return logBytes > wantedBytes && liveBytes < wantedBytes;
     }

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Frees one range of the log: finds what is live in it, copies that to the end of the log, waits until the copies are
- * durable, and then stores {@link LogFreed}. It can be abandoned at any step. Shard thread only, except {@link #work}.
+ * durable, and then stores {@link LogFreed}. It can be abandoned at any step. A broken invariant throws, which stops
+ * the shard before the range is freed.
+ *
+ * <p>Shard thread only, except {@link #work}.
  */
 final class Evacuation {
     private static final int REMOVALS_PER_COMMAND = 16;
@@ -92,6 +95,8 @@ final class Evacuation {
 
     /** Copies a little, and returns whether nothing is left. */
     boolean copy(Consumer<Command> executor) {
+        // Without a scan, the compaction would report that nothing is left to move.
+        require(copiedPosition != NONE || compaction.movesAllBefore(end), "its scan was cancelled or replaced");
         if (copiedPosition == NONE
                 && copyRemovals(executor)
                 && halfMessages.relocate(end, executor)
@@ -157,6 +162,7 @@ final class Evacuation {
 
     /** Call after {@link #copy} has finished. Returns whether the range is freed. */
     boolean finish(Consumer<Command> executor) {
+        require(copiedPosition != NONE, "its live messages are not copied yet");
         if (log.durablePosition() < copiedPosition) {
             log.fsyncInBackground();
             return false;
@@ -164,6 +170,8 @@ final class Evacuation {
         if (!log.hasSpace(RECORD_BYTES, true)) {
             return false;
         }
+        require(end <= log.checkpointedPosition(), "a checkpoint replays it");
+        require(state.halfMessages().idsIn(begin, end).isEmpty(), "it has a pending half message");
         Command command = new InternalCommand(decision -> {
             decision.append(new LogFreed(begin, end));
             ErasureState erasure = ErasureState.of(state);
@@ -173,5 +181,11 @@ final class Evacuation {
         });
         executor.accept(command);
         return !command.isRejected();
+    }
+
+    private void require(boolean holds, String problem) {
+        if (!holds) {
+            throw new IllegalStateException("the log from " + begin + " to " + end + " must not be freed: " + problem);
+        }
     }
 }

@@ -107,7 +107,7 @@ public final class Expiry {
      * @param growthBytes the part of the retained bytes that messages only gain when they are first moved
      * @param compactBefore by queue number, the offset before which a compacted queue's messages have expired
      */
-    record Totals(
+    public record Totals(
             long startPosition,
             long logBytes,
             long retainedBytes,
@@ -115,7 +115,7 @@ public final class Expiry {
             long growthBytes,
             Map<Integer, Long> compactBefore) {
         /** Returns a thread-safe view of the offsets, for the queues that are still compacted with their segments. */
-        IntToLongFunction compactBefore(ShardState state) {
+        public IntToLongFunction compactBefore(ShardState state) {
             Map<Integer, Long> current = new HashMap<>(compactBefore);
             current.keySet().removeIf(queueNo -> !state.isCompactedOnTrim(queueNo));
             return queueNo -> current.getOrDefault(queueNo, 0L);
@@ -207,6 +207,14 @@ public final class Expiry {
         decision.put(UNTIL, OPEN);
     }
 
+    /** Submits {@link #activate}, unless the disk is full. */
+    public void activateNow(Consumer<Command> executor) {
+        if (log.hasSpace(Decision.RECORDS_BYTES, true)) {
+            executor.accept(new InternalCommand(Expiry::activate));
+            surveyNow();
+        }
+    }
+
     /** Runs one step of the pending survey on the log's background thread, and returns whether there was one. */
     public boolean survey() {
         Survey current = survey;
@@ -223,8 +231,7 @@ public final class Expiry {
     }
 
     /** Returns the result of the latest survey, or null if there is none. */
-    @Nullable
-    Totals totals() {
+    public @Nullable Totals totals() {
         return totals;
     }
 

@@ -153,6 +153,7 @@ public final class SegmentCleaner {
         census = null;
         censusPosition = NONE;
         deadBytes = 0;
+        pressure.setRetained(0);
     }
 
     /** Submits the commands of one step, and returns when the next is due, in epoch milliseconds. */

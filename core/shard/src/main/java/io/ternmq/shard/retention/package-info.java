@@ -1,14 +1,19 @@
 /**
- * Retention per topic, on a log that all topics share. It is active only while a topic declares its own retention or
- * purged messages are still on the disk; otherwise whole segments are deleted by the server's limits.
+ * Decides which messages are deleted, and when their disk space returns. These are two steps, because all topics share
+ * the log's segments.
  * <pre>
- *   Expiry   decides WHAT is deleted: it advances the first offsets of queues, by a record
+ *   Expiry              deletes messages: it advances the first offsets of queues, by a record
  *     Survey (background)   counts each queue's retained bytes, and finds its expired messages
- *   LogPace  decides WHEN space returns: it picks the oldest segments once enough of their messages are deleted
- *     Compaction            moves every message that is still readable; then the log is trimmed
+ *   SegmentReclaimer    returns the space
+ *     SegmentCleaner        chooses the segment with the fewest live bytes
+ *       DiskPressure            says how much copying the disks of a quorum justify
+ *       Erasure                 names the segments whose deleted messages have a deadline
+ *       Evacuation              copies what is live to the log's end, and then frees the segment
+ *     TrimByAge             a shortcut while no topic needs Expiry: whole segments expire, oldest first
  * </pre>
- * For safety, trimming does not rely on the counts: it deletes nothing that a reader can see, except superseded
- * messages of compacted topics. Start at {@link io.ternmq.shard.retention.Expiry}.
+ * No count or estimate decides that something may be deleted. They only choose a segment, and a scan of the index then
+ * finds all that is live in it. A position tells where a record is, and not how old it is. The feature levels without
+ * gaps in the log have another {@link io.ternmq.shard.retention.SpaceReclaimer}, in {@code legacy}.
  */
 @NullMarked
 package io.ternmq.shard.retention;

@@ -1,5 +1,8 @@
-package io.ternmq.shard.retention;
+package io.ternmq.shard.retention.legacy;
 
+import io.ternmq.shard.retention.Expiry;
+import io.ternmq.shard.retention.DiskPressure;
+import io.ternmq.shard.retention.CheckpointPrompt;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogSettings;
 import io.ternmq.protocol.naming.Names;
@@ -17,8 +20,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Takes the place of {@link SegmentCleaner} at the feature levels that can only trim the start of the log. The oldest segments are deleted if they hold little
- * retained data, or if the log is larger than twice the retained data plus one segment. At that size, one pass through
+ * Decides when the oldest segments are freed under retention per topic: if they hold little retained data,
+ * or if the log is larger than twice the retained data plus one segment. At that size, one pass through
  * the whole log (a lap) frees at least as many bytes as it copies. Copying therefore writes no more than clients
  * did, unless the disk is {@linkplain DiskPressure short of space} or {@link LapErasure} is due. Shard thread only.
  */
@@ -105,7 +108,6 @@ public final class LogPace {
             ShardState state,
             LogSettings settings,
             DiskPressure pressure,
-            LapErasure erasure,
             Expiry expiry,
             Compaction compaction,
             DelayedDelivery delayed,
@@ -118,7 +120,7 @@ public final class LogPace {
         this.timed = timed;
         this.segmentBytes = settings.segmentBytes();
         this.pressure = pressure;
-        this.erasure = erasure;
+        this.erasure = new LapErasure(log, state);
         this.prompt = new CheckpointPrompt(log);
     }
 
@@ -189,6 +191,11 @@ public final class LogPace {
             return GROWTH_UNDER_PRESSURE;
         }
         return totals.logBytes() - totals.ownBytes() > log.retention().bytesMax() ? GROWTH_OVER_LIMIT : GROWTH;
+    }
+
+    /** Call when compaction removes messages of a topic. */
+    void onRemoval(String topic) {
+        erasure.onRemoval(topic);
     }
 
     /** Estimates what a lap would free. Thread-safe. */

@@ -1,4 +1,4 @@
-package io.ternmq.shard.retention;
+package io.ternmq.shard.retention.legacy;
 
 import io.ternmq.log.CommitLog;
 import io.ternmq.protocol.attribute.CompactionSettings;
@@ -7,10 +7,10 @@ import io.ternmq.shard.state.ShardState;
 import java.util.stream.IntStream;
 
 /**
- * Serves {@link LogPace}: tells when a segment must be freed, however much of it is live, because it may hold removed values of a topic with
+ * Tells when a segment must be freed, however much of it is live, because it may hold removed values of a topic with
  * {@code max.compaction.lag.ms}. Deadlines go by the age of segments, so no restart postpones them. Shard thread only.
  */
-public final class LapErasure {
+final class LapErasure {
     /** Erasure copies all retained data, so it is slowed down to this mean rate. */
     private static final long COPIED_BYTES_PER_MS_MAX = 1_024;
 
@@ -25,7 +25,7 @@ public final class LapErasure {
     private long lagMs = NEVER;
 
     /** A new leader does not know what its predecessor has removed. */
-    public LapErasure(CommitLog log, ShardState state) {
+    LapErasure(CommitLog log, ShardState state) {
         this.log = log;
         this.state = state;
         state.topics().forEach(topic -> {
@@ -37,7 +37,7 @@ public final class LapErasure {
     }
 
     /** Call when compaction removes messages of a topic. */
-    public void onRemoval(String name) {
+    void onRemoval(String name) {
         Topic topic = state.topics().get(name);
         CompactionSettings settings = topic == null ? null : topic.compaction();
         if (settings != null && settings.maxLagMs() != NEVER) {

@@ -1,0 +1,87 @@
+package io.ternmq.shard.retention;
+
+import io.ternmq.log.CommitLog;
+import io.ternmq.shard.compaction.Compaction;
+import io.ternmq.shard.delay.DelayedDelivery;
+import io.ternmq.shard.state.ShardState;
+import io.ternmq.shard.timer.TimedDelivery;
+import java.util.function.LongFunction;
+import java.util.function.LongUnaryOperator;
+
+/**
+ * While {@link Expiry} is not active, all topics have the server's limits, so whole segments expire, oldest first. That
+ * needs no counting, and little copying. Shard thread only.
+ */
+public final class TrimByAge {
+    private final CommitLog log;
+    private final ShardState state;
+    private final LongFunction<LongUnaryOperator> agesAt;
+    private final DelayedDelivery delayed;
+    private final TimedDelivery timed;
+    private final Compaction compaction;
+    private final Expiry expiry;
+    private final ExpiredCounts expired;
+    private long timersBytes;
+
+    /** What keeps expired segments in the log. */
+    public enum Obstacle {
+        NONE,
+        OPEN_TRANSACTION,
+        DELAYED_MESSAGE,
+        AUDIT_ENTRY,
+        /** Most of the expired part is pending timers, which would only be copied. */
+        TIMERS
+    }
+
+    /** @param agesAt given the current time, returns a function that maps a store time to its age */
+    public TrimByAge(
+            CommitLog log,
+            ShardState state,
+            LongFunction<LongUnaryOperator> agesAt,
+            DelayedDelivery delayed,
+            TimedDelivery timed,
+            Compaction compaction,
+            Expiry expiry,
+            ExpiredCounts expired) {
+        this.log = log;
+        this.state = state;
+        this.agesAt = agesAt;
+        this.delayed = delayed;
+        this.timed = timed;
+        this.compaction = compaction;
+        this.expiry = expiry;
+        this.expired = expired;
+    }
+
+    /** Begins the trim if segments have expired and nothing keeps them. */
+    public Obstacle plan(PrefixTrim trim, long nowMs) {
+        LongUnaryOperator ageMs = agesAt.apply(nowMs);
+        long undelayed = log.retentionPosition(ageMs, delayed.firstWaitingPosition());
+        long wanted = log.retentionPosition(
+                ageMs, Math.min(undelayed, state.producerTransactions().heldPosition()));
+        if (wanted <= log.startPosition()) {
+            if (undelayed > wanted) {
+                return Obstacle.OPEN_TRANSACTION;
+            }
+            return log.retentionPosition(ageMs, Long.MAX_VALUE) > wanted ? Obstacle.DELAYED_MESSAGE : Obstacle.NONE;
+        }
+        if (expiry.keepsAuditBefore(wanted)) {
+            return Obstacle.AUDIT_ENTRY;
+        }
+        long position = compaction.scannedPosition(log.startPosition(), wanted);
+        if (position <= log.startPosition()) {
+            return Obstacle.NONE;
+        }
+        if (!timed.isWorthRelocating(log.startPosition(), position)) {
+            timersBytes = position - log.startPosition();
+            return Obstacle.TIMERS;
+        }
+        trim.begin(position, decision -> expired.beforeTrim(position, decision));
+        return Obstacle.NONE;
+    }
+
+    /** Returns the size of the part that {@link Obstacle#TIMERS} has last kept. */
+    public long timersBytes() {
+        return timersBytes;
+    }
+}
