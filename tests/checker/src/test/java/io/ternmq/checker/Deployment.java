@@ -23,6 +23,8 @@ enum Deployment {
     SHARDS(Setup.CLUSTER),
     /** Four nodes, three shards and three replicas. */
     SPREAD(Setup.CLUSTER),
+    /** Three nodes with small disks of different sizes, two shards, an archive and running backups. */
+    UNEQUAL_DISKS(Setup.CLUSTER),
     /** One server that grows to three shards on five nodes in three zones, and then loses a zone. */
     GROWTH(Setup.CLUSTER),
     /** A standalone server with one or two shards. */
@@ -111,6 +113,7 @@ enum Deployment {
             case CLUSTER -> new Layout(3, 1, 0);
             case SHARDS -> new Layout(3, 3, 0);
             case SPREAD -> new Layout(4, 3, 3);
+            case UNEQUAL_DISKS -> new Layout(3, 2, 0);
             case GROWTH -> new Layout(1, 1, 0, true);
             case BACKUPS -> random.nextInt(4) == 0 ? new Layout(3, 1, 0) : new Layout(1, 1 + random.nextInt(2), 0);
             default -> new Layout(1, needs.shards() ? 2 : 1 + random.nextInt(2), 0);

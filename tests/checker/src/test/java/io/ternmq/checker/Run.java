@@ -64,7 +64,7 @@ final class Run {
         this.output = output;
         recorder = new Recorder(output, "run");
         reader = new HistoryReader(output);
-        testbed = new Testbed(scratch, output, recorder, scenario.jvm(), scenario.hasSmallDisks());
+        testbed = new Testbed(scratch, output, recorder, scenario.jvm(), scenario.disks());
         outbox = scenario.target()
                 .database()
                 .filter(kind -> scenario.target().hasOutbox())
@@ -279,7 +279,7 @@ final class Run {
         if (!history.all(Type.CLOCK_JUMP).isEmpty()) {
             lasting.add("clock-behind"); // the log's time never goes back
         }
-        if (scenario.target() == Deployment.BACKUPS) {
+        if (scenario.target() == Deployment.BACKUPS || scenario.needs().runningBackups()) {
             lasting.add("backup-failed"); // until the next backup, which no recovery takes
         }
         return lasting;

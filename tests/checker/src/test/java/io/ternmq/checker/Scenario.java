@@ -1,5 +1,6 @@
 package io.ternmq.checker;
 
+import io.ternmq.checker.testbed.Testbed.Disks;
 import io.ternmq.checker.fault.Fault;
 import io.ternmq.checker.fault.Schedule;
 import io.ternmq.checker.fault.Setup;
@@ -82,6 +83,9 @@ record Scenario(
         if (target.hasOutbox()) {
             drawn.add(Workload.OUTBOX);
         }
+        if (target == Deployment.UNEQUAL_DISKS) {
+            drawn.add(Workload.ARCHIVE);
+        }
         return drawn;
     }
 
@@ -102,9 +106,12 @@ record Scenario(
     }
 
     /** A small disk keeps no freed segment for the next backup, so it cannot restore every time between two. */
-    boolean hasSmallDisks() {
+    Disks disks() {
+        if (target == Deployment.UNEQUAL_DISKS) {
+            return Disks.UNEQUAL;
+        }
         List<Fault> restoresToATime = List.of(Fault.POINT_IN_TIME_RESTORE, Fault.TOPIC_RECOVERY);
-        return needs().archive() && survivable().noneMatch(restoresToATime::contains);
+        return needs().archive() && survivable().noneMatch(restoresToATime::contains) ? Disks.SMALL : Disks.USUAL;
     }
 
     Stream<Fault> survivable() {
@@ -143,7 +150,8 @@ record Scenario(
                 schedule().faults().anyMatch(Fault.BURST::equals),
                 schedule().faults().anyMatch(Fault::needsTransactions),
                 workloads().contains(Workload.ARCHIVE),
-                target == Deployment.BACKUPS);
+                target == Deployment.BACKUPS,
+                target == Deployment.UNEQUAL_DISKS);
     }
 
     boolean upgrades() {

@@ -2,6 +2,7 @@ package io.ternmq.checker;
 
 import static io.ternmq.checker.Scenario.once;
 import static io.ternmq.checker.fault.Fault.CLOCK_JUMP;
+import static io.ternmq.checker.fault.Fault.FULL_DISK;
 import static io.ternmq.checker.fault.Fault.FULL_PARTITION;
 import static io.ternmq.checker.fault.Fault.INTERRUPTED_REPAIR;
 import static io.ternmq.checker.fault.Fault.KILL;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Clusters with three shards. */
+/** Clusters with several shards. */
 @Tag("soak")
 class ShardsSoakTest {
     static List<Scenario> scenarios() {
@@ -62,7 +63,9 @@ class ShardsSoakTest {
                                 List.of(Workload.COMPACTION, Workload.USERS, Workload.LANES),
                                 KILL,
                                 SPLIT_LEADERS)
-                        .reaching(Goal.SURPLUS_SEGMENT, Goal.REVOKED_SEND, Goal.LANE_DELIVERY));
+                        .reaching(Goal.SURPLUS_SEGMENT, Goal.REVOKED_SEND, Goal.LANE_DELIVERY),
+                once(Deployment.UNEQUAL_DISKS, List.of(Workload.ARCHIVE, Workload.PURGES), KILL, FULL_DISK)
+                        .reaching(Goal.FREED_MIDDLE_SEGMENT));
     }
 
     @ParameterizedTest

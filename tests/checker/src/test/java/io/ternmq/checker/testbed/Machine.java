@@ -53,11 +53,11 @@ public final class Machine {
     private Recorder.Call pause;
     private final AtomicReference<Recorder.Call> downtime = new AtomicReference<>();
 
-    Machine(String name, String address, Testbed testbed) {
+    Machine(String name, String address, int diskMib, Testbed testbed) {
         this.name = name;
         this.address = address;
         this.diskDirectory = testbed.scratch().resolve(name);
-        diskMib = testbed.diskMib();
+        this.diskMib = diskMib;
         this.log = testbed.output().resolve(name + ".log");
         this.recorder = testbed.recorder();
         this.faults = new FaultLibrary(testbed.library(), diskDirectory, address);

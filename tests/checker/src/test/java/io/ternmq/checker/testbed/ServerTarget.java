@@ -1,5 +1,6 @@
 package io.ternmq.checker.testbed;
 
+import io.ternmq.checker.history.Time;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.ternmq.checker.client.AdminClient;
@@ -38,6 +39,7 @@ public final class ServerTarget implements Target {
     /** Leaves a node the time to wait for another one that is frozen. */
     private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(6);
 
+    private static final Duration BACKUP_PAUSE = Duration.ofSeconds(10);
     private static final JsonNode EMPTY = MissingNode.getInstance();
 
     private final Testbed testbed;
@@ -55,6 +57,7 @@ public final class ServerTarget implements Target {
     private final Optional<NodeCertificates> certificates;
     private final Machine operator;
     private final Backups backups;
+    private final Optional<Backups> runningBackups;
     private final Optional<Administrator> administrator;
     private volatile Optional<Login> login = Optional.empty();
     private volatile Rest rest = new Rest(STATUS_TIMEOUT, login);
@@ -68,9 +71,10 @@ public final class ServerTarget implements Target {
      * @param shards at least two, so that transactions span them
      * @param archive small disks and segments, which are freed and erased soon
      * @param history freed segments stay for the next backup, so that every time between two can be restored
+     * @param runningBackups during all faults, to a destination of their own
      */
     public record Needs(
-            boolean users, boolean compaction, boolean overload, boolean shards, boolean archive, boolean history) {}
+            boolean users, boolean compaction, boolean overload, boolean shards, boolean archive, boolean history, boolean runningBackups) {}
 
     /**
      * @param replicas 0 for every node
@@ -138,6 +142,8 @@ public final class ServerTarget implements Target {
         operator = testbed.add("operator", 4);
         versions.put(operator, applicationVersion);
         backups = new Backups(this, operator, testbed.scratch().resolve("backups"));
+        runningBackups = Optional.of(new Backups(this, operator, testbed.scratch().resolve("running-backups")))
+                .filter(any -> needs.runningBackups());
     }
 
     @Override
@@ -152,6 +158,10 @@ public final class ServerTarget implements Target {
         rest = new Rest(STATUS_TIMEOUT, login);
         operatorRest = new Rest(HEALTH_TIMEOUT, login);
         Testbed.repeat("leaders", new LeaderMonitor(this)::poll);
+        runningBackups.ifPresent(running -> Testbed.repeat("backups", () -> {
+            Time.letPass(BACKUP_PAUSE);
+            boolean unused = running.attempt();
+        }));
         applications.start(applicationVersion, "tern://" + address(), hosts);
     }
 
@@ -506,6 +516,7 @@ public final class ServerTarget implements Target {
 
     @Override
     public void awaitNoProblems(List<String> lasting) {
+        runningBackups.ifPresent(Backups::take);
         List<String> expected = new ArrayList<>(lasting);
         lost.forEach(node -> expected.add("node-down " + node.address()));
         problems().awaitClear(servers(), expected);

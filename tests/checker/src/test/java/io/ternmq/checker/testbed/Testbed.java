@@ -19,8 +19,6 @@ import java.util.stream.Stream;
  */
 public final class Testbed {
     private static final Duration PROCEDURE_TIMEOUT = Duration.ofMinutes(2);
-    private static final int DISK_MIB = 700;
-    private static final int SMALL_DISK_MIB = 200;
     /** They save CPU time. {@code .ci/run} sets {@code jvm.pages} where the kernel has huge pages. */
     public static final List<String> JVM_OPTIONS = Stream.of(
                     "-XX:TieredStopAtLevel=1",
@@ -38,15 +36,29 @@ public final class Testbed {
     private final Path library;
     private final Network network;
     private final Jvm jvm;
-    private final boolean hasSmallDisks;
+    private final Disks disks;
     private final List<Machine> machines = new CopyOnWriteArrayList<>();
+
+    /** The sizes that the machines' disks have in turn. */
+    @SuppressWarnings("ImmutableEnumChecker") // never changed
+    public enum Disks {
+        USUAL(700),
+        SMALL(200),
+        UNEQUAL(130, 190, 260);
+
+        private final int[] mib;
+
+        Disks(int... mib) {
+            this.mib = mib;
+        }
+    }
 
     /**
      * @param scratch an empty directory, which becomes a file system in memory
      * @param output for the logs
      */
-    public Testbed(Path scratch, Path output, Recorder recorder, Jvm jvm, boolean hasSmallDisks) throws IOException {
-        this.hasSmallDisks = hasSmallDisks;
+    public Testbed(Path scratch, Path output, Recorder recorder, Jvm jvm, Disks disks) throws IOException {
+        this.disks = disks;
         this.jvm = jvm;
         network = new Network(recorder);
         this.scratch = scratch;
@@ -78,7 +90,7 @@ public final class Testbed {
 
     /** @param host the last byte of its loopback address */
     Machine add(String name, int host) {
-        var machine = new Machine(name, "127.0.0." + host, this);
+        var machine = new Machine(name, "127.0.0." + host, disks.mib[host % disks.mib.length], this);
         machines.add(machine);
         return machine;
     }
@@ -98,10 +110,6 @@ public final class Testbed {
 
     public Recorder recorder() {
         return recorder;
-    }
-
-    int diskMib() {
-        return hasSmallDisks ? SMALL_DISK_MIB : DISK_MIB;
     }
 
     Path scratch() {
