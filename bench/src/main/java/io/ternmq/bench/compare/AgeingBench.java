@@ -1,5 +1,6 @@
 package io.ternmq.bench.compare;
 
+import java.nio.charset.StandardCharsets;
 import io.ternmq.bench.measure.DiskCounters;
 import io.ternmq.bench.measure.LoopDisk;
 import io.ternmq.bench.measure.Options;
@@ -108,6 +109,7 @@ public final class AgeingBench {
                 "log.segment-size=" + segmentBytes(),
                 "log.checkpoint-size=" + segmentBytes(),
                 "log.reserve-size=" + segmentBytes(),
+                "log.erasure-time=1m",
                 "log.scrub-rate=0")); // it would count as reads of the small topic
         ternSettings.forEach((name, value) -> settings.add(name + "=" + value));
         if (data.size() == 1) {
@@ -134,14 +136,20 @@ public final class AgeingBench {
             var absence = new FutureTask<>(() -> stopOneNode(nodes));
             new Thread(absence, "absence").start();
             unused = load.sendToBusyTopic(half * turns / 2);
+            boolean unusedWasAway = absence.get();
+            long backupBytes = server.equals("ternmq") ? backUp(Directories.recreate(backupDirectory())) : 0;
             long writtenBytes = -first.writtenBytes();
             long sentBytes = -load.sentBytes();
             double ageingMs = load.sendToBusyTopic(half * turns / 2);
             writtenBytes += first.writtenBytes();
             sentBytes += load.sentBytes();
-            boolean unusedWasAway = absence.get();
             put(server, "sends rejected or retried", "%.0f", (double) (load.rejectedCount() - rejectedBefore));
             put(server, "bytes written per byte sent", "%.2f", (double) writtenBytes / sentBytes);
+            put(
+                    server,
+                    "incremental backup per byte sent",
+                    server.equals("ternmq") ? "%.2f" : "none",
+                    server.equals("ternmq") ? (double) (backUp(backupDirectory()) - backupBytes) / sentBytes : 0);
             put(server, "p99 of sends without freeing, ms", "%.1f", baselineMs);
             put(server, "p99 of sends while space is freed, against that", "%.2f ×", ageingMs / baselineMs);
             put(
@@ -155,6 +163,23 @@ public final class AgeingBench {
             long liveBytes = load.fill(first.capacityBytes(), nodes.processes()::hasExited);
             put(server, "live data at the first rejection", "%.0f %%", 100.0 * liveBytes / first.capacityBytes());
         }
+    }
+
+    private Path backupDirectory() {
+        return work.resolve("backup-data");
+    }
+
+    /** Runs {@code tern backup}, and returns the size of all backups. */
+    private long backUp(Path destination) throws IOException, InterruptedException {
+        String[] command = {
+            tern.resolve("bin/tern").toString(), "backup", destination.toString(), "--connect", "127.0.0.1:" + Ports.BROKER
+        };
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) {
+            throw new IOException("tern backup failed: " + output);
+        }
+        return Directories.bytes(destination);
     }
 
     private void read(String server, AgeingLoad load, List<LoopDisk> disks) throws IOException {

@@ -2,6 +2,8 @@ package io.ternmq.bench.throughput;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +25,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * Sends large records at a fixed rate with Kafka's client, to an archive or to a topic that keeps them for a second.
- * Among them are the records of a compacted zstd topic, of a small topic, and timers. Not thread-safe.
+ * Among them are the records of a compacted zstd topic, of a small topic, timers, and records that are deleted after
+ * use, as Kafka Streams does with a repartition topic. Not thread-safe.
  */
 public final class AgeingLoad implements AutoCloseable {
     private static final int LARGE_BYTES = 8_192;
@@ -34,6 +37,8 @@ public final class AgeingLoad implements AutoCloseable {
     private static final int PER_UPDATE = 4;
     private static final int PER_SMALL = 128;
     private static final int PER_TIMER = 256;
+    private static final int PER_REPARTITIONED = 32;
+    private static final int PER_DELETION = 4_096;
 
     private final String address;
     private final double bytesPerSecond;
@@ -41,7 +46,9 @@ public final class AgeingLoad implements AutoCloseable {
     private final AgeingStream busy = AgeingStream.ofNoise("busy", LARGE_BYTES);
     private final AgeingStream small = AgeingStream.ofNoise("small", SMALL_BYTES);
     private final AgeingStream timers = AgeingStream.ofNoise("timers", SMALL_BYTES);
+    private final AgeingStream repartition = AgeingStream.ofNoise("repartition", SMALL_BYTES);
     private final AgeingStream table;
+    private final Admin admin;
     private final KafkaProducer<byte[], byte[]> plain;
     private final KafkaProducer<byte[], byte[]> compressing;
     private final AtomicLong failedCount = new AtomicLong();
@@ -61,16 +68,16 @@ public final class AgeingLoad implements AutoCloseable {
                 archive, forever,
                 small, forever,
                 timers, forever,
+                repartition, forever,
                 busy, Map.of("retention.ms", "1000"),
                 table, Map.of("cleanup.policy", "compact", "segment.ms", "2000"));
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
+        admin = Admin.create(Map.of("bootstrap.servers", address));
             admin.createTopics(settings.entrySet().stream()
                             .map(topic ->
                                     new NewTopic(topic.getKey().topic, 1, (short) replicas).configs(topic.getValue()))
                             .toList())
                     .all()
                     .get();
-        }
         plain = producer("none");
         compressing = producer("zstd");
     }
@@ -136,6 +143,15 @@ public final class AgeingLoad implements AutoCloseable {
         if (number % PER_SMALL == 0) {
             send(small, 0, () -> {});
         }
+        if (number % PER_REPARTITIONED == 0) {
+            send(repartition, 0, () -> {});
+        }
+        if (number % PER_DELETION == 0) {
+            var highWatermark = RecordsToDelete.beforeOffset(-1);
+            var unused = admin.deleteRecords(Map.of(new TopicPartition(repartition.topic, 0), highWatermark))
+                    .all()
+                    .whenComplete((done, failure) -> failedCount.addAndGet(failure == null ? 0 : 1));
+        }
         if (number % PER_TIMER == 0) {
             long delayMs = 1_000 + random.nextLong(Math.max(1, (endNs - System.nanoTime()) / 1_000_000));
             timersDueNs = Math.max(endNs, System.nanoTime());
@@ -160,7 +176,7 @@ public final class AgeingLoad implements AutoCloseable {
         });
     }
 
-    /** Counts the failed records and the retries, since the client retries what a full disk has rejected. */
+    /** Counts the failures and the retries, since the client retries what a full disk has rejected. */
     public long rejectedCount() {
         return failedCount.get() + metric("record-retry-total");
     }
@@ -200,6 +216,7 @@ public final class AgeingLoad implements AutoCloseable {
 
     @Override
     public void close() {
+        admin.close(Duration.ZERO);
         plain.close(Duration.ZERO);
         compressing.close(Duration.ZERO);
     }
