@@ -1,12 +1,12 @@
 package io.ternmq.bench.compare;
 
-import java.nio.charset.StandardCharsets;
 import io.ternmq.bench.measure.DiskCounters;
 import io.ternmq.bench.measure.LoopDisk;
 import io.ternmq.bench.measure.Options;
 import io.ternmq.bench.throughput.AgeingLoad;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -172,7 +172,11 @@ public final class AgeingBench {
     /** Runs {@code tern backup}, and returns the size of all backups. */
     private long backUp(Path destination) throws IOException, InterruptedException {
         String[] command = {
-            tern.resolve("bin/tern").toString(), "backup", destination.toString(), "--connect", "127.0.0.1:" + Ports.BROKER
+            tern.resolve("bin/tern").toString(),
+            "backup",
+            destination.toString(),
+            "--connect",
+            "127.0.0.1:" + Ports.BROKER
         };
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

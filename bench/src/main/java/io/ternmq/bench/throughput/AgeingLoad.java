@@ -2,8 +2,6 @@ package io.ternmq.bench.throughput;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -19,8 +17,10 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.SynchronizedHistogram;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
@@ -72,12 +72,11 @@ public final class AgeingLoad implements AutoCloseable {
                 busy, Map.of("retention.ms", "1000"),
                 table, Map.of("cleanup.policy", "compact", "segment.ms", "2000"));
         admin = Admin.create(Map.of("bootstrap.servers", address));
-            admin.createTopics(settings.entrySet().stream()
-                            .map(topic ->
-                                    new NewTopic(topic.getKey().topic, 1, (short) replicas).configs(topic.getValue()))
-                            .toList())
-                    .all()
-                    .get();
+        admin.createTopics(settings.entrySet().stream()
+                        .map(topic -> new NewTopic(topic.getKey().topic, 1, (short) replicas).configs(topic.getValue()))
+                        .toList())
+                .all()
+                .get();
         plain = producer("none");
         compressing = producer("zstd");
     }

@@ -1,6 +1,5 @@
 package io.ternmq.backup;
 
-import io.ternmq.log.fault.SegmentFreedException;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.BackupAdmin.Base;
 import io.ternmq.admin.BackupAdmin.Extent;
@@ -10,6 +9,7 @@ import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.log.DataFormat;
 import io.ternmq.log.LogPin;
+import io.ternmq.log.fault.SegmentFreedException;
 import io.ternmq.node.LocalShard;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.TransactionalId;

@@ -1,8 +1,5 @@
 package io.ternmq.backup;
 
-import java.util.Comparator;
-import java.util.Collection;
-import java.util.Set;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.BackupAdmin.Base;
@@ -19,11 +16,14 @@ import io.ternmq.shard.ClockHistory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;

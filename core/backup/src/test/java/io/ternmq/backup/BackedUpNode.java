@@ -3,10 +3,6 @@ package io.ternmq.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.log.LogPin;
-import io.ternmq.log.storage.LogDirectory;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.Capability;
@@ -18,6 +14,7 @@ import io.ternmq.broker.core.CreationRules;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.log.CommitLog;
+import io.ternmq.log.LogPin;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadScratch;
@@ -25,6 +22,7 @@ import io.ternmq.log.TagFilter;
 import io.ternmq.log.TestBatches;
 import io.ternmq.log.index.PositionRanges;
 import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.PerShard;
@@ -44,6 +42,8 @@ import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.EncodedMessage;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -91,7 +91,8 @@ final class BackedUpNode implements AutoCloseable {
                 replies.flush();
             }
         };
-        ShardLog opened = ShardLog.open(settings, onOwnDisk(DiskDirectory.open(data.resolve("shard-0"))), clock::get, listener);
+        ShardLog opened =
+                ShardLog.open(settings, onOwnDisk(DiskDirectory.open(data.resolve("shard-0"))), clock::get, listener);
         log = opened.log();
         shard = Shard.lead(settings, opened, clock::get, () -> TimeUnit.MILLISECONDS.toNanos(clock.get()), listener);
         shard.start();

@@ -1,7 +1,5 @@
 package io.ternmq.cluster;
 
-import io.ternmq.cluster.storage.StartReserve;
-import io.ternmq.cluster.leader.FollowerDiskMonitor;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.FollowerView;
@@ -12,6 +10,7 @@ import io.ternmq.cluster.control.MembershipMonitor;
 import io.ternmq.cluster.control.ReplicaBalancer;
 import io.ternmq.cluster.leader.ClockMonitor;
 import io.ternmq.cluster.leader.DiskMonitor;
+import io.ternmq.cluster.leader.FollowerDiskMonitor;
 import io.ternmq.cluster.leader.LeaderLog;
 import io.ternmq.cluster.leader.LeadershipTransfer;
 import io.ternmq.cluster.legacy.OlderReplicas;
@@ -37,6 +36,7 @@ import io.ternmq.cluster.runtime.RaftLifecycle;
 import io.ternmq.cluster.runtime.ReplicaLoop;
 import io.ternmq.cluster.storage.AppliedIndexFile;
 import io.ternmq.cluster.storage.AppliedIndexTracker;
+import io.ternmq.cluster.storage.StartReserve;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.storage.DiskDirectory;
@@ -109,7 +109,8 @@ public final class ClusterNode implements AutoCloseable {
         this.corruptRanges = new CorruptRanges(clock);
 
         this.clockMonitor = new ClockMonitor(local::nodes, clock, settings.identity());
-        this.followerDisks = new FollowerDiskMonitor(replica, local::nodes, local::followers, clock, settings.identity());
+        this.followerDisks =
+                new FollowerDiskMonitor(replica, local::nodes, local::followers, clock, settings.identity());
         this.membershipMonitor = new MembershipMonitor(
                 settings, this::nodesIfMovable, () -> appliedIndex.written().index(), host::replaced);
         this.replicaBalancer = new ReplicaBalancer(settings, host::placement, state::layout, clock);
@@ -117,12 +118,7 @@ public final class ClusterNode implements AutoCloseable {
         BooleanSupplier isStopped = () -> state.isStopping() || stopped.getAsBoolean();
         var leaderLog = new LeaderLog(clock, settings.shard());
         var logFetcher = new LogFetcher(
-                host,
-                settings.shardDirectory(),
-                disk::freeBytes,
-                appliedIndex,
-                membership::skipTo,
-                isStopped);
+                host, settings.shardDirectory(), disk::freeBytes, appliedIndex, membership::skipTo, isStopped);
         this.transfer = new LeadershipTransfer(ratis, replica, host, membership, leaderLog, settings.identity());
         var raft = new RaftLifecycle(
                 local, leaderLog, transfer, clockMonitor::isSkewedAsLeader, logFetcher, clock, nanoClock);

@@ -1,7 +1,5 @@
 package io.ternmq.log;
 
-import io.ternmq.log.checkpoint.KeptIndexes;
-import io.ternmq.log.segment.ReplicaDisks;
 import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.append.CommandOffsets;
 import io.ternmq.log.append.CommandTooLargeException;
@@ -14,6 +12,7 @@ import io.ternmq.log.checkpoint.CheckpointProducer;
 import io.ternmq.log.checkpoint.CheckpointSummary;
 import io.ternmq.log.checkpoint.Checkpoints;
 import io.ternmq.log.checkpoint.FreedSpace;
+import io.ternmq.log.checkpoint.KeptIndexes;
 import io.ternmq.log.entry.BatchRow;
 import io.ternmq.log.entry.ChainLink;
 import io.ternmq.log.entry.EntryLayout;
@@ -45,6 +44,7 @@ import io.ternmq.log.segment.DiskSpaceGuard;
 import io.ternmq.log.segment.FlushedPositionFile;
 import io.ternmq.log.segment.LogFlusher;
 import io.ternmq.log.segment.PublishedBounds;
+import io.ternmq.log.segment.ReplicaDisks;
 import io.ternmq.log.segment.Segment;
 import io.ternmq.log.segment.SegmentFiles;
 import io.ternmq.log.segment.UnreadablePages;
@@ -297,7 +297,8 @@ public final class CommitLog implements AutoCloseable {
         flusher.resume(outcome.logId(), end);
         scrubber.resume(outcome.logId(), files.startPosition());
         // A copied checkpoint does not describe the indexes, so it is due for replacement.
-        checkpointProducer.resume(checkpoints.hasKeptIndexes() ? 0 : outcome.report().checkpointPosition());
+        checkpointProducer.resume(
+                checkpoints.hasKeptIndexes() ? 0 : outcome.report().checkpointPosition());
         report = outcome.report();
         readOnlyReason = report.readOnlyReason();
         unread = outcome.unread();

@@ -1,8 +1,5 @@
 package io.ternmq.log;
 
-import java.util.Comparator;
-import java.util.LinkedHashSet;
-import java.util.Set;
 import io.ternmq.log.checkpoint.CheckpointSummary;
 import io.ternmq.log.checkpoint.Checkpoints;
 import io.ternmq.log.index.PositionRanges;
@@ -11,9 +8,12 @@ import io.ternmq.log.segment.Segment;
 import io.ternmq.log.segment.SegmentFiles;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -66,7 +66,8 @@ final class DeferredDeletion {
 
     private record Freed(long begin, long end, long recordPosition) {}
 
-    DeferredDeletion(SegmentFiles files, OpenPins pins, Checkpoints checkpoints, LogState state, LongSupplier reserveBytes) {
+    DeferredDeletion(
+            SegmentFiles files, OpenPins pins, Checkpoints checkpoints, LogState state, LongSupplier reserveBytes) {
         this.files = files;
         this.pins = pins;
         this.checkpoints = checkpoints;
@@ -125,7 +126,10 @@ final class DeferredDeletion {
 
     /** Retires the segments that are due, and returns whether there were any. Checks a few times a second. */
     boolean update(LogSettings.RetentionPolicy policy, long nowMs) {
-        if (!isChanged && pins.closedCount() == checkedPinCount && Math.abs(nowMs - checkedMs) < CHECK_MS && checkpoints.newestPosition() == checkedCheckpoint) {
+        if (!isChanged
+                && pins.closedCount() == checkedPinCount
+                && Math.abs(nowMs - checkedMs) < CHECK_MS
+                && checkpoints.newestPosition() == checkedCheckpoint) {
             return false;
         }
         isChanged = false;
@@ -201,7 +205,9 @@ final class DeferredDeletion {
     }
 
     private static long bytes(List<Segment> segments) {
-        return segments.stream().mapToLong(segment -> segment.end() - segment.begin()).sum();
+        return segments.stream()
+                .mapToLong(segment -> segment.end() - segment.begin())
+                .sum();
     }
 
     private OptionalLong backedUpPosition(LogSettings.RetentionPolicy policy, long nowMs) {

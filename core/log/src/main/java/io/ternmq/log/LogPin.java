@@ -1,10 +1,10 @@
 package io.ternmq.log;
 
-import io.ternmq.log.fault.SegmentFreedException;
 import io.ternmq.log.checkpoint.CheckpointSummary;
 import io.ternmq.log.checkpoint.Checkpoints;
 import io.ternmq.log.entry.ChainLink;
 import io.ternmq.log.entry.EntryView;
+import io.ternmq.log.fault.SegmentFreedException;
 import io.ternmq.log.index.PositionRanges;
 import io.ternmq.log.segment.EntryScan;
 import io.ternmq.log.segment.Segment;
@@ -219,7 +219,11 @@ public final class LogPin implements AutoCloseable {
             }
             releaseBefore(extent);
             scan.unread().clear();
-            return withSegment(position, () -> scan.read(position) ? readEntries(position, extent.end(), bytesMax) : readCorrupt(position, extent.end(), bytesMax));
+            return withSegment(
+                    position,
+                    () -> scan.read(position)
+                            ? readEntries(position, extent.end(), bytesMax)
+                            : readCorrupt(position, extent.end(), bytesMax));
         });
     }
 

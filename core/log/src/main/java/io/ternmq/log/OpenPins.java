@@ -1,9 +1,9 @@
 package io.ternmq.log;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import io.ternmq.log.segment.Segment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The pins of running backups. Whoever deletes files holds this object's monitor from asking until they have left the

@@ -1,31 +1,27 @@
 package io.ternmq.shard;
 
-import java.util.function.Supplier;
-import io.ternmq.shard.retention.PrefixTrim;
-import io.ternmq.shard.retention.TrimByAge;
-import io.ternmq.shard.retention.SegmentReclaimer;
-import io.ternmq.shard.retention.SpaceReclaimer;
-import io.ternmq.shard.retention.legacy.OldestFirstReclaimer;
-import io.ternmq.shard.retention.legacy.LogPace;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogSettings;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.command.Command;
-import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.compaction.Compaction;
 import io.ternmq.shard.compaction.LogCleaner;
 import io.ternmq.shard.copy.Relocator;
 import io.ternmq.shard.delay.DelayedDelivery;
-import io.ternmq.shard.record.LogTrimmed;
 import io.ternmq.shard.retention.CheckpointPrompt;
 import io.ternmq.shard.retention.DiskPressure;
 import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.retention.Expiry;
 import io.ternmq.shard.retention.HeldTopics;
 import io.ternmq.shard.retention.PeerGroups;
+import io.ternmq.shard.retention.PrefixTrim;
 import io.ternmq.shard.retention.SegmentCleaner;
+import io.ternmq.shard.retention.SegmentReclaimer;
+import io.ternmq.shard.retention.SpaceReclaimer;
+import io.ternmq.shard.retention.TrimByAge;
+import io.ternmq.shard.retention.legacy.LogPace;
+import io.ternmq.shard.retention.legacy.OldestFirstReclaimer;
 import io.ternmq.shard.state.RetentionHold;
 import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.timer.TimedDelivery;
@@ -34,7 +30,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
-import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
 
 /**
  * Runs the steps that delete data, in their order: {@link Expiry} deletes messages, a {@link SpaceReclaimer} frees
@@ -88,7 +84,7 @@ final class RetentionTask {
         this.expiry = new Expiry(log, state, settings.segmentBytes(), clockJumps::agesAt, expired, compaction);
         this.pressure = new DiskPressure(log, settings, shardCount, nowMs);
         var segments = new SegmentCleaner(log, state, settings, pressure, expiry, compaction, halfMessagesFrom);
-        var byAge = new TrimByAge(log, state, clockJumps::agesAt, delayed, timed, compaction, expired);
+        var byAge = new TrimByAge(log, state, clockJumps::agesAt, delayed, timed, compaction, expiry, expired);
         var trim = new PrefixTrim(log, List.of(timed, halfMessagesFrom.apply(0)), compaction, pressure);
         this.newestReclaimer = new SegmentReclaimer(segments, byAge, trim, expiry, compaction);
         this.olderReclaimer = () -> {

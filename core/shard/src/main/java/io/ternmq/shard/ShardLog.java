@@ -1,6 +1,5 @@
 package io.ternmq.shard;
 
-import io.ternmq.shard.retention.DiskPressure;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.append.EntryCommitter;
 import io.ternmq.log.storage.LogDirectory;
@@ -15,6 +14,7 @@ import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.dedup.RecentSends;
 import io.ternmq.shard.dedup.RetriedSends;
 import io.ternmq.shard.legacy.ReplicaVersions;
+import io.ternmq.shard.retention.DiskPressure;
 import io.ternmq.shard.state.OpenTransaction;
 import io.ternmq.shard.state.Progress;
 import io.ternmq.shard.state.ShardState;
@@ -46,7 +46,12 @@ public final class ShardLog implements AutoCloseable {
     private final Charge transactions;
     private long expiredMs;
 
-    private ShardLog(CommitLog log, long segmentBytes, ShardState state, @Nullable RecentSends recentSends, MemoryAccount memory) {
+    private ShardLog(
+            CommitLog log,
+            long segmentBytes,
+            ShardState state,
+            @Nullable RecentSends recentSends,
+            MemoryAccount memory) {
         this.memory = memory;
         this.metadata = memory.newCharge(MemoryUse.METADATA);
         this.transactions = memory.newCharge(MemoryUse.TRANSACTIONS);
@@ -82,7 +87,11 @@ public final class ShardLog implements AutoCloseable {
         ReplayedState replayed = new ReplayedState(recentSends, listener);
         CommitLog log = CommitLog.open(directory, settings.log(), replayed, clock, listener);
         ShardLog opened = new ShardLog(
-                log, settings.log().segmentBytes(), replayed.state(), recentSends, settings.memory().open(clock));
+                log,
+                settings.log().segmentBytes(),
+                replayed.state(),
+                recentSends,
+                settings.memory().open(clock));
         opened.chargeState();
         return opened;
     }
@@ -171,7 +180,8 @@ public final class ShardLog implements AutoCloseable {
     /** Publishes state changes to the catalog. A follower calls this between batches. */
     public void publish() {
         releaseExpired(log.lastTimeMs());
-        log.reserveForCopies(DiskPressure.followerReserveBytes(log.sizeBytes(), segmentBytes, memory.budget().shardCount()));
+        log.reserveForCopies(DiskPressure.followerReserveBytes(
+                log.sizeBytes(), segmentBytes, memory.budget().shardCount()));
         chargeState();
         state.publish(catalog, log.committedPosition());
     }

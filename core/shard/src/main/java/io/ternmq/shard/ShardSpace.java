@@ -10,7 +10,14 @@ package io.ternmq.shard;
  * @param graceBytes the files of freed segments that are kept for backups
  * @param pinnedBytes the part of those that a running backup has not read yet
  */
-public record ShardSpace(boolean isFull, long freeBytes, long quorumFreeBytes, long reservedBytes, long deadBytes, long graceBytes, long pinnedBytes) {
+public record ShardSpace(
+        boolean isFull,
+        long freeBytes,
+        long quorumFreeBytes,
+        long reservedBytes,
+        long deadBytes,
+        long graceBytes,
+        long pinnedBytes) {
     /** Estimates what is freed when the disk needs it. */
     public long reclaimableBytes() {
         return deadBytes + graceBytes;

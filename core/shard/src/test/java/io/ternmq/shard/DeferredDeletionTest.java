@@ -3,21 +3,21 @@ package io.ternmq.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.stream.IntStream;
-import io.ternmq.log.segment.Segment;
-import io.ternmq.log.fault.SegmentFreedException;
 import io.ternmq.log.LogPin;
-import java.io.IOException;
 import io.ternmq.log.LogSettings;
+import io.ternmq.log.fault.SegmentFreedException;
+import io.ternmq.log.segment.Segment;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.shard.command.StateCommands;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When the files of purged messages leave the disk. */
 class DeferredDeletionTest {
@@ -119,11 +119,14 @@ class DeferredDeletionTest {
             }
             List<String> before = disk.paths();
 
-            shard.log().setRetention(settings(shard.log().endPosition() - 30_000, true).retention());
+            shard.log()
+                    .setRetention(
+                            settings(shard.log().endPosition() - 30_000, true).retention());
             shard.run(60_000);
 
             assertThat(before.stream()
-                            .filter(path -> path.endsWith(".log") && !disk.paths().contains(path))
+                            .filter(path ->
+                                    path.endsWith(".log") && !disk.paths().contains(path))
                             .map(path -> Segment.begin(path.substring("log/".length()))))
                     .hasSizeGreaterThan(1)
                     .allMatch(begin -> begin == 0 || begin > end / 2); // the first segment has no message

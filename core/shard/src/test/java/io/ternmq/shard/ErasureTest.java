@@ -2,18 +2,18 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.protocol.message.MessageRecord;
-import java.util.stream.IntStream;
-import java.util.List;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.state.ErasureState;
 import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -97,7 +97,9 @@ final class LookupCheck {
         }
         assertThat(search.offset())
                 .as("the seek by timestamp in %s", topic.name())
-                .isBetween(log.queues().minOffset(topic.queueNo(0)), where(found -> found.bornMs >= sample.bornMs).get(0).offset);
+                .isBetween(
+                        log.queues().minOffset(topic.queueNo(0)),
+                        where(found -> found.bornMs >= sample.bornMs).get(0).offset);
     }
 
     /** Only a moved message makes the search skip the index entries of deleted and aborted messages. */

@@ -4,18 +4,18 @@ import static io.ternmq.shard.RetentionSimulation.SEGMENT_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ternmq.protocol.message.MessageRecord;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
+import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.checkpoint.KeptIndexes;
-import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.message.MessageRecord;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -194,7 +194,8 @@ class SegmentCleanerTest {
         int queueNo = shard.shard().catalog().topic("archive").queueNo(0);
         try (var scratch = new ReadScratch()) {
             assertThat(Stream.of(0, 99, 100)
-                            .map(offset -> follower.log().reader().readOne(queueNo, offset, scratch, MessageRecord::body))
+                            .map(offset ->
+                                    follower.log().reader().readOne(queueNo, offset, scratch, MessageRecord::body))
                             .map(body -> new String(body, StandardCharsets.UTF_8)))
                     .containsExactly(BODY, BODY, "moved");
         }

@@ -2,15 +2,15 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.protocol.upgrade.Feature;
-import io.ternmq.log.checkpoint.KeptIndexes;
-import io.ternmq.log.segment.ReplicaDisks;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogSettings;
+import io.ternmq.log.checkpoint.KeptIndexes;
+import io.ternmq.log.segment.ReplicaDisks;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;
 import io.ternmq.log.storage.StorageFile;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.catalog.Catalog;
 import java.io.IOException;
@@ -69,7 +69,8 @@ final class SimulatedFollower {
             return;
         }
         if (follower.log().endPosition() < leader.deleted().end()) {
-            boolean keepsIndexes = ++copyCount % 4 != 0 && follower.featureLevel().has(Feature.KEPT_INDEXES);
+            boolean keepsIndexes =
+                    ++copyCount % 4 != 0 && follower.featureLevel().has(Feature.KEPT_INDEXES);
             follower.close();
             if (keepsIndexes) {
                 KeptIndexes.keep(followerDisk.root());

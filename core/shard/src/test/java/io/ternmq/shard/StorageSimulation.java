@@ -3,10 +3,8 @@ package io.ternmq.shard;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.log.segment.ReplicaDisks;
-import io.ternmq.log.LogPin;
-import java.util.Collections;
 import io.ternmq.log.CommitLog;
+import io.ternmq.log.LogPin;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.MarkerSink;
 import io.ternmq.log.ReadLimits;
@@ -15,6 +13,7 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
 import io.ternmq.log.TestBatches;
 import io.ternmq.log.TestBatches.Item;
+import io.ternmq.log.segment.ReplicaDisks;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
@@ -40,6 +39,7 @@ import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -285,8 +285,7 @@ final class StorageSimulation implements AutoCloseable {
     }
 
     private Map<Integer, Map<Long, Read>> readAll() {
-        return models.keySet().stream()
-                .collect(Collectors.toMap(this::queueNo, topic -> read(shard.log(), topic)));
+        return models.keySet().stream().collect(Collectors.toMap(this::queueNo, topic -> read(shard.log(), topic)));
     }
 
     private int queueNo(String topic) {
@@ -295,7 +294,9 @@ final class StorageSimulation implements AutoCloseable {
 
     private void checkRestore(LogPin pin, long untilMs, Map<Integer, Map<Long, Read>> expected) throws IOException {
         try (ShardLog restored = SimulatedBackup.restore(pin, untilMs, settings, shard.clock)) {
-            assertThat(restored.log().corruptionCount()).as("corrupt ranges of the restore").isZero();
+            assertThat(restored.log().corruptionCount())
+                    .as("corrupt ranges of the restore")
+                    .isZero();
             expected.forEach((queueNo, messages) -> {
                 Map<Long, Read> found = read(restored.log(), queueNo, false).messages;
                 assertThat(found.equals(messages))

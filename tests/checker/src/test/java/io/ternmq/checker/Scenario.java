@@ -1,12 +1,12 @@
 package io.ternmq.checker;
 
-import io.ternmq.checker.testbed.Testbed.Disks;
 import io.ternmq.checker.fault.Fault;
 import io.ternmq.checker.fault.Schedule;
 import io.ternmq.checker.fault.Setup;
 import io.ternmq.checker.rule.Goal;
 import io.ternmq.checker.testbed.Jvm;
 import io.ternmq.checker.testbed.ServerTarget;
+import io.ternmq.checker.testbed.Testbed.Disks;
 import io.ternmq.checker.workload.Workload;
 import java.util.Collection;
 import java.util.EnumSet;

@@ -1,7 +1,5 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
@@ -15,6 +13,8 @@ import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.FormerPosition;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
@@ -30,7 +30,13 @@ public final class MessageViews {
     /** Copies a validated record, truncating its body to {@code bodyBytesMax}. */
     static MessageView of(MessageRecord record, int bodyBytesMax, ShardAccess shard) {
         String topic = record.topic();
-        return of(record, origin(record, topic, shard), topic, bodyBytesMax, shard.label(), shard.partitionNumber(topic, record.queueId()));
+        return of(
+                record,
+                origin(record, topic, shard),
+                topic,
+                bodyBytesMax,
+                shard.label(),
+                shard.partitionNumber(topic, record.queueId()));
     }
 
     /** Copies a record as a consumer sees it: the body is complete, and a retry message shows its original topic. */

@@ -1,6 +1,5 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.shard.command.NewestMessages;
 import io.ternmq.admin.IndexPage;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageKeyQuery;
@@ -27,6 +26,7 @@ import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.DeletedTopics;
+import io.ternmq.shard.command.NewestMessages;
 import io.ternmq.shard.command.StateCommands;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -154,7 +154,8 @@ public final class Messages implements MessageAdmin {
     }
 
     private long[] candidates(MessageKeyQuery query) {
-        Topic topic = query.byTag() ? shard.find(query.topic()) : shard.catalog().topic(query.topic());
+        Topic topic =
+                query.byTag() ? shard.find(query.topic()) : shard.catalog().topic(query.topic());
         if (topic == null) {
             return new long[0];
         }

@@ -1,6 +1,5 @@
 package io.ternmq.cluster.leader;
 
-import java.util.function.LongSupplier;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeIdentity;
 import io.ternmq.cluster.peer.NodeStatus;
@@ -9,6 +8,7 @@ import io.ternmq.cluster.proxy.LeaderProxy.ServingNode;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 import org.apache.ratis.protocol.RaftGroup;

@@ -1,12 +1,12 @@
 package io.ternmq.cluster.peer;
 
-import io.ternmq.log.segment.ReplicaDisks;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.peer.Observers.Observer;
 import io.ternmq.cluster.storage.AppliedIndex;
 import io.ternmq.log.LogEnd;
 import io.ternmq.log.index.PositionRanges;
+import io.ternmq.log.segment.ReplicaDisks;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

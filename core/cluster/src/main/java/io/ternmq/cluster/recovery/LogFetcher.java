@@ -2,9 +2,6 @@ package io.ternmq.cluster.recovery;
 
 import static io.ternmq.cluster.storage.ShardFiles.FREE_BYTES_MIN;
 
-import io.ternmq.protocol.upgrade.Feature;
-import io.ternmq.log.storage.DiskDirectory;
-import io.ternmq.log.checkpoint.KeptIndexes;
 import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.replica.LogDamage;
 import io.ternmq.cluster.replica.ShardHost;
@@ -12,8 +9,11 @@ import io.ternmq.cluster.storage.AppliedIndex;
 import io.ternmq.cluster.storage.AppliedIndexTracker;
 import io.ternmq.cluster.storage.ShardFiles;
 import io.ternmq.log.CommitLog;
+import io.ternmq.log.checkpoint.KeptIndexes;
 import io.ternmq.log.fault.DivergentEntryException;
 import io.ternmq.log.fault.LogOpenException;
+import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.ShardLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -177,8 +177,7 @@ public final class LogFetcher {
             return false;
         }
         long freeBytes = freeSpace.getAsLong();
-        return freeBytes < lagBytes + FREE_BYTES_MIN
-                && ShardFiles.roomBytes(directory, freeBytes) >= source.logBytes();
+        return freeBytes < lagBytes + FREE_BYTES_MIN && ShardFiles.roomBytes(directory, freeBytes) >= source.logBytes();
     }
 
     /** Returns the applied index that holds once the local log has everything that the source has. */

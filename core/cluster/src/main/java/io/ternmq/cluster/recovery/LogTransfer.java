@@ -1,7 +1,5 @@
 package io.ternmq.cluster.recovery;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.peer.PeerRequest;
 import io.ternmq.log.CommitLog;
@@ -15,6 +13,8 @@ import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads one source's log, one MiB at a time. The source keeps serving during the transfer. Single-threaded. */
 final class LogTransfer {

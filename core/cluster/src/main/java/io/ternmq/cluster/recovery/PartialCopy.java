@@ -1,7 +1,7 @@
 package io.ternmq.cluster.recovery;
 
-import io.ternmq.log.checkpoint.KeptIndexes;
 import io.ternmq.cluster.storage.ShardFiles;
+import io.ternmq.log.checkpoint.KeptIndexes;
 import io.ternmq.log.segment.Segment;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +24,8 @@ final class PartialCopy {
      */
     PartialCopy(Path directory) throws IOException {
         Path ofIndexes = directory.resolve(KeptIndexes.CHECKPOINT);
-        List<Path> kept = Files.exists(ofIndexes) ? List.of(ofIndexes, directory.resolve(KeptIndexes.DIRECTORY)) : List.of();
+        List<Path> kept =
+                Files.exists(ofIndexes) ? List.of(ofIndexes, directory.resolve(KeptIndexes.DIRECTORY)) : List.of();
         Path log = directory.resolve(Segment.DIRECTORY);
         for (Path file : list(directory)) {
             if (!file.equals(log) && !kept.contains(file)) {

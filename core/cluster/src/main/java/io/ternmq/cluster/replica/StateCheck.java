@@ -50,7 +50,8 @@ final class StateCheck {
         }
         int part = rest.getShort();
         long expected = rest.getLong();
-        boolean differs = part >= 0 && part < ShardLog.digestParts() && log.digest(part).orElse(expected) != expected;
+        boolean differs =
+                part >= 0 && part < ShardLog.digestParts() && log.digest(part).orElse(expected) != expected;
         if (differs) {
             hasDiverged = true;
         }

@@ -1,6 +1,5 @@
 package io.ternmq.cluster.runtime;
 
-import io.ternmq.cluster.storage.ShardFiles;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.DifferentSettingsException;
 import io.ternmq.cluster.config.NodeAddress;
@@ -15,6 +14,7 @@ import io.ternmq.cluster.replica.Replica;
 import io.ternmq.cluster.role.NodeRole;
 import io.ternmq.cluster.role.NodeState;
 import io.ternmq.cluster.storage.AppliedIndex;
+import io.ternmq.cluster.storage.ShardFiles;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
@@ -72,7 +72,8 @@ public final class LeaderTracker implements AutoCloseable {
     private long roomBytesIfFull() {
         return state.remote() != null || local.disk().hasFreeSpace()
                 ? 0
-                : ShardFiles.roomBytes(local.settings().shardDirectory(), local.disk().freeBytes());
+                : ShardFiles.roomBytes(
+                        local.settings().shardDirectory(), local.disk().freeBytes());
     }
 
     /** Runs on a thread that never blocks on the disk. */

@@ -1,7 +1,5 @@
 package io.ternmq.cluster.runtime;
 
-import io.ternmq.log.storage.DiskDirectory;
-import io.ternmq.cluster.storage.StartReserve;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.DifferentSettingsException;
@@ -25,8 +23,10 @@ import io.ternmq.cluster.role.NodeState;
 import io.ternmq.cluster.storage.AppliedIndex;
 import io.ternmq.cluster.storage.RaftStorageFiles;
 import io.ternmq.cluster.storage.ShardFiles;
+import io.ternmq.cluster.storage.StartReserve;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.fault.LogOpenException;
+import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.shard.ShardLog;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -158,6 +158,7 @@ public final class PeerEndpoint {
                 ProxyProtocol.RELAY_KEY,
                 settings.zone(),
                 log == null ? NodeStatus.Gaps.NONE : NodeStatus.Gaps.of(log.deleted()),
-                new NodeStatus.Machine(local.host().version(), local.disk().totalBytes(), log == null ? 0 : log.trimmedBytes()));
+                new NodeStatus.Machine(
+                        local.host().version(), local.disk().totalBytes(), log == null ? 0 : log.trimmedBytes()));
     }
 }

@@ -1,9 +1,9 @@
 package io.ternmq.cluster.storage;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.ternmq.log.CommitLog;
 import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the last applied Raft index, and periodically persists the last flushed index. The Raft log may be purged up

@@ -3,8 +3,6 @@ package io.ternmq.cluster.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.concurrent.atomic.AtomicReference;
-import io.ternmq.log.checkpoint.KeptIndexes;
 import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.peer.PeerRequest;
 import io.ternmq.cluster.replica.LogDamage;
@@ -12,6 +10,7 @@ import io.ternmq.cluster.storage.AppliedIndex;
 import io.ternmq.cluster.storage.RaftStorageFiles;
 import io.ternmq.cluster.storage.ShardFiles;
 import io.ternmq.log.CommitLog;
+import io.ternmq.log.checkpoint.KeptIndexes;
 import io.ternmq.log.fault.LogOpenException;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.OfflineSettings;
@@ -138,8 +137,9 @@ class LogFetcherTest {
         leader.apply(1, "a").checkpoint().apply(1, "a").checkpoint();
         Files.deleteIfExists(segments.get(2));
         Files.deleteIfExists(segments.get(3));
-        var wereKept = new AtomicReference<>(false);
-        own.beforeOpen = () -> wereKept.compareAndSet(false, Files.exists(own.shard().resolve(KeptIndexes.CHECKPOINT)));
+        var wereKept = new AtomicBoolean();
+        own.beforeOpen =
+                () -> wereKept.compareAndSet(false, Files.exists(own.shard().resolve(KeptIndexes.CHECKPOINT)));
         CommitLog log = open(leader);
 
         restore(own, leader.serve(log, () -> {}));
@@ -152,7 +152,7 @@ class LogFetcherTest {
                 .noneMatch(log.deleted()::contains);
         assertThat(Files.exists(link) && Files.isSameFile(link, own.segments().get(0)))
                 .isEqualTo(hasOlderLog);
-        assertThat(wereKept).hasValue(hasOlderLog);
+        assertThat(wereKept.get()).isEqualTo(hasOlderLog);
         assertThat(own.shard().resolve(KeptIndexes.CHECKPOINT)).doesNotExist();
     }
 

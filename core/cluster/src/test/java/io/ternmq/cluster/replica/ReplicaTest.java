@@ -4,19 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.io.UncheckedIOException;
-import java.io.IOException;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.TurnedClock;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.OfflineSettings;
 import io.ternmq.shard.record.SettingPut;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** What happens to a replica in no simulated life. */

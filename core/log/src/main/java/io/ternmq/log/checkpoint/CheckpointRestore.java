@@ -1,11 +1,11 @@
 package io.ternmq.log.checkpoint;
 
-import org.jspecify.annotations.Nullable;
 import io.ternmq.log.append.Indexes;
 import io.ternmq.log.fault.LogOpenException;
 import io.ternmq.log.index.CorruptIndexException;
 import io.ternmq.log.storage.SliceInput;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** Restores the indexes and the state from the slices of a verified checkpoint. */
 public final class CheckpointRestore {

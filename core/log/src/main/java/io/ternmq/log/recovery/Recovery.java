@@ -230,7 +230,11 @@ public final class Recovery {
             CheckpointSummary own = checkpoints.ofKeptIndexes();
             if (restore.restore(checkpoint, own) && own != null) {
                 progress.begin(own.replay().position(), found.endPosition());
-                index.run(found, scan, own.replay().position(), checkpoint.replay().position());
+                index.run(
+                        found,
+                        scan,
+                        own.replay().position(),
+                        checkpoint.replay().position());
                 return false; // after a mismatch, the caller rebuilds them
             }
         } else if (restore.restore(checkpoint)) {

@@ -1,17 +1,17 @@
 package io.ternmq.shard.catalog;
 
-import io.ternmq.protocol.attribute.TopicSetting;
-import java.util.Map;
 import io.ternmq.protocol.attribute.CompactionSettings;
 import io.ternmq.protocol.attribute.Deduplication;
 import io.ternmq.protocol.attribute.SendRules;
 import io.ternmq.protocol.attribute.TopicRetention;
+import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.Fences;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.Arrays;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A topic's configuration, its partitions, and its queues in one shard. Immutable. */

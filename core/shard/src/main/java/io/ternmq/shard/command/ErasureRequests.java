@@ -1,7 +1,7 @@
 package io.ternmq.shard.command;
 
-import io.ternmq.shard.catalog.Topic;
 import io.ternmq.protocol.upgrade.Feature;
+import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.state.ErasureState;
 
 /** Stores the {@link ErasureState}. A command may do so once, since it does not see its own change. */

@@ -95,7 +95,9 @@ public final class NewestMessages {
                 position,
                 (buffer, index, length, offset) -> {
                     record.wrap(buffer, index, length);
-                    if (record.topic().equals(topic.name()) && topic.hasQueue(record.queueId()) && matches.test(record)) {
+                    if (record.topic().equals(topic.name())
+                            && topic.hasQueue(record.queueId())
+                            && matches.test(record)) {
                         long origin = FormerPosition.origin(reader, queues, topic.queueNo(record.queueId()), record);
                         byOrigin.putIfAbsent(origin, position);
                     }

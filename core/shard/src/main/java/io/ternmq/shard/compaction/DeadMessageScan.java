@@ -1,6 +1,5 @@
 package io.ternmq.shard.compaction;
 
-import java.util.function.IntPredicate;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.EntryReader;
 import io.ternmq.log.ReadScratch;
@@ -12,6 +11,7 @@ import io.ternmq.protocol.batch.ThinnedBatch;
 import io.ternmq.protocol.message.MessageRecord;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -133,8 +133,7 @@ public final class DiskPressure {
     /** A larger reserve could keep the log from reaching the size limit that frees its space. */
     private boolean isLimitWithinDisk(long logBytes) {
         long bytesMax = log.retention().bytesMax();
-        return bytesMax != Long.MAX_VALUE
-                && bytesMax - logBytes <= log.growthBytesMax();
+        return bytesMax != Long.MAX_VALUE && bytesMax - logBytes <= log.growthBytesMax();
     }
 
     /** Adds the other records that may be written while copying. */

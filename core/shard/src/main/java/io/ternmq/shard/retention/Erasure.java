@@ -1,7 +1,5 @@
 package io.ternmq.shard.retention;
 
-import java.util.stream.IntStream;
-import org.agrona.collections.IntHashSet;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.SegmentExtent;
@@ -18,6 +16,8 @@ import io.ternmq.shard.state.ShardState;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,7 +111,8 @@ final class Erasure {
             } else if (finished == null || scannedBegin != next.begin()) {
                 scannedBegin = next.begin();
                 scannedEnd = next.isActive() ? erasure.end() : Math.min(next.end(), erasure.end());
-                scan = new DeadMessageScan(log, liveness.get(), exemptQueueNos(erasure)::contains, scannedBegin, scannedEnd);
+                scan = new DeadMessageScan(
+                        log, liveness.get(), exemptQueueNos(erasure)::contains, scannedBegin, scannedEnd);
                 log.wakeBackground();
             } else if (finished.hasDead()) {
                 return sealed(next, executor);

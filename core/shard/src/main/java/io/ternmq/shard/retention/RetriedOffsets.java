@@ -1,6 +1,5 @@
 package io.ternmq.shard.retention;
 
-import java.util.Set;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadScratch;
@@ -14,6 +13,7 @@ import io.ternmq.shard.state.ShardState;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Finds each queue's first message under a {@link RetryHold}. Shard thread only. */
@@ -85,7 +85,11 @@ final class RetriedOffsets {
                         new ReadLimits(1, 1, 1),
                         TagFilter.ALL,
                         (buffer, index, length, offset) -> {
-                            oldestMs = Math.min(oldestMs, new MessageRecord().wrap(buffer, index, length).storeTimestamp());
+                            oldestMs = Math.min(
+                                    oldestMs,
+                                    new MessageRecord()
+                                            .wrap(buffer, index, length)
+                                            .storeTimestamp());
                             return true;
                         },
                         scratch);

@@ -225,7 +225,9 @@ public final class SegmentCleaner {
         deadBytes = logBytes - liveBytes;
         pressure.setRetained(liveBytes);
         boolean isFull = log.isDiskFull();
-        isShort = isFull || pressure.isShort(deadBytes, 0, segmentBytes) || pressure.isTooLargeForReplica(logBytes, liveBytes);
+        isShort = isFull
+                || pressure.isShort(deadBytes, 0, segmentBytes)
+                || pressure.isTooLargeForReplica(logBytes, liveBytes);
         if (isShort) {
             return isFull ? FULL_DISK_SHARE : SHORT_DISK_SHARE;
         }

@@ -1,6 +1,5 @@
 package io.ternmq.checker.testbed;
 
-import io.ternmq.checker.history.Time;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.ternmq.checker.client.AdminClient;
@@ -10,6 +9,7 @@ import io.ternmq.checker.client.Login;
 import io.ternmq.checker.client.Rest;
 import io.ternmq.checker.client.RestClient;
 import io.ternmq.checker.history.Operation;
+import io.ternmq.checker.history.Time;
 import io.ternmq.checker.history.Type;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -74,7 +74,13 @@ public final class ServerTarget implements Target {
      * @param runningBackups during all faults, to a destination of their own
      */
     public record Needs(
-            boolean users, boolean compaction, boolean overload, boolean shards, boolean archive, boolean history, boolean runningBackups) {}
+            boolean users,
+            boolean compaction,
+            boolean overload,
+            boolean shards,
+            boolean archive,
+            boolean history,
+            boolean runningBackups) {}
 
     /**
      * @param replicas 0 for every node
@@ -142,7 +148,8 @@ public final class ServerTarget implements Target {
         operator = testbed.add("operator", 4);
         versions.put(operator, applicationVersion);
         backups = new Backups(this, operator, testbed.scratch().resolve("backups"));
-        runningBackups = Optional.of(new Backups(this, operator, testbed.scratch().resolve("running-backups")))
+        runningBackups = Optional.of(
+                        new Backups(this, operator, testbed.scratch().resolve("running-backups")))
                 .filter(any -> needs.runningBackups());
     }
 

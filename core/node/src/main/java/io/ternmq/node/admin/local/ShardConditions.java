@@ -77,14 +77,16 @@ record ShardConditions(LocalShard shard, AdminSettings settings) {
             return Optional.empty();
         }
         if (space.freeBytes() - space.reservedBytes() >= settings.reserveBytes() && freeBytes < space.freeBytes()) {
-            String use = " (on a follower that the quorum needs; the log takes " + broker.stats().logBytes() / MIB
-                    + " MiB, of which " + space.deadBytes() / MIB + " MiB can be freed)";
+            String use = " (on a follower that the quorum needs; the log takes "
+                    + broker.stats().logBytes() / MIB + " MiB, of which " + space.deadBytes() / MIB
+                    + " MiB can be freed)";
             return Optional.of(NodeRules.space(space.isFull(), freeBytes, space.reservedBytes(), use));
         }
         long logBytes = broker.stats().logBytes() + space.graceBytes();
         long usedBytes = broker.diskUse().totalBytes() - space.freeBytes();
         String use = " (the log takes " + logBytes / MIB + " MiB, of which " + space.reclaimableBytes() / MIB
-                + " MiB can be freed" + holders(space) + ", and indexes and other files " + Math.max(0, usedBytes - logBytes) / MIB + " MiB)";
+                + " MiB can be freed" + holders(space) + ", and indexes and other files "
+                + Math.max(0, usedBytes - logBytes) / MIB + " MiB)";
         return Optional.of(NodeRules.space(space.isFull(), space.freeBytes(), space.reservedBytes(), use));
     }
 

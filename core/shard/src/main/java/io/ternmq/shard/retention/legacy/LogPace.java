@@ -1,8 +1,5 @@
 package io.ternmq.shard.retention.legacy;
 
-import io.ternmq.shard.retention.Expiry;
-import io.ternmq.shard.retention.DiskPressure;
-import io.ternmq.shard.retention.CheckpointPrompt;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogSettings;
 import io.ternmq.protocol.naming.Names;
@@ -12,6 +9,9 @@ import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.compaction.Compaction;
 import io.ternmq.shard.compaction.Liveness;
 import io.ternmq.shard.delay.DelayedDelivery;
+import io.ternmq.shard.retention.CheckpointPrompt;
+import io.ternmq.shard.retention.DiskPressure;
+import io.ternmq.shard.retention.Expiry;
 import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.timer.TimedDelivery;
 import java.util.Arrays;
@@ -183,7 +183,9 @@ public final class LogPace {
 
     private double allowedGrowth(Expiry.Totals totals, long retainedBytes) {
         boolean isFull = log.isDiskFull();
-        isShort = isFull || pressure.isShort(deadBytes, totals.growthBytes(), retainedBytes) || pressure.isTooLargeForReplica(totals.logBytes(), retainedBytes);
+        isShort = isFull
+                || pressure.isShort(deadBytes, totals.growthBytes(), retainedBytes)
+                || pressure.isTooLargeForReplica(totals.logBytes(), retainedBytes);
         if (isFull || isUrgent()) {
             return GROWTH_ON_FULL_DISK;
         }

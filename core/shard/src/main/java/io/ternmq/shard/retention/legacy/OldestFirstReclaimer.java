@@ -58,7 +58,7 @@ public final class OldestFirstReclaimer implements SpaceReclaimer {
 
     private long stepByAge(long nowMs, Consumer<Command> executor) {
         TrimByAge.Obstacle obstacle = trim.isBusy() ? TrimByAge.Obstacle.NONE : byAge.plan(trim, nowMs);
-        if (obstacle == TrimByAge.Obstacle.OPEN_TRANSACTION) {
+        if (obstacle == TrimByAge.Obstacle.OPEN_TRANSACTION || obstacle == TrimByAge.Obstacle.AUDIT_ENTRY) {
             expiry.activateNow(executor);
         } else if (obstacle == TrimByAge.Obstacle.TIMERS && !isPaused) {
             isPaused = true;
