@@ -10,10 +10,8 @@ import io.ternmq.protocol.receive.RetryHold;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.record.ParkedLeaseState;
 import io.ternmq.shard.state.ShardState;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Finds each queue's first message under a {@link RetryHold}. Shard thread only. */
@@ -58,12 +56,17 @@ final class RetriedOffsets {
             nextMs = nowMs + INTERVAL_MS;
             oldestMs = Long.MAX_VALUE;
             // A position tells the age only of a message that retention has not moved.
-            Set<Map.Entry<Integer, Long>> firsts = find(nowMs).entrySet();
-            firsts.stream().filter(this::mayBeMoved).forEach(this::readTime);
-            firsts.stream()
-                    .filter(first -> !mayBeMoved(first))
-                    .min(Comparator.comparingLong(this::position))
-                    .ifPresent(this::readTime);
+            Map.Entry<Integer, Long> oldestUnmoved = null;
+            for (Map.Entry<Integer, Long> first : find(nowMs).entrySet()) {
+                if (mayBeMoved(first)) {
+                    readTime(first);
+                } else if (oldestUnmoved == null || position(first) < position(oldestUnmoved)) {
+                    oldestUnmoved = first;
+                }
+            }
+            if (oldestUnmoved != null) {
+                readTime(oldestUnmoved);
+            }
         }
         return oldestMs;
     }
