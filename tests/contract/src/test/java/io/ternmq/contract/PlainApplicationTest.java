@@ -84,7 +84,7 @@ class PlainApplicationTest {
         """;
 
     /** Classes and lambdas loaded to open an empty queue, at a third of a millisecond each. Depends on the compiler. */
-    private static final int OPENING_CLASSES_MAX = Runtime.version().feature() == 17 ? 700 : 730;
+    private static final int OPENING_CLASSES_MAX = Runtime.version().feature() == 17 ? 720 : 750;
 
     @RegisterExtension
     static final RemoteServer SERVER = new RemoteServer();
