@@ -28,6 +28,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -166,7 +167,12 @@ public final class RestConnection {
                 throw rejection(response.statusCode(), new String(response.body(), StandardCharsets.UTF_8));
             }
             return response.body();
-        } catch (ConnectException | HttpConnectTimeoutException unreachable) {
+        } catch (HttpConnectTimeoutException late) {
+            throw new UnavailableException("cannot connect to " + url + withinTimeout(), late);
+        } catch (HttpTimeoutException late) {
+            String detail = "no response from " + url + withinTimeout();
+            throw isChange ? new OutcomeUnknownException(detail, late) : new UnavailableException(detail, late);
+        } catch (ConnectException unreachable) {
             throw new UnavailableException(
                     "cannot connect to " + url
                             + "; check that it is the HTTP port of a running server, or of an application's console",
@@ -186,6 +192,10 @@ public final class RestConnection {
             Thread.currentThread().interrupt();
             throw new OutcomeUnknownException("interrupted", interrupted);
         }
+    }
+
+    private String withinTimeout() {
+        return " within " + timeout.toMillis() + " ms; check the address, or raise --timeout if the server is slow";
     }
 
     private TernMQException rejection(int status, String body) {
