@@ -40,6 +40,7 @@ import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.HttpCallers;
 import io.ternmq.http.call.HttpMemory;
 import io.ternmq.http.call.Operation;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.messaging.FastPathContext;
 import io.ternmq.http.messaging.FastPathHandler;
 import io.ternmq.http.messaging.NodeMessaging;
@@ -296,6 +297,7 @@ public final class HttpServer implements AutoCloseable {
             all.replaceAll(Operation::withShards);
         }
         all.add(Operation.get(HttpCall.BASE + "/openapi.json", "Returns the OpenAPI 3.1 description of this API.")
+                .requires(RequiredRole.LOGIN)
                 .responds(
                         Object.class,
                         call -> call.json(OpenApi.document(settings.identity().version(), documentedOperations))));

@@ -35,7 +35,8 @@ class HttpAccessTest {
             "GET /api/v1/login",
             "POST /api/v1/login",
             "DELETE /api/v1/login");
-    private static final Set<String> FOR_EVERY_USER = Set.of("GET /api/v1/health", "GET /api/v1/problems");
+    private static final Set<String> FOR_EVERY_USER =
+            Set.of("GET /api/v1/health", "GET /api/v1/problems", "GET /api/v1/quotas", "GET /api/v1/openapi.json");
     private static final Set<Integer> REFUSED = Set.of(400, 403, 404);
 
     private final HttpClient client = HttpClient.newHttpClient();

@@ -45,6 +45,7 @@ class HttpBrowseAccessTest {
             API + "attention",
             API + "health",
             API + "problems",
+            API + "quotas",
             API + "stats",
             API + "broker/stats",
             API + "nameserver/stats",
@@ -170,7 +171,8 @@ class HttpBrowseAccessTest {
                 json.readTree(ok(admin, "GET", "openapi.json", "").body()).get("paths");
         assertThat(paths.size()).isGreaterThan(50);
         for (Map.Entry<String, JsonNode> path : paths.properties()) {
-            if (!path.getValue().has("get")) {
+            // The API's description is a fixed text, which has the word "secret".
+            if (!path.getValue().has("get") || path.getKey().equals(API + "openapi.json")) {
                 continue;
             }
             String ofOwn = fill(path.getKey(), "orders", "billing", own);
