@@ -17,7 +17,7 @@ class RestConnectionTest {
     @ParameterizedTest
     @ValueSource(strings = {"http", "https"})
     void aTimeoutNamesTheOptionThatExtendsIt(String scheme) throws IOException {
-        try (var silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String url = scheme + "://127.0.0.1:" + silent.getLocalPort();
             var connection = new RestConnection(url, "", Optional.empty(), Optional.empty(), Duration.ofMillis(200));
 
