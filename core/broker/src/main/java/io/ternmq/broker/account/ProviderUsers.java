@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the users of an identity provider the rights of the stored users that are named after them or their groups.
- * Only stored users with the provider's prefixes count, so no name at the provider can match a local user. Thread-safe.
+ * Only stored users with the provider's prefixes give rights, so no name at the provider gets those of a local user.
+ * Thread-safe.
  */
 final class ProviderUsers {
     /** An identity must fit into a session cookie. */
@@ -120,6 +121,15 @@ final class ProviderUsers {
                 rules.add(new AccessRules(List.of(), List.of(), account.denials()));
                 isLockedOut |= account.name().equals(name);
             }
+        }
+        // An ACL that was copied from Kafka names the subject without the prefix. A DENY must not be lost that way.
+        StateKey<Account> copied = AccountRecords.USERS.key(name.substring(IdentityProvider.USER_PREFIX.length()));
+        StateValue copiedRow = table.value(copied.id());
+        keys.add(copied);
+        rows.add(copiedRow);
+        Account namesake = copiedRow == null ? null : copiedRow.decode(copied);
+        if (namesake != null && !namesake.hasCredentials()) {
+            rules.add(new AccessRules(List.of(), List.of(), namesake.denials()));
         }
         return new Merged(
                 keys,

@@ -152,6 +152,23 @@ class AclMappingTest {
     }
 
     @Test
+    void aDenyRuleForABareSubjectAppliesToItsTokenButAGrantDoesNot() {
+        var edit = new EditAtLevel(new StateTable(), 1, FeatureLevel.NEWEST);
+        edit.put(Authentication.HAS_USERS, true);
+        var authentication = new Authentication(edit::table, edit::nowMs);
+        AccountRecords records = authentication.records();
+        edit.put(AccountRecords.USERS.key("oidc:shop"), Account.empty("oidc:shop", 1));
+        records.grant(edit, "oidc:shop", List.of(Grant.parse("topic:a=send"), Grant.parse("topic:b=send")));
+        Principal login = authentication.byClaims(new IdentityProvider.Claims("shop", List.of(), 2));
+
+        records.changeDenial(edit, "shop", new Acl(Grant.Resource.parse("topic:a"), Set.of(AclOperation.WRITE)), true);
+        records.grant(edit, "shop", List.of(Grant.parse("topic:c=send")));
+
+        assertThat(Stream.of("a", "b", "c").filter(authentication.current(login)::maySend))
+                .containsExactly("b");
+    }
+
+    @Test
     void aSignInThroughTheProviderLosesItsRightsWhenItsSessionEnds() {
         var edit = new EditAtLevel(new StateTable(), 5, FeatureLevel.NEWEST);
         edit.put(Authentication.HAS_USERS, true);
