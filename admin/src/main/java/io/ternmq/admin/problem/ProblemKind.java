@@ -298,7 +298,7 @@ public enum ProblemKind {
             Weight.DEGRADING,
             "health",
             "committed messages have not reached the server yet",
-            "check that the server is up, and that the application can log in"),
+            "check that the server is up, that the application can log in, and that the topic accepts messages"),
     OUTBOX_UNAVAILABLE(
             Weight.DEGRADING, "health", "sends in a transaction fail, and committed messages are not relayed", ""),
     OUTBOX_STRANDED(Weight.WARNING, "health", "committed messages do not reach their server", ""),

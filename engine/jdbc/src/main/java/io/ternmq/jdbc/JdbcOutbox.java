@@ -157,7 +157,7 @@ final class JdbcOutbox implements TransactionOutbox {
             Optional<String> obstacle = relay.obstacle();
             if (lag.messages() > 0 && (obstacle.isPresent() || lag.age().compareTo(BACKLOG_AGE_MAX) > 0)) {
                 found.add(ProblemKind.OUTBOX_BACKLOG.at(
-                        name,
+                        store.topic(),
                         "outbox: " + lag.messages() + " messages wait, the oldest for "
                                 + lag.age().toSeconds() + " s"
                                 + obstacle.map(cause -> ": " + cause).orElse("")));
@@ -171,7 +171,7 @@ final class JdbcOutbox implements TransactionOutbox {
             }
             found.addAll(store.stranded(BACKLOG_AGE_MAX));
         } catch (TernMQException e) {
-            found.add(ProblemKind.OUTBOX_UNAVAILABLE.at(name, "outbox: " + e.getMessage()));
+            found.add(ProblemKind.OUTBOX_UNAVAILABLE.at(store.topic(), "outbox: " + e.getMessage()));
         }
         problems.report("outbox", found);
         return problems.current();

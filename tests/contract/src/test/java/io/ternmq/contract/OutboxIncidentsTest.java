@@ -199,6 +199,10 @@ class OutboxIncidentsTest {
             assertThat(problems(shop, "outbox-stranded"))
                     .extracting(Health.Problem::subject)
                     .containsExactlyInAnyOrder("outbox--2", "outbox--3");
+            assertThat(problems(payroll, "outbox-backlog")).singleElement().satisfies(backlog -> {
+                assertThat(backlog.subject()).as("the sender").isEqualTo("outbox--2");
+                assertThat(backlog.remedy()).contains("topic");
+            });
 
             open(SERVER.queue()).close();
             assertThat(stored(elsewhere, "clicks")).containsExactly("for another server");
