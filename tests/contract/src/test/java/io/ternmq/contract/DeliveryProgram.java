@@ -793,9 +793,9 @@ final class DeliveryProgram extends Program {
         start(Set.copyOf(topics), Set.copyOf(TAGS), "", false);
         Subscription last = Objects.requireNonNull(running.get(0).subscription);
         settle();
-        while (!model.in(State.DEAD).isEmpty()) {
+        while (!model.owedDeadLetters().isEmpty()) {
             eventually(() -> assertThat(retryDeadLetters())
-                    .as("dead letters of %s", model.in(State.DEAD))
+                    .as("dead letters of %s", model.owedDeadLetters())
                     .isPositive());
             settle();
         }

@@ -60,6 +60,9 @@ final class QueueModel {
 
         private boolean hasFailed;
 
+        /** The member that last dead-lettered it. If that member dies, the dead letter may never have been stored. */
+        private @Nullable Member deadLetteredBy;
+
         /** The member that has kept the message's lane open since before it was sent. */
         private @Nullable Member laneKeeper;
 
@@ -202,11 +205,14 @@ final class QueueModel {
         }
     }
 
+    /** The group skips a message that no member wants, also one whose dead letter a crash has prevented. */
     private void excuseUnwanted() {
-        for (Item item : in(State.VISIBLE)) {
-            item.isOptional |=
-                    members.stream().anyMatch(member -> member.lane.isEmpty() && member.topics.contains(item.topic))
-                            && members.stream().noneMatch(member -> member.wants(item));
+        for (Item item : items.values()) {
+            boolean mayBePending =
+                    item.state == State.VISIBLE || (item.state == State.DEAD && dead.contains(item.deadLetteredBy));
+            item.isOptional |= mayBePending
+                    && members.stream().anyMatch(member -> member.lane.isEmpty() && member.topics.contains(item.topic))
+                    && members.stream().noneMatch(member -> member.wants(item));
         }
     }
 
@@ -251,6 +257,10 @@ final class QueueModel {
         if (item.state == State.VISIBLE && outcome != Outcome.RETRY) {
             item.state = outcome == Outcome.ACKNOWLEDGE ? State.DONE : State.DEAD;
         }
+        if (item.state == State.DEAD && outcome == Outcome.DEAD_LETTER) {
+            item.deadLetteredBy = member;
+            item.isOptional = false;
+        }
     }
 
     /** Returns the messages that must be handled without a further step of the program. */
@@ -267,6 +277,11 @@ final class QueueModel {
         return visible.stream()
                 .filter(item -> !item.isOptional && hasActiveMember(item) && !blockedTopics.contains(item.topic))
                 .toList();
+    }
+
+    /** Returns the messages that must appear among the dead letters, if necessary after another delivery. */
+    synchronized List<Item> owedDeadLetters() {
+        return in(State.DEAD).stream().filter(item -> !item.isOptional).toList();
     }
 
     private boolean hasActiveMember(Item item) {
