@@ -20,6 +20,9 @@ public final class MemoryAccount implements AutoCloseable {
     private static final long LOG_INTERVAL_MS = 10_000;
     private static final int KIB = 1024;
 
+    /** Threads that are admitted at the same moment may overdraw the budget by this much each. */
+    private static final int UNCONTENDED_BYTES_MAX = 64 * KIB;
+
     /**
      * The maximum number of partitions a shard may ever create on request. Queue numbers have 31 bits and are never
      * reused. The numbers above this limit are left for the topics that the server creates.
@@ -121,7 +124,7 @@ public final class MemoryAccount implements AutoCloseable {
             return false;
         }
         charge(use, bytes);
-        if (bytes <= 0 || budget.fits(use, 0, true)) {
+        if (bytes <= UNCONTENDED_BYTES_MAX || budget.fits(use, 0, true)) {
             return true;
         }
         release(use, owner, bytes); // another thread has taken the same bytes, and together they exceed the headroom

@@ -37,6 +37,9 @@ public final class MemoryBudget {
     /** The part of the headroom that {@linkplain Owners small owners} may use for new things too. */
     private static final int OWNERS_RESERVE_PERCENT = 3;
 
+    /** An owner with at most this part of that reserve keeps it even while unread responses overdraw the budget. */
+    private static final int VERY_SMALL_PART = 8;
+
     private static final int BORROWED_PERCENT = 40;
 
     /**
@@ -177,9 +180,16 @@ public final class MemoryBudget {
         long freeBytes = Math.max(guaranteedBytes - usedBytes, balance(use, false));
         long reserveBytes = sizeBytes / PERCENT * (withHeadroom ? HEADROOM_PERCENT : OWNERS_RESERVE_PERCENT);
         long spareBytes = balance(use, true) - sizeBytes / PERCENT * HEADROOM_PERCENT + reserveBytes;
-        return (withHeadroom && owner.equals(Owner.SERVER))
-                ? bytes <= Math.max(freeBytes, spareBytes)
-                : owners(use).admits(owner, bytes, usedBytes, freeBytes, spareBytes, reserveBytes);
+        if (owner.equals(Owner.SERVER)) {
+            return bytes <= (withHeadroom ? Math.max(freeBytes, spareBytes) : freeBytes);
+        }
+        Owners counted = owners(use);
+        if (bytes > freeBytes && counted.takenBy(owner) + bytes <= reserveBytes / VERY_SMALL_PART) {
+            // A response cannot be split, so unread ones may overdraw the reserve. They are gone within seconds.
+            long unreadBytes = usedBytes(MemoryUse.DELIVERIES) - reservedBytes(MemoryUse.DELIVERIES);
+            spareBytes = Math.min(reserveBytes, spareBytes + Math.max(0, unreadBytes));
+        }
+        return counted.admits(owner, bytes, usedBytes, freeBytes, spareBytes, reserveBytes);
     }
 
     /** Returns the bytes reserved exclusively for this memory category. */

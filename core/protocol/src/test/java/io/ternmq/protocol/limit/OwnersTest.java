@@ -116,6 +116,21 @@ class OwnersTest {
         assertThat(memory.budget().use(use).largestUsers()).startsWith("greedy");
     }
 
+    @Test
+    void unreadResponsesThatOverdrawTheBudgetDoNotRejectSmallOwners() {
+        MemoryAccount memory = new MemoryBudget(10_000_000).open(() -> 0);
+        int count = 0;
+        while (memory.tryCharge(MemoryUse.WAITING, client(1, "poller" + count), 1_000)) {
+            count++;
+        }
+        memory.charge(MemoryUse.DELIVERIES, 3_000_000);
+
+        assertThat(memory.tryCharge(MemoryUse.WAITING, client(2, "other"), 1_000))
+                .isTrue();
+        assertThat(memory.tryCharge(MemoryUse.WAITING, client(1, "poller"), 1_000))
+                .isFalse();
+    }
+
     /** After a restart, nobody knows who has filled the memory. */
     @Test
     void anUnknownLargeOwnerGetsHalfOfTheReserve() {
