@@ -376,7 +376,7 @@ public enum LimitKind {
             Unit.COUNT,
             "pending and firing alerts",
             Size.fixed(1_000),
-            "Further alerts do not start, and are not notified.",
+            "Further alerts do not start, and are not notified. Each rule can still have 10.",
             "raise the thresholds of rules that match many topics or groups"),
 
     // Kafka

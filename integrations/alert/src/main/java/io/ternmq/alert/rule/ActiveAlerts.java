@@ -15,6 +15,12 @@ public final class ActiveAlerts {
     /** Maximum number of tracked alerts; more would not be useful. */
     public static final int COUNT_MAX = LimitKind.ALERTS.max();
 
+    /**
+     * How many alerts each rule may have even at the limit. Otherwise an application that leaks groups would fill the
+     * limit through one rule, and a full disk or a dead node would not be notified.
+     */
+    private static final int RESERVED_PER_RULE = 10;
+
     /** An alert is resolved only after its rule has not been violated for this long, to avoid flapping. */
     static final long CLEAR_MS = 60_000;
 
@@ -46,6 +52,9 @@ public final class ActiveAlerts {
 
     public void update(AlertRule rule, List<RuleViolation> findings, long nowMs) {
         Set<String> found = new HashSet<>();
+        long ruleCount = states.keySet().stream()
+                .filter(key -> key.rule().equals(rule.name()))
+                .count();
         for (RuleViolation violation : findings) {
             found.add(violation.subject());
             Alert.Key key = new Alert.Key(rule.name(), violation.subject());
@@ -54,13 +63,14 @@ public final class ActiveAlerts {
                 if (!violation.canStartAlert()) {
                     continue;
                 }
-                if (states.size() >= COUNT_MAX) {
+                if (states.size() >= COUNT_MAX && ruleCount >= RESERVED_PER_RULE) {
                     limit.hit(rule.name());
                     continue;
                 }
                 Instant since = Instant.ofEpochMilli(nowMs);
                 state = new State(new Alert(rule.name(), violation.subject(), since, violation.text()), false, nowMs);
                 states.put(key, state);
+                ruleCount++;
             }
             state.seenMs = nowMs;
             // After the clock was set back, a pending alert must not wait until it has caught up.

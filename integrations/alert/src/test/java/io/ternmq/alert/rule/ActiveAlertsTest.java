@@ -9,6 +9,7 @@ import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.Limits;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,12 +39,23 @@ class ActiveAlertsTest {
     @Test
     void alertsBeyondTheLimitAreCounted() {
         for (int i = 0; i < ActiveAlerts.COUNT_MAX; i++) {
-            alerts.restore(new Alert("other", "subject-" + i, Instant.EPOCH, ""), 0);
+            alerts.restore(new Alert(RULE.name(), "subject-" + i, Instant.EPOCH, ""), 0);
         }
 
         look(0, true);
 
         assertThat(limit.hits()).isOne();
+    }
+
+    @Test
+    void ruleThatFillsTheLimitLeavesEveryOtherRuleTenAlerts() {
+        var disk = new AlertRule("disk", AlertMetric.DISK, 90, List.of(), List.of(), 0, 3_600_000, List.of(), true);
+        alerts.update(RULE, violations(ActiveAlerts.COUNT_MAX), 0);
+
+        alerts.update(disk, violations(12), 0);
+        alerts.update(disk, violations(12), 15_000);
+
+        assertThat(alerts.list()).extracting(Alert::rule).containsOnly("disk").hasSize(10);
     }
 
     @Test
@@ -69,6 +81,12 @@ class ActiveAlertsTest {
     @CsvSource({"bill*,billing,true", "*ing,billing,true", "b*l*g,billing,true", "bill,billing,false", "*,x,true"})
     void aStarStandsForAnything(String glob, String text, boolean matches) {
         assertThat(AlertRule.matches(glob, text)).isEqualTo(matches);
+    }
+
+    private static List<RuleViolation> violations(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> new RuleViolation("subject-" + i, 1, "text", true))
+                .toList();
     }
 
     private void look(long nowMs, boolean isWrong) {
