@@ -37,7 +37,10 @@ public final class MemoryBudget {
     /** The part of the headroom that {@linkplain Owners small owners} may use for new things too. */
     private static final int OWNERS_RESERVE_PERCENT = 3;
 
-    /** An owner with at most this part of that reserve keeps it even while unread responses overdraw the budget. */
+    /**
+     * A large request or response cannot be split, and may overdraw the budget for some seconds. An owner with at most
+     * this part of that reserve is admitted even then.
+     */
     private static final int VERY_SMALL_PART = 8;
 
     private static final int BORROWED_PERCENT = 40;
@@ -166,6 +169,10 @@ public final class MemoryBudget {
         return new Limit.Use(usedBytes, usedBytes + freeBytes, owners(use).largest());
     }
 
+    private long excessBytes(MemoryUse use) {
+        return Math.max(0, usedBytes(use) - reservedBytes(use));
+    }
+
     Owners owners(MemoryUse use) {
         return Objects.requireNonNull(owners.get(use));
     }
@@ -184,10 +191,12 @@ public final class MemoryBudget {
             return bytes <= (withHeadroom ? Math.max(freeBytes, spareBytes) : freeBytes);
         }
         Owners counted = owners(use);
-        if (bytes > freeBytes && counted.takenBy(owner) + bytes <= reserveBytes / VERY_SMALL_PART) {
-            // A response cannot be split, so unread ones may overdraw the reserve. They are gone within seconds.
-            long unreadBytes = usedBytes(MemoryUse.DELIVERIES) - reservedBytes(MemoryUse.DELIVERIES);
-            spareBytes = Math.min(reserveBytes, spareBytes + Math.max(0, unreadBytes));
+        long verySmallBytes = reserveBytes / VERY_SMALL_PART;
+        if (bytes > freeBytes
+                && counted.takenBy(owner) + bytes <= verySmallBytes
+                && counted.takenByAllUpTo(verySmallBytes) <= reserveBytes / 2) {
+            spareBytes = Math.min(
+                    reserveBytes, spareBytes + excessBytes(MemoryUse.DELIVERIES) + excessBytes(MemoryUse.REQUESTS));
         }
         return counted.admits(owner, bytes, usedBytes, freeBytes, spareBytes, reserveBytes);
     }

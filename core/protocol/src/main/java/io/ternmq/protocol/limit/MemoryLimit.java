@@ -135,9 +135,7 @@ public final class MemoryLimit {
             long remaining = remainingBytes();
             long allowed = remaining <= 0 ? 0 : Math.min(shareMax, remaining / SHARE_OF_REST + 1);
             long small = Math.min(SMALL_RESPONSE_BYTES, Math.min(shareMax, bytesMax / SMALL_RESPONSES_MIN));
-            if (allowed < small
-                    && remaining > -bytesMax / SMALL_RESPONSES_PART
-                    && (account == null || account.hasHeadroom(MemoryUse.DELIVERIES, small))) {
+            if (allowed < small && remaining > -bytesMax / SMALL_RESPONSES_PART) {
                 allowed = small;
             }
             return Math.max(0, allowed - held);

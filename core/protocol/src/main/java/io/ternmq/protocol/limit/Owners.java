@@ -121,6 +121,18 @@ public final class Owners {
         return Math.min(known, amount);
     }
 
+    boolean isCounting() {
+        return isCounting;
+    }
+
+    /** Returns what the parties that have at most this amount each have together. */
+    synchronized long takenByAllUpTo(long amount) {
+        return byParty.values().stream()
+                .mapToLong(Long::longValue)
+                .filter(each -> each <= amount)
+                .sum();
+    }
+
     /** Returns what the owner's party has taken of the limit's last quarter. */
     synchronized long takenBy(Owner owner) {
         return amountOf(byParty, owner.party());

@@ -62,8 +62,8 @@ public final class SharedLimit {
         return used.get();
     }
 
-    /** Returns whether the owner's party has taken little of a limit that is nearly full. */
+    /** Returns whether the limit is nearly full, and the owner's party has taken little of it. */
     public boolean isSmall(Owner owner) {
-        return owners.takenBy(owner) <= reserveOf(max.getAsLong()) / 2;
+        return owners.isCounting() && owners.takenBy(owner) <= reserveOf(max.getAsLong()) / 2;
     }
 }

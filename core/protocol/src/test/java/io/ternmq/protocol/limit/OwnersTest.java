@@ -116,14 +116,17 @@ class OwnersTest {
         assertThat(memory.budget().use(use).largestUsers()).startsWith("greedy");
     }
 
-    @Test
-    void unreadResponsesThatOverdrawTheBudgetDoNotRejectSmallOwners() {
+    @ParameterizedTest
+    @EnumSource(names = {"DELIVERIES", "REQUESTS"})
+    void largeMessagesThatOverdrawTheBudgetDoNotRejectSmallOwners(MemoryUse overdrawn) {
         MemoryAccount memory = new MemoryBudget(10_000_000).open(() -> 0);
         int count = 0;
         while (memory.tryCharge(MemoryUse.WAITING, client(1, "poller" + count), 1_000)) {
             count++;
         }
-        memory.charge(MemoryUse.DELIVERIES, 3_000_000);
+        memory.charge(overdrawn, 3_000_000);
+
+        assertThat(memory.tryCharge(overdrawn, client(2, "other"), 1_000)).isTrue();
 
         assertThat(memory.tryCharge(MemoryUse.WAITING, client(2, "other"), 1_000))
                 .isTrue();
