@@ -18,6 +18,11 @@ public record Owner(String user, HostAddress address, String clientId) {
         return new Owner("", connection, "");
     }
 
+    /** Returns the owner of what a stored message causes, after its sender is gone. */
+    public static Owner ofTopic(String topic) {
+        return new Owner("topic " + topic, SERVER.address, "");
+    }
+
     /** Returns an owner that stands for all clients of this one's party, for things of which each client has one. */
     public Owner party() {
         return new Owner(user, user.isEmpty() ? address.withoutPort() : SERVER.address, "");

@@ -128,7 +128,7 @@ final class RetainRequests {
             String name = message.topic();
             Charge reserved = pubSub.memory().newCharge(MemoryUse.METADATA);
             RejectedException full =
-                    message.payload().length == 0 ? null : sessions.reserveRetained(Owner.SERVER, name, reserved);
+                    message.payload().length == 0 ? null : sessions.reserveRetained(Owner.ofTopic(message.storedTopic()), name, reserved);
             if (full != null) {
                 giveUp(name, full);
                 return;
