@@ -195,8 +195,9 @@ public final class MemoryBudget {
         if (bytes > freeBytes
                 && counted.takenBy(owner) + bytes <= verySmallBytes
                 && counted.takenByAllUpTo(verySmallBytes) <= reserveBytes / 2) {
-            spareBytes = Math.min(
-                    reserveBytes, spareBytes + excessBytes(MemoryUse.DELIVERIES) + excessBytes(MemoryUse.REQUESTS));
+            // What is stored stays after the overdraft, so it is admitted only by as much as those two have overdrawn.
+            long overdrawnBytes = excessBytes(MemoryUse.DELIVERIES) + excessBytes(MemoryUse.REQUESTS);
+            spareBytes = use == MemoryUse.METADATA ? Math.min(reserveBytes, spareBytes + overdrawnBytes) : reserveBytes;
         }
         return counted.admits(owner, bytes, usedBytes, freeBytes, spareBytes, reserveBytes);
     }

@@ -24,6 +24,10 @@ public final class Owners {
     private final Map<Owner, Long> byParty = new HashMap<>();
     private final Map<Owner, Long> byClient = new HashMap<>();
     private long total;
+
+    /** The amounts of the small parties that a full map has dropped. */
+    private long forgotten;
+
     private volatile boolean isCounting;
 
     /** Returns whether the owner may take the amount. If so, it is counted until {@link #release}. */
@@ -56,7 +60,9 @@ public final class Owners {
                             && (amountOf(byParty, owner.party()) <= left || left >= reserve / 2));
             if (isAdmitted) {
                 isCounting = true;
-                total += add(byParty, owner.party(), amount);
+                long growth = add(byParty, owner.party(), amount);
+                total += growth;
+                forgotten += amount - growth;
                 long unused = add(byClient, owner.client(), amount);
             }
             return isAdmitted;
@@ -70,6 +76,7 @@ public final class Owners {
                 byParty.clear();
                 byClient.clear();
                 total = 0;
+                forgotten = 0;
             }
         }
     }
@@ -95,14 +102,14 @@ public final class Owners {
 
     /** Returns the change of the map's sum. A full map forgets all but its large owners. */
     private static long add(Map<Owner, Long> amounts, Owner owner, long amount) {
-        long forgotten = 0;
+        long dropped = 0;
         if (amounts.size() >= COUNTED_MAX) {
             long before = sum(amounts);
             amounts.values().removeIf(each -> each <= 2 * before / COUNTED_MAX);
-            forgotten = before - sum(amounts);
+            dropped = before - sum(amounts);
         }
         amounts.merge(owner, amount, Long::sum);
-        return amount - forgotten;
+        return amount - dropped;
     }
 
     /** Records that the owner has given the amount back. */
@@ -127,10 +134,11 @@ public final class Owners {
 
     /** Returns what the parties that have at most this amount each have together. */
     synchronized long takenByAllUpTo(long amount) {
-        return byParty.values().stream()
-                .mapToLong(Long::longValue)
-                .filter(each -> each <= amount)
-                .sum();
+        return forgotten
+                + byParty.values().stream()
+                        .mapToLong(Long::longValue)
+                        .filter(each -> each <= amount)
+                        .sum();
     }
 
     /** Returns what the owner's party has taken of the limit's last quarter. */

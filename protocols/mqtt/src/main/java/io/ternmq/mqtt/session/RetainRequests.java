@@ -127,8 +127,9 @@ final class RetainRequests {
         private void write(ApplicationMessage message) {
             String name = message.topic();
             Charge reserved = pubSub.memory().newCharge(MemoryUse.METADATA);
-            RejectedException full =
-                    message.payload().length == 0 ? null : sessions.reserveRetained(Owner.ofTopic(message.storedTopic()), name, reserved);
+            RejectedException full = message.payload().length == 0
+                    ? null
+                    : sessions.reserveRetained(Owner.ofTopic(message.storedTopic()), name, reserved);
             if (full != null) {
                 giveUp(name, full);
                 return;
