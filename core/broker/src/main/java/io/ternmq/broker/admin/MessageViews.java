@@ -56,7 +56,7 @@ public final class MessageViews {
 
     /** Returns the position for the message's offset id, which must not change when the record is moved. */
     private static long origin(MessageRecord record, String name, ShardAccess shard) {
-        Topic topic = shard.catalog().topic(name);
+        Topic topic = shard.broker().catalog().topic(name);
         return topic == null || !topic.hasQueue(record.queueId())
                 ? record.position()
                 : FormerPosition.origin(shard.reader(), shard.queues(), topic.queueNo(record.queueId()), record);

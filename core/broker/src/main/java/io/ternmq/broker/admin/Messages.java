@@ -154,8 +154,9 @@ public final class Messages implements MessageAdmin {
     }
 
     private long[] candidates(MessageKeyQuery query) {
-        Topic topic =
-                query.byTag() ? shard.find(query.topic()) : shard.catalog().topic(query.topic());
+        Topic topic = query.byTag()
+                ? shard.find(query.topic())
+                : shard.broker().catalog().topic(query.topic());
         if (topic == null) {
             return new long[0];
         }
