@@ -97,17 +97,18 @@ class ConnectionCountTest {
 
     private void nearAndThenReached(String place, Callable<AutoCloseable> connect, Callable<?> send) throws Exception {
         var rejected = new FutureTask<>(send);
+        String placeAndOwner = "\\(" + place + "\\), mostly by 127.0.0.1";
         try {
             open(18, connect);
             send.call();
-            awaitProblem("degraded limit-near: limit nearly reached: .* 18 of 20 in use \\(" + place + "\\)");
+            awaitProblem("degraded limit-near: limit nearly reached: .* 18 of 20 in use " + placeAndOwner);
             assertThat(api.text("GET", "/metrics", ""))
                     .containsPattern("ternmq_limit_used\\{\\S*limit=\"connections\"\\S* 18\\b");
 
             open(2, connect);
             awaitProblem("degraded limit-near: .* 20 of 20 in use .*");
             new Thread(rejected).start();
-            awaitProblem("degraded limit-reached: limit reached .* by (127.0.0.1|auto-\\S+): .* \\(" + place + "\\)");
+            awaitProblem("degraded limit-reached: limit reached .* by (127.0.0.1|auto-\\S+): .* " + placeAndOwner);
             assertThat(api.text("GET", "/metrics", ""))
                     .containsPattern("ternmq_limit_hits_total\\{\\S*limit=\"connections\"\\S* [1-9]");
         } finally {
