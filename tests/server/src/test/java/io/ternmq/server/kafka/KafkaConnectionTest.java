@@ -174,7 +174,7 @@ class KafkaConnectionTest {
     }
 
     @Test
-    void sendsAndHeartbeatsAreServedWhileStalledConsumersHoldAllMemory() throws IOException {
+    void otherClientsAreServedWhileStalledConsumersWantAllMemory() throws IOException {
         List<WireClient> consumers = new ArrayList<>();
         try (WireClient producer = connect("crowded")) {
             producer.call(ProduceApi.API, PRODUCE, produce("crowded", 0, 1, 4_000_000));
@@ -182,27 +182,28 @@ class KafkaConnectionTest {
                 consumers.add(stall("crowded", 10));
             }
 
-            await().atMost(Duration.ofMinutes(1)).until(() -> overtakesMetadata(producer));
+            try (WireClient other = connect("small")) {
+                for (int i = 0; i < 20; i++) {
+                    assertThat(only(other.call(ProduceApi.API, PRODUCE, produce("small", 0, 1, 10)))
+                                    .errorCode())
+                            .isEqualTo(KafkaError.NONE);
+                    assertThat(other.call(HeartbeatApi.API, 0, new HeartbeatApi.Request("absent", 1, "member", null))
+                                    .errorCode())
+                            .isEqualTo(KafkaError.UNKNOWN_MEMBER_ID);
+                    assertThat(other.call(MetadataApi.API, METADATA, metadata("crowded"))
+                                    .topics())
+                            .hasSize(1);
+                    assertThat(MemoryRecords.readableRecords(only(other.call(FetchApi.API, FETCH, fetch("small", i, 0)))
+                                            .records()
+                                            .join())
+                                    .records())
+                            .hasSize(1);
+                }
+            }
         } finally {
             for (WireClient consumer : consumers) {
                 consumer.close();
             }
-        }
-    }
-
-    /** Metadata can be large, and so waits for memory. */
-    private static boolean overtakesMetadata(WireClient client) throws IOException {
-        try (var waiting = new WireClient(server.kafkaPorts().get(0))) {
-            waiting.write(WireClient.frame(MetadataApi.API, METADATA, 0, metadata("crowded")));
-            for (int i = 0; i < 20; i++) {
-                assertThat(only(client.call(ProduceApi.API, PRODUCE, produce("crowded", 0, 1, 10)))
-                                .errorCode())
-                        .isEqualTo(KafkaError.NONE);
-                assertThat(client.call(HeartbeatApi.API, 0, new HeartbeatApi.Request("absent", 1, "member", null))
-                                .errorCode())
-                        .isEqualTo(KafkaError.UNKNOWN_MEMBER_ID);
-            }
-            return !waiting.hasResponse();
         }
     }
 

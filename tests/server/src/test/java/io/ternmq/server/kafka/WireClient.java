@@ -66,10 +66,6 @@ final class WireClient implements AutoCloseable {
         return Struct.decode(api.response(), response, version, api.isFlexible(version));
     }
 
-    boolean hasResponse() throws IOException {
-        return in.available() > 0;
-    }
-
     /** Returns whether the server has closed the connection, without reading from it. Writes a byte. */
     boolean isReset() {
         try {
