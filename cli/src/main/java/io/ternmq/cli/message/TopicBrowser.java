@@ -49,7 +49,7 @@ final class TopicBrowser implements TopicListing {
 
     /**
      * @param hasIndex false for a database, whose searches examine only the newest messages
-     * @param onPause runs when the server has paused a search by key without a match; the search then goes on
+     * @param onPause runs when the server has paused a search by key without a match; the search then continues
      */
     TopicBrowser(ServerAdmin admin, String topic, boolean hasIndex, Runnable onPause) {
         this.onPause = onPause;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The pins of running backups. Whoever deletes files holds this object's monitor from asking until they have left the
+ * The pins of running backups. Code that deletes files holds this object's monitor from asking until they have left the
  * log, so that a new pin either keeps a file or does not list it. Thread-safe.
  */
 final class OpenPins {

@@ -83,7 +83,7 @@ final class FieldSearch {
                             || matches(
                                     inKey, BinaryFields.of(message.properties()).key()))
                     && (inBody == null || matches(inBody, message.body()));
-            if (pending == null) { // otherwise the loop only goes on to request the other schemas too
+            if (pending == null) { // otherwise the loop only continues to request the other schemas too
                 examined++;
                 if (isMatch) {
                     matches.add(message.offsetId());
