@@ -377,6 +377,7 @@ class ClusterHttpTest {
                 "login",
                 "mqtt",
                 "openapi.json",
+                "quotas",
                 "schedule-times",
                 "schedules",
                 "server",
