@@ -28,7 +28,7 @@ public final class UserQuota {
     /** A user who is further ahead of a rate than this is not slowing down when asked to, and gets nothing. */
     public static final long AHEAD_MS_MAX = 2_000;
 
-    /** A clock that is set back by more than this would stop the buckets for that long, so they start anew. */
+    /** If the clock is set back by more than this, the buckets are reset, or they would not refill for that long. */
     private static final long CLOCK_STEP_MS_MAX = 1_000;
 
     private final StateKey<Quota> key;
