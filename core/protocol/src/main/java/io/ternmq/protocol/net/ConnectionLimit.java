@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the number and the memory of a port's connections. A connection belongs to the address of its client, so an
- * application that leaks connections keeps out only itself. Thread-safe.
+ * application that leaks connections keeps out only the clients of its own address. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // The listeners cannot fail.
 public final class ConnectionLimit {
