@@ -65,6 +65,8 @@ public enum Feature {
     OPTIONAL_ERASURE(FeatureLevel.V0_4),
     /** A replica that copies another one's checkpoint keeps its own indexes. */
     KEPT_INDEXES(FeatureLevel.V0_4),
+    /** A group can share its consumers among the values of a header. */
+    FAIR_KEYS(FeatureLevel.V0_4),
     /** An alert rule can watch the list of problems. */
     HEALTH_RULES(FeatureLevel.V0_4);
 

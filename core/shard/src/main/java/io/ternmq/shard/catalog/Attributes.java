@@ -1,5 +1,7 @@
 package io.ternmq.shard.catalog;
 
+import io.ternmq.admin.common.FairAttributes;
+import io.ternmq.admin.common.FairPolicy;
 import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.attribute.CompactionSettings;
 import io.ternmq.protocol.attribute.Priority;
@@ -108,13 +110,18 @@ public final class Attributes {
 
     /** Validates a group's attributes in the same way as a topic's. */
     public static @Nullable String problem(GroupConfig group, Map<String, String> current) {
-        return firstProblem(group.attributes(), current, Attributes::groupProblem);
+        String problem = firstProblem(group.attributes(), current, Attributes::groupProblem);
+        return problem != null ? problem : FairAttributes.problem(group.attributes());
     }
 
     /** @throws io.ternmq.protocol.request.RejectedException if an older node would ignore one of the attributes */
     public static void requireLevel(GroupConfig group, FeatureLevel level) {
         if (ShareGroupAttributes.readsUncommitted(group.attributes())) {
             level.require(Feature.UNCOMMITTED_LEASES, ShareGroupAttributes.ISOLATION + ": read_uncommitted");
+        }
+        String header = group.attributes().get(FairPolicy.HEADER);
+        if (header != null) {
+            level.require(Feature.FAIR_KEYS, FairPolicy.HEADER + ": " + header);
         }
     }
 
@@ -144,8 +151,12 @@ public final class Attributes {
         if (ShareGroupAttributes.ALL.contains(name)) {
             return ShareGroupAttributes.problem(name, value);
         }
+        if (FairAttributes.includes(name)) {
+            return FairAttributes.problem(name, value);
+        }
         return GROUP_ATTRIBUTES.contains(name)
                 ? null
-                : "attribute: " + name + " (expected: " + String.join(", ", GROUP_ATTRIBUTES) + ")";
+                : "attribute: " + name + " (expected: " + String.join(", ", GROUP_ATTRIBUTES) + ", "
+                        + FairAttributes.NAMES + ")";
     }
 }

@@ -8,16 +8,22 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Process ids. An id also encodes whether its process supports schema version 3, and whether it uses that version. */
+/**
+ * Process ids. An id also encodes whether its process supports schema version 3, whether it uses that version, and
+ * whether it runs release 0.4 or a later one.
+ */
 public final class ProcessIds {
 
-    private static final int RANDOM_CHARS = 12;
+    private static final int RANDOM_CHARS = 11;
     private static final int INSTANCE_CHARS_MAX = 40;
 
     /** The separators in an id. Neither occurs in the ids of previous releases. */
     private static final char VERSION_3 = '+';
 
     private static final char OLD_SCHEMA = '~';
+
+    /** Follows the separator since release 0.4. Older releases have a hexadecimal digit there. */
+    private static final char RELEASE_4 = 'r';
 
     private ProcessIds() {}
 
@@ -26,7 +32,7 @@ public final class ProcessIds {
         String random = UUID.randomUUID().toString().replace("-", "").substring(0, RANDOM_CHARS);
         String name = instance.replaceAll("[^A-Za-z0-9_.-]", "_");
         String begin = name.isEmpty() ? "process" : name.substring(0, Math.min(name.length(), INSTANCE_CHARS_MAX));
-        return begin + (dialect.version() >= 3 ? VERSION_3 : OLD_SCHEMA) + random;
+        return begin + (dialect.version() >= 3 ? VERSION_3 : OLD_SCHEMA) + RELEASE_4 + random;
     }
 
     /**
@@ -60,6 +66,23 @@ public final class ProcessIds {
             throw new UnsupportedException(feature + ": the processes " + behind
                     + " run a previous release or use an older schema version, and would ignore it;"
                     + " update each, or restart it if it started before the schema was upgraded");
+        }
+    }
+
+    /**
+     * Rejects a feature of release 0.4 unless this process and all running ones have it, and use schema version 3.
+     *
+     * @throws UnsupportedException naming the old schema version, or the processes that would ignore the feature
+     */
+    public static void requireAllOnRelease4(Connection connection, Dialect dialect, String feature)
+            throws SQLException {
+        requireAllOnVersion3(connection, dialect, feature);
+        List<String> behind = running(connection, dialect)
+                .filter(id -> !id.contains("" + VERSION_3 + RELEASE_4))
+                .toList();
+        if (!behind.isEmpty()) {
+            throw new UnsupportedException(feature + ": the processes " + behind
+                    + " run a release before 0.4, which would ignore it; update all processes first");
         }
     }
 

@@ -3,6 +3,7 @@ package io.ternmq.jdbc.topic;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ternmq.InvalidRequestException;
+import io.ternmq.admin.common.FairAttributes;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.state.EntryRows;
 import io.ternmq.jdbc.state.ProcessIds;
@@ -14,6 +15,7 @@ import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,17 +89,36 @@ public final class StoredAttributes {
         if (differing.values().stream().anyMatch(value -> !value.isEmpty())) {
             ProcessIds.requireAllOnVersion3(connection, dialect, "attributes " + differing);
         }
+        Map<String, String> result = merged(current, differing);
+        if (differing.keySet().stream().anyMatch(name -> FairAttributes.includes(name) && result.containsKey(name))) {
+            ProcessIds.requireAllOnRelease4(connection, dialect, "fair keys");
+        }
         return differing;
+    }
+
+    /** @throws InvalidRequestException if the resulting attributes do not fit together */
+    private static Map<String, String> merged(Map<String, String> current, Map<String, String> changes) {
+        Map<String, String> result = new TreeMap<>(current);
+        result.putAll(changes);
+        result.values().removeIf(String::isEmpty);
+        String problem = FairAttributes.problem(result);
+        if (problem != null) {
+            throw new InvalidRequestException(problem);
+        }
+        return result;
     }
 
     private @Nullable String problem(String name, String value) {
         if (space.equals(TOPICS)) {
             return TopicSetting.problem(name, value, TopicSetting.Scope.ALL_ENGINES);
         }
+        if (FairAttributes.includes(name)) {
+            return FairAttributes.problem(name, value);
+        }
         return switch (name) {
             case Priority.FACTOR -> Priority.problem(value);
             case Group.PAUSED, Group.ORDERED -> value.equals("true") ? null : name + ": " + value + " (expected: true)";
-            default -> "attribute: " + name + " (expected: " + Priority.FACTOR + ")";
+            default -> "attribute: " + name + " (expected: " + Priority.FACTOR + ", " + FairAttributes.NAMES + ")";
         };
     }
 
@@ -107,12 +128,10 @@ public final class StoredAttributes {
             return;
         }
         rows.update(connection, space, Integer.toString(id), stored -> {
-            Map<String, String> attributes = parse(stored.orElse(""));
-            attributes.putAll(changes);
-            return attributes.entrySet().stream()
-                    .filter(each -> !each.getValue().isEmpty())
+            String text = merged(parse(stored.orElse("")), changes).entrySet().stream()
                     .map(each -> each.getKey() + '=' + each.getValue())
-                    .reduce((first, second) -> first + '\n' + second);
+                    .collect(Collectors.joining("\n"));
+            return text.isEmpty() ? Optional.empty() : Optional.of(text);
         });
     }
 
