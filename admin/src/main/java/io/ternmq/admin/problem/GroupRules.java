@@ -55,6 +55,16 @@ public final class GroupRules {
                         ProblemKind.UNDECIDED_TRANSACTIONS, new AffectedMessages(null, null, pending, 0, null, null)));
     }
 
+    /** @param topics for each fair group that has consumers by offset, a topic that they read */
+    public static List<HealthProblem> fairKeysIgnored(Map<String, String> topics) {
+        return topics.entrySet().stream()
+                .limit(GROUPS_MAX)
+                .map(each -> problem(
+                        ProblemKind.FAIR_KEYS_IGNORED,
+                        new AffectedMessages(each.getKey(), each.getValue(), 0, 0, null, null)))
+                .toList();
+    }
+
     private static List<HealthProblem> lagging(Map<String, GroupLag> lags, OffsetAdmin offsets) {
         List<Map.Entry<String, GroupLag>> oldestFirst = lags.entrySet().stream()
                 .sorted(Comparator.comparingLong(each -> -each.getValue().waitingMs()))
@@ -172,6 +182,8 @@ public final class GroupRules {
             case BLOCKED_KEY ->
                 group + " has " + count(waiting, "message") + " of " + waiting.topic()
                         + " waiting behind one that fails";
+            case FAIR_KEYS_IGNORED ->
+                group + " has fair keys, but some of its consumers read " + waiting.topic() + " by offset";
             case MESSAGES_EXPIRING ->
                 "messages in " + waiting.topic() + " will soon expire, and " + group + " has not consumed them";
             case DEAD_LETTERS -> group + " has " + count(waiting, "dead letter");

@@ -230,6 +230,11 @@ public enum ProblemKind {
             "groups",
             "later messages with the same ordering key wait",
             "find it with 'tern group blocked', then fix the consumer or skip it"),
+    FAIR_KEYS_IGNORED(
+            Weight.WARNING,
+            "groups",
+            "these consumers ignore the turns, limits and pauses of keys",
+            "use consumers that lease messages, or turn fair keys off"),
     MESSAGES_EXPIRING(
             Weight.WARNING,
             "groups",

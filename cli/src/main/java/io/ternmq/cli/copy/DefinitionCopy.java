@@ -8,6 +8,7 @@ import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.admin.common.FairAttributes;
 import io.ternmq.protocol.attribute.TopicSetting;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -148,9 +149,15 @@ final class DefinitionCopy {
                     new GroupAdmin.Change(null, null, all.ordered(), null, null, null),
                     new GroupAdmin.Change(null, null, null, all.retriesMax(), null, null),
                     new GroupAdmin.Change(null, null, null, null, all.retryDelays(), null)));
-            attributes(all.attributes())
-                    .forEach((name, value) ->
-                            changes.add(new GroupAdmin.Change(null, null, null, null, null, Map.of(name, value))));
+            Map<String, String> fair = new HashMap<>(); // a limit is valid only together with the header
+            attributes(all.attributes()).forEach((name, value) -> {
+                if (FairAttributes.includes(name)) {
+                    fair.put(name, value);
+                } else {
+                    changes.add(new GroupAdmin.Change(null, null, null, null, null, Map.of(name, value)));
+                }
+            });
+            changes.add(new GroupAdmin.Change(null, null, null, null, null, fair));
             changes.forEach(change -> attempt("group", group, () -> put(group, change)));
         }
     }

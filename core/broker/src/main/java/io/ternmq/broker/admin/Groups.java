@@ -6,16 +6,19 @@ import io.ternmq.admin.GroupView.PartitionProgress;
 import io.ternmq.admin.GroupView.TopicProgress;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionOffsets;
+import io.ternmq.admin.common.FairPolicy;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.CoordinatedMember;
 import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.protocol.member.Connection;
+import io.ternmq.protocol.member.ConsumerKind;
 import io.ternmq.protocol.member.GroupState;
 import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.GroupRates;
 import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicTemplate;
@@ -182,15 +185,20 @@ public final class Groups implements GroupAdmin {
 
     @Override
     public GroupView put(String name, Change change) {
-        GroupConfig known = shard.findGroup(name);
-        GroupConfig base = known == null ? GroupConfig.of(name) : known;
+        GroupRates.of(changed(GroupConfig.of(name), change)); // throws here, and not on the shard thread
+        GroupConfig stored = shard.changeGroup(
+                name, outcome -> StateCommands.changeGroup(name, base -> changed(base, change), outcome));
+        return view(withRetryTopic(stored), peers.of(List.of(name)), true);
+    }
+
+    private static GroupConfig changed(GroupConfig base, Change change) {
         Map<String, String> attributes = new TreeMap<>(base.attributes());
         if (change.attributes() != null) {
             attributes.putAll(change.attributes());
             attributes.values().removeIf(String::isEmpty);
         }
-        GroupConfig config = new GroupConfig(
-                name,
+        return new GroupConfig(
+                base.name(),
                 Objects.requireNonNullElse(change.consumeEnabled(), base.consumeEnabled()),
                 Objects.requireNonNullElse(change.broadcastEnabled(), base.broadcastEnabled()),
                 Objects.requireNonNullElse(change.ordered(), base.ordered()),
@@ -199,7 +207,6 @@ public final class Groups implements GroupAdmin {
                 base.notifyMembers(),
                 attributes,
                 change.retryDelays() == null ? base.retryPolicy() : policy(change.retryDelays()));
-        return view(put(config), peers.of(List.of(name)), true);
     }
 
     /**
@@ -207,7 +214,10 @@ public final class Groups implements GroupAdmin {
      * and reset before its first consumer connects.
      */
     public GroupConfig put(GroupConfig config) {
-        GroupConfig stored = shard.changeGroup(config.name(), outcome -> StateCommands.putGroup(config, outcome));
+        return withRetryTopic(shard.changeGroup(config.name(), outcome -> StateCommands.putGroup(config, outcome)));
+    }
+
+    private GroupConfig withRetryTopic(GroupConfig stored) {
         shard.<Topic>changeGroup(
                 stored.name(), outcome -> StateCommands.putTopicIfAbsent(TopicTemplate.retryTopic(stored), outcome));
         return stored;
@@ -277,6 +287,30 @@ public final class Groups implements GroupAdmin {
                 group.attributes(),
                 List.copyOf(topics.values()),
                 kafkaGroup(group.name()));
+    }
+
+    /** Maps each fair group that has consumers by offset, to which fair keys do not apply, to a topic that they read. */
+    public Map<String, String> fairGroupsReadByOffset() {
+        Map<String, String> found = new TreeMap<>();
+        shard.visibleGroups()
+                .filter(group -> group.attributes().containsKey(FairPolicy.HEADER))
+                .forEach(group -> topicsReadByOffset(group.name())
+                        .filter(topic -> !Names.isRetryTopic(topic))
+                        .min(Comparator.naturalOrder())
+                        .ifPresent(topic -> found.put(group.name(), topic)));
+        return found;
+    }
+
+    private Stream<String> topicsReadByOffset(String group) {
+        ConsumerGroupView members = shard.membership().consumers(group);
+        if (members != null && members.kind().sharing() == ConsumerKind.Sharing.BROADCASTING) {
+            return members.subscriptions().stream().map(TopicSubscription::topic);
+        }
+        return Stream.concat(
+                owners(group).keySet().stream(),
+                consumption.of(group, List.copyOf(consumption.topics(group))).stream()
+                        .filter(offsets -> reader(group, offsets.topic(), offsets.partition()) != null)
+                        .map(PartitionOffsets::topic));
     }
 
     private GroupView.@Nullable KafkaGroup kafkaGroup(String group) {

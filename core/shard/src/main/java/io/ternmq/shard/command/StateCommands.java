@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -109,6 +110,14 @@ public final class StateCommands {
     public static Command putGroup(GroupConfig config, Outcome<GroupConfig> outcome) {
         GroupRates.of(config);
         return StateCommand.write(outcome, d -> putGroup(d, config));
+    }
+
+    /** Creates or changes a group. The change runs on the shard thread, so that concurrent changes all take effect. */
+    public static Command changeGroup(String name, UnaryOperator<GroupConfig> change, Outcome<GroupConfig> outcome) {
+        return StateCommand.write(outcome, d -> {
+            GroupConfig existing = d.state().groups().get(name);
+            return putGroup(d, change.apply(existing == null ? GroupConfig.of(name) : existing));
+        });
     }
 
     /** Creates a group unless it exists. The result is the current configuration. */

@@ -1,11 +1,13 @@
 package io.ternmq.jdbc.admin;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.DefinitionAdmin.GroupDefinition;
 import io.ternmq.admin.DefinitionAdmin.TopicDefinition;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.common.DefinitionRules;
+import io.ternmq.admin.common.FairAttributes;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.jdbc.topic.StoredAttributes;
@@ -84,6 +86,11 @@ record DatabaseDefinitions(AdminContext context, ServerAdmin admin) implements D
                         null, group.broadcastEnabled(), null, group.retriesMax(), delays, group.attributes())));
         var defaults = new GroupAdmin.Settings(
                 group.name(), true, true, false, 1, JdbcTopics.RETRIES, true, Map.of(), GroupAdmin.Backoff.CLASSIC);
-        return DefinitionRules.merged(group, existing == null ? defaults : existing);
+        GroupAdmin.Settings merged = DefinitionRules.merged(group, existing == null ? defaults : existing);
+        String problem = FairAttributes.problem(merged.attributes());
+        if (problem != null) {
+            throw AdminException.invalid("group " + group.name() + ": " + problem);
+        }
+        return merged;
     }
 }

@@ -119,7 +119,9 @@ final class ShardMonitor implements MonitorAdmin {
     private List<HealthProblem> sample(LocalAdmin owner) {
         var lags = AlertSampler.byGroup(
                 owner.service(), owner.service().backlog().recent().lags());
-        List<HealthProblem> ofGroups = GroupRules.check(lags, owner);
+        List<HealthProblem> ofGroups = Merges.concat(
+                GroupRules.check(lags, owner),
+                GroupRules.fairKeysIgnored(owner.service().groups().fairGroupsReadByOffset()));
         return shard.number() == 0
                 ? Merges.concat(ofGroups, ServiceRules.check(owner, Instant.ofEpochMilli(shard.timeMs())))
                 : ofGroups;
