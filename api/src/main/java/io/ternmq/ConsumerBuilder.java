@@ -149,6 +149,9 @@ public interface ConsumerBuilder {
      * {@link java.util.concurrent.TimeoutException}. If the handler ignores the interrupt, its leases are no longer renewed.
      * Its messages are then redelivered after the {@linkplain #invisible invisible time}, even while it still runs.
      *
+     * <p>An {@linkplain #ordered ordered} consumer and a member of a fair group instead keep the leases until the
+     * handler returns. Until then its ordering key is blocked, and it counts against its fair key's concurrency limit.
+     *
      * @param timeout 1 ms to 365 days; unlimited by default
      * @return this builder
      */

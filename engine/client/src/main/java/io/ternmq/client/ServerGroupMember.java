@@ -10,6 +10,7 @@ import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.receive.DeliveryMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +95,11 @@ final class ServerGroupMember implements GroupMember {
     @Override
     public boolean releasesFreely() {
         return popClient.releasesFreely();
+    }
+
+    @Override
+    public DeliveryMode deliveryMode(String topic) {
+        return popClient.deliveryMode(topic);
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.Receive;
 import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.receive.ChangedLease;
+import io.ternmq.protocol.receive.DeliveryMode;
 import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.receive.LeaseStatus;
 import io.ternmq.protocol.receive.LeasedMessageSink;
@@ -38,6 +39,7 @@ final class EmbeddedMember implements GroupMember {
 
     private final Map<String, TopicSubscription> subscriptions = new HashMap<>();
     private volatile boolean closed;
+    private volatile DeliveryMode deliveryMode = DeliveryMode.PLAIN;
 
     record Dependencies(
             EmbeddedShardAccess access,
@@ -128,6 +130,9 @@ final class EmbeddedMember implements GroupMember {
 
         @Override
         public void onSuccess(ReceiveOutcome end) {
+            if (end.kind() == ReceiveOutcome.Kind.FOUND) {
+                deliveryMode = end.mode();
+            }
             if (end.kind() == ReceiveOutcome.Kind.TOO_MANY_WAIT) {
                 result().completeExceptionally(
                                 new BusyException("too many consumers or lanes are waiting for messages; retry later"));
@@ -140,6 +145,11 @@ final class EmbeddedMember implements GroupMember {
     private void putBackQuietly(LeasedMessage message) {
         CompletableFuture<Void> unused =
                 release(message); // if this fails, the message is redelivered when its lease expires
+    }
+
+    @Override
+    public DeliveryMode deliveryMode(String topic) {
+        return deliveryMode;
     }
 
     @Override

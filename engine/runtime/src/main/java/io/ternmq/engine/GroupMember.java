@@ -2,6 +2,7 @@ package io.ternmq.engine;
 
 import io.ternmq.Filter;
 import io.ternmq.Partition;
+import io.ternmq.protocol.receive.DeliveryMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -133,6 +134,11 @@ public interface GroupMember extends AutoCloseable {
      */
     default boolean ordersByKey() {
         return false;
+    }
+
+    /** Returns how the messages of the topic's latest receive were delivered. */
+    default DeliveryMode deliveryMode(String topic) {
+        return DeliveryMode.PLAIN;
     }
 
     /**

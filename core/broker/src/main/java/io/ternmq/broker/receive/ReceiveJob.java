@@ -1,5 +1,6 @@
 package io.ternmq.broker.receive;
 
+import io.ternmq.admin.common.FairPolicy;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.Client;
@@ -9,12 +10,14 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.filter.RecordFilter;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.receive.DeliveryMode;
 import io.ternmq.protocol.receive.LeasedMessageSink;
 import io.ternmq.protocol.receive.LeasedMessages;
 import io.ternmq.protocol.receive.ReceiveCollector;
 import io.ternmq.protocol.receive.ReceiveOutcome;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
+import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.command.DeletedTopics;
 import io.ternmq.shard.lease.AcquireLeases;
 import io.ternmq.shard.lease.Declined;
@@ -316,8 +319,15 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
             consumeLimiter.charge(count, response.bytes(), nowMs());
             broker().traffic().recordDelivered(request.topic(), request.group(), count, response.bytes());
             broker().traffic().recordDeliveryLatency(oldestMs);
-            response.onSuccess(new ReceiveOutcome(ReceiveOutcome.Kind.FOUND, poll.popTimeMs(), poll.remainingCount()));
+            response.onSuccess(
+                    new ReceiveOutcome(ReceiveOutcome.Kind.FOUND, poll.popTimeMs(), poll.remainingCount(), mode()));
         }
+    }
+
+    private DeliveryMode mode() {
+        GroupConfig group = shard().catalog().group(request.group());
+        return new DeliveryMode(
+                request.isOrdered(), group != null && group.attributes().containsKey(FairPolicy.HEADER));
     }
 
     private void onNoMatch() {
@@ -330,7 +340,7 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
     }
 
     private void end(ReceiveOutcome.Kind kind) {
-        response.onSuccess(new ReceiveOutcome(kind, nowMs(), 0));
+        response.onSuccess(new ReceiveOutcome(kind, nowMs(), 0, DeliveryMode.PLAIN));
     }
 
     private UnsentLeases returned(AcquireLeases poll) {

@@ -6,8 +6,9 @@ package io.ternmq.protocol.receive;
  * @param popTimeMs when the leases were taken, in epoch milliseconds; a lease is identified by this time, its queue
  *     and its offset
  * @param restCount a lower bound on the undelivered messages left in the queues
+ * @param mode meaningful only if messages were found
  */
-public record ReceiveOutcome(Kind kind, long popTimeMs, long restCount) {
+public record ReceiveOutcome(Kind kind, long popTimeMs, long restCount, DeliveryMode mode) {
     public enum Kind {
         FOUND,
         /** No message arrived before the timeout. */

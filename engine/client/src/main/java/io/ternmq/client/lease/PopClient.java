@@ -12,6 +12,7 @@ import io.ternmq.engine.GroupMember.AckListener;
 import io.ternmq.engine.GroupMember.LeaseRequest;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.receive.DeliveryMode;
 import io.ternmq.protocol.remoting.ReceiptHandle;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -81,9 +82,10 @@ public final class PopClient {
         }
         isQuiesced = false;
         // Send the pending acks. A request for many messages indicates fast handlers. In that case, hold back later
-        // acks until the next flush, unless ordered messages wait for them.
+        // acks until the next flush, unless other messages of their keys may wait for them.
         acks.flush(request.countMax() > GroupMember.RECEIVE_MAX
-                && !context.member().ordered());
+                && !context.member().ordered()
+                && !deliveryMode(request.topic()).isFair());
         if (closed) {
             acks.flush(false); // closed concurrently, so stop delaying acks
         }
@@ -269,6 +271,11 @@ public final class PopClient {
     /** Returns whether all brokers probed so far are TernMQ servers, which do not count a release as an attempt. */
     public boolean releasesFreely() {
         return context.servers().areAllTern();
+    }
+
+    /** See {@link GroupMember#deliveryMode}. */
+    public DeliveryMode deliveryMode(String topic) {
+        return poller(topic).deliveryMode();
     }
 
     /** See {@link GroupMember#ordersByKey}. */

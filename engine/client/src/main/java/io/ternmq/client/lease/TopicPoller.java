@@ -16,6 +16,7 @@ import io.ternmq.engine.LeasedMessage;
 import io.ternmq.protocol.batch.BatchCompression;
 import io.ternmq.protocol.message.RecordBatchLayout;
 import io.ternmq.protocol.message.WideRecords;
+import io.ternmq.protocol.receive.DeliveryMode;
 import io.ternmq.protocol.remoting.RankedQueue;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -59,6 +60,7 @@ final class TopicPoller {
     private final AtomicInteger turn = new AtomicInteger();
     private volatile boolean missing;
     private volatile boolean ordersByKey = true;
+    private volatile DeliveryMode deliveryMode = DeliveryMode.PLAIN;
 
     /** The maximum number of messages to request, estimated from the message sizes in the last response. */
     private volatile int fittingCount = BULK_COUNT;
@@ -89,6 +91,10 @@ final class TopicPoller {
     /** Returns false once a server other than TernMQ has sent messages. RocketMQ keeps order per partition. */
     boolean ordersByKey() {
         return ordersByKey;
+    }
+
+    DeliveryMode deliveryMode() {
+        return deliveryMode;
     }
 
     /** Returns the brokers with readable partitions, rotated on each call. */
@@ -245,6 +251,8 @@ final class TopicPoller {
                 if (response.get("hasRetries") == null) { // only a TernMQ server sets this field
                     ordersByKey = false;
                 }
+                deliveryMode = new DeliveryMode(
+                        context.member().ordered(), response.getBoolean(DeliveryMode.FAIR_FIELD, false));
                 int bytes = Math.max(1, response.body().readableBytes());
                 List<LeasedMessage> leases = PopResponseDecoder.read(
                         topic, broker, response, context.clock().time());

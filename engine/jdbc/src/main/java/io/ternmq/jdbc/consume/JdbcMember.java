@@ -3,6 +3,7 @@ package io.ternmq.jdbc.consume;
 import io.ternmq.ClosedException;
 import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
+import io.ternmq.admin.common.FairPolicy;
 import io.ternmq.engine.Futures;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
@@ -10,6 +11,7 @@ import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.topic.Group;
+import io.ternmq.protocol.receive.DeliveryMode;
 import io.ternmq.protocol.receive.LeaseExpiry;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
@@ -161,6 +163,11 @@ final class JdbcMember implements GroupMember {
     @Override
     public void setPaused(boolean isPaused) {
         assignor.setPaused(name, isPaused);
+    }
+
+    @Override
+    public DeliveryMode deliveryMode(String topic) {
+        return new DeliveryMode(isOrdered(), failed.current(group).attributes().containsKey(FairPolicy.HEADER));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.ternmq.engine.CallsInFlight;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
+import io.ternmq.protocol.receive.DeliveryMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -15,13 +16,20 @@ final class HeldBatch {
     private final GroupMember member;
     private final List<HeldMessage> messages;
     private final CallsInFlight settlements;
+    private final DeliveryMode mode;
     private final long contentBytes;
     private final AtomicInteger openCount;
 
-    HeldBatch(Engine engine, GroupMember member, List<LeasedMessage> leases, CallsInFlight settlements) {
+    HeldBatch(
+            Engine engine,
+            GroupMember member,
+            List<LeasedMessage> leases,
+            DeliveryMode mode,
+            CallsInFlight settlements) {
         this.settlements = settlements;
         this.engine = engine;
         this.member = member;
+        this.mode = mode;
         messages = new ArrayList<>(leases.size());
         long bytes = 0;
         for (LeasedMessage lease : leases) {
@@ -46,6 +54,10 @@ final class HeldBatch {
 
     CallsInFlight settlements() {
         return settlements;
+    }
+
+    DeliveryMode mode() {
+        return mode;
     }
 
     long contentBytes() {

@@ -38,6 +38,7 @@ final class HeldMessage implements GroupMember.AckListener {
     private @Nullable CompletableFuture<LeasedMessage> renewing;
     private boolean settled;
     private boolean isOverdue;
+    private boolean keepsOverdueLease;
 
     HeldMessage(LeasedMessage lease, HeldBatch batch) {
         this.batch = batch;
@@ -106,7 +107,7 @@ final class HeldMessage implements GroupMember.AckListener {
     }
 
     private void renew(Duration invisible) {
-        if (settled || isOverdue || renewing != null) {
+        if (settled || (isOverdue && !keepsOverdueLease) || renewing != null) {
             return;
         }
         LeasedMessage old = lease;
@@ -123,8 +124,9 @@ final class HeldMessage implements GroupMember.AckListener {
         CompletableFuture<Void> unused = renewal.thenAccept(this::renewed);
     }
 
-    /** Ends the renewals, because the handler has timed out. */
-    synchronized void setOverdue() {
+    /** Notes that the handler has timed out. That ends the renewals, unless the lease is to be kept. */
+    synchronized void setOverdue(boolean keepsLease) {
+        keepsOverdueLease = keepsLease;
         isOverdue = true;
     }
 

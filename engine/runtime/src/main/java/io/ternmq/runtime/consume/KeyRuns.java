@@ -19,6 +19,9 @@ final class KeyRuns {
     static final int LENGTH_MAX = 256;
 
     private static final long DURATION_NS = PrefetchBudget.AHEAD.toNanos() / 2;
+    /** In a fair group, a handler must soon be free for the key whose turn it is. */
+    private static final long FAIR_DURATION_NS = 1_000_000;
+
     private static final int SMOOTHING = 8;
 
     private final int batchSize;
@@ -31,9 +34,9 @@ final class KeyRuns {
     }
 
     /** Returns how many messages of one key to request: a whole number of batches, at least one. */
-    int lengthMax() {
+    int lengthMax(boolean isFair) {
         long averageNs = messageNs;
-        long fitting = averageNs == 0 ? 0 : Math.min(LENGTH_MAX, DURATION_NS / averageNs);
+        long fitting = averageNs == 0 ? 0 : Math.min(LENGTH_MAX, (isFair ? FAIR_DURATION_NS : DURATION_NS) / averageNs);
         return batchSize * Math.max(1, (int) fitting / batchSize);
     }
 

@@ -40,12 +40,7 @@ final class LeaseProcessor {
      */
     int handle(List<HeldMessage> messages) {
         int next = 0;
-        Runnable onTimeout = plan.options().handlerTimeout().isEmpty()
-                ? () -> {}
-                : () -> {
-                    overdueCount.incrementAndGet();
-                    messages.forEach(HeldMessage::setOverdue);
-                };
+        Runnable onTimeout = plan.options().handlerTimeout().isEmpty() ? () -> {} : () -> onTimeout(messages);
         try {
             boolean proceed = true;
             while (next < messages.size()
@@ -64,6 +59,17 @@ final class LeaseProcessor {
                 messages.get(next).release();
             }
         }
+    }
+
+    /**
+     * A handler that is blocked in I/O ignores its interrupt. Usually its leases may then expire, so that another
+     * handler gets the messages. But only the lease keeps the key's later messages from overtaking this handler, and
+     * counts it against a fair key's concurrency limit. Such leases are renewed until the handler returns.
+     */
+    private void onTimeout(List<HeldMessage> messages) {
+        boolean keepsLeases = plan.ordered() || messages.get(0).batch().mode().isKeyed();
+        overdueCount.incrementAndGet();
+        messages.forEach(message -> message.setOverdue(keepsLeases));
     }
 
     /** Returns whether all handlers have timed out, and none has returned. */

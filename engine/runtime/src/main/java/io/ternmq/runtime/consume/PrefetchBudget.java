@@ -9,6 +9,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * that the handlers can process at once. The adaptive part is the number that they process within {@link #AHEAD} at
  * their recent rate. Fast handlers thus never wait for messages, and slow handlers withhold only a few messages from
  * other members. Thread-safe.
+ *
+ * <p>In a fair group, a small key's message waits behind all prefetched messages of a large key. The adaptive part is
+ * then only as large as it must be to bridge the time of a receive. It grows while messages arrive to find handlers
+ * idle, and shrinks otherwise.
  */
 final class PrefetchBudget {
 
@@ -39,11 +43,19 @@ final class PrefetchBudget {
     /** The minimum interval for measuring throughput. */
     private static final long MEASURED_NS_MIN = 10_000_000;
 
+    /** In a fair group, each receive that comes in time takes one part in this many off the adaptive part. */
+    private static final int FAIR_DECAY = 8;
+
+    private final int handlerCapacity;
     private final int countMin;
     private final int adaptiveMax;
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
     private volatile int countMax;
+    private volatile boolean isFair;
+    /** The size of the adaptive part that keeps the handlers of a fair group busy. */
+    private int fairAdaptive;
+
     private long receivedCount;
     private long measuredDone;
     private long measuredNs;
@@ -60,8 +72,18 @@ final class PrefetchBudget {
     PrefetchBudget(int handlerCapacity, int adaptiveMax, long nowNs) {
         this.countMin = handlerCapacity + Math.min(handlerCapacity, SPARE_MAX);
         this.countMax = countMin;
+        this.handlerCapacity = handlerCapacity;
         this.adaptiveMax = adaptiveMax;
         this.measuredNs = nowNs;
+    }
+
+    /** Adapts the limit to a receive that has found messages. Call it before they are {@linkplain #add added}. */
+    synchronized void onReceived(int requested, int received, boolean isGroupFair) {
+        isFair = isGroupFair;
+        // If far fewer messages came than were requested, a larger request would not have helped.
+        boolean isTooSmall = count.get() < handlerCapacity && 2 * received >= requested;
+        int adaptive = countMax - countMin;
+        fairAdaptive = isTooSmall ? adaptive + adaptive / 4 + 2 : Math.max(0, adaptive - adaptive / FAIR_DECAY - 1);
     }
 
     synchronized void add(int messages, long contentBytes) {
@@ -114,6 +136,10 @@ final class PrefetchBudget {
         bytes.addAndGet(-contentBytes);
     }
 
+    boolean isFair() {
+        return isFair;
+    }
+
     boolean hasBytesLeft() {
         return bytes.get() < BYTES_MAX;
     }
@@ -131,18 +157,21 @@ final class PrefetchBudget {
         return countMax;
     }
 
-    /** Returns whether at least half of the budget is free, which makes another receive worthwhile. */
-    boolean isHalfFree() {
+    /**
+     * Returns the number of held messages at which another receive is worthwhile: half of the limit. The limit of a
+     * fair group is so small that no message would be waiting by then, so it is refilled when half of those have started.
+     */
+    int refillCount() {
         int limit = countMax;
-        return 2 * (limit - count.get()) >= limit;
+        return (isFair ? limit + handlerCapacity : limit) / 2;
     }
 
-    /** Returns the free budget if at least half is free, otherwise 0. */
+    /** Returns the free budget, or 0 while more than {@link #refillCount} messages are held. */
     synchronized int available(long nowNs) {
         measure(nowNs);
         int adaptive = hasBytesLeft() ? (int) Math.min(adaptiveMax, donePerNs * AHEAD.toNanos()) : 0;
-        countMax = countMin + adaptive;
-        return isHalfFree() ? countMax - count.get() : 0;
+        countMax = countMin + (isFair ? Math.min(adaptive, fairAdaptive) : adaptive);
+        return count.get() <= refillCount() ? countMax - count.get() : 0;
     }
 
     private void measure(long nowNs) {

@@ -4,6 +4,7 @@ import io.ternmq.engine.CallsInFlight;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
+import io.ternmq.protocol.receive.DeliveryMode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.AbstractList;
@@ -176,7 +177,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
      */
     private int dueAtCount() {
         if (receives.isEmpty()) {
-            return budget.limit() / 2;
+            return budget.refillCount();
         }
         // A concurrent receive may overtake an earlier one, so it is allowed only if handlers run concurrently anyway.
         boolean mayOverlap = receives.size() < RECEIVES_MAX && drainsBacklog && plan.concurrency() > 1;
@@ -221,18 +222,19 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
         receives.add(open);
         receiveAtCount = Math.max(0, dueAtCount());
         CompletableFuture<List<LeasedMessage>> unused =
-                open.whenComplete((leases, failure) -> onReceived(open, leases, failure));
+                open.whenComplete((leases, failure) -> onReceived(open, count, leases, failure));
     }
 
     private int perKeyMax() {
         if (!plan.ordered()) {
             return 0;
         }
-        return budget.hasBytesLeft() ? keyRuns.lengthMax() : topic.countMax();
+        return budget.hasBytesLeft() ? keyRuns.lengthMax(budget.isFair()) : topic.countMax();
     }
 
     private void onReceived(
             CompletableFuture<List<LeasedMessage>> open,
+            int requested,
             @Nullable List<LeasedMessage> leases,
             @Nullable Throwable failure) {
         if (leases == null) {
@@ -244,7 +246,9 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
         if (leases.isEmpty()) {
             ended(open, 0, 0);
         } else {
-            HeldBatch batch = new HeldBatch(engine, member, leases, settlements);
+            DeliveryMode mode = member.deliveryMode(topic.topic());
+            HeldBatch batch = new HeldBatch(engine, member, leases, mode, settlements);
+            budget.onReceived(requested, leases.size(), mode.isFair());
             hold.add(batch);
             ended(open, leases.size(), batch.contentBytes());
             dispatch(batch.messages());

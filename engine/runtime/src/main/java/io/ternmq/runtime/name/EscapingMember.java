@@ -8,6 +8,7 @@ import io.ternmq.admin.NameEscaping;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.receive.DeliveryMode;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -83,6 +84,11 @@ record EscapingMember(GroupMember member, Spelling spelling) implements GroupMem
     @Override
     public boolean releasesFreely() {
         return member.releasesFreely();
+    }
+
+    @Override
+    public DeliveryMode deliveryMode(String topic) {
+        return member.deliveryMode(NameEscaping.escape(topic));
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.ternmq.engine.CallsInFlight;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.receive.DeliveryMode;
 import io.ternmq.runtime.StandInEngine;
 import java.time.Duration;
 import java.time.Instant;
@@ -70,7 +71,7 @@ class HeldMessageTest {
             }
         };
 
-        new HeldBatch(engine, busyOnce, List.of(lease()), new CallsInFlight())
+        new HeldBatch(engine, busyOnce, List.of(lease()), DeliveryMode.PLAIN, new CallsInFlight())
                 .messages()
                 .get(0)
                 .ack();
@@ -89,7 +90,7 @@ class HeldMessageTest {
                 throw new ClosedException("closed");
             }
         };
-        HeldMessage held = new HeldBatch(closed, member, List.of(lease()), new CallsInFlight())
+        HeldMessage held = new HeldBatch(closed, member, List.of(lease()), DeliveryMode.PLAIN, new CallsInFlight())
                 .messages()
                 .get(0);
 
@@ -98,7 +99,7 @@ class HeldMessageTest {
 
     @Test
     void failedDeadLetterMoveIsRetriedWithTheCurrentHandle() {
-        HeldBatch batch = new HeldBatch(engine, member, List.of(lease()), new CallsInFlight());
+        HeldBatch batch = new HeldBatch(engine, member, List.of(lease()), DeliveryMode.PLAIN, new CallsInFlight());
         batch.messages().get(0).deadLetter("why");
         engine.scheduled.remove().run();
         assertThat(buried).containsExactly("lease+", "lease++");

@@ -22,6 +22,6 @@ class KeyRunsTest {
 
         runs.onHandled(count, elapsedMs * 1_000_000);
 
-        assertThat(runs.lengthMax()).isEqualTo(length);
+        assertThat(runs.lengthMax(false)).isEqualTo(length);
     }
 }

@@ -23,9 +23,9 @@ class PrefetchBudgetTest {
         budget.add(LEAST, 0);
         assertThat(room()).isZero();
         assertThat(budget.remove(HANDLED - 1)).isEqualTo(HANDLED + 1);
-        assertThat(budget.isHalfFree()).isFalse();
+        assertThat(room()).isZero();
         assertThat(budget.remove(1)).isEqualTo(HANDLED);
-        assertThat(budget.isHalfFree()).isTrue();
+
         assertThat(room()).isEqualTo(HANDLED);
     }
 
@@ -93,6 +93,27 @@ class PrefetchBudgetTest {
         handle(2_000, 1_000);
 
         assertThat(budget.surplus(nowNs)).isZero();
+    }
+
+    @Test
+    void aFairGroupHoldsOnlyWhatKeepsItsHandlersBusy() {
+        handle(100, 10);
+        budget.onReceived(LEAST, 1, true);
+        assertThat(room()).as("there was no backlog").isEqualTo(LEAST);
+        assertThat(budget.refillCount()).isEqualTo(HANDLED + HANDLED / 2);
+
+        receiveFairly(50);
+        assertThat(budget.limit()).as("the handlers were idle each time").isEqualTo(LEAST + 1_000);
+
+        budget.add(HANDLED, 0);
+        receiveFairly(50);
+        assertThat(budget.limit()).as("the handlers were busy each time").isEqualTo(LEAST);
+    }
+
+    private void receiveFairly(int times) {
+        for (int i = 0; i < times; i++) {
+            budget.onReceived(room(), room(), true);
+        }
     }
 
     private void handle(int count, long ms) {

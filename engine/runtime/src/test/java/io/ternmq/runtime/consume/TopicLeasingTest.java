@@ -11,6 +11,7 @@ import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.receive.DeliveryMode;
 import io.ternmq.protocol.receive.LeaseExpiry;
 import io.ternmq.runtime.StandInEngine;
 import io.ternmq.runtime.message.ContextPropagation;
@@ -316,6 +317,24 @@ class TopicLeasingTest {
         assertThat(member.lastHandle).isEqualTo("renewed");
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, false, 0", "true, false, 1", "false, true, 1"})
+    void aTimedOutHandlerKeepsItsLeaseOnlyInAnOrderedOrAFairGroup(boolean isOrdered, boolean isFair, int renewals) {
+        member.mode = new DeliveryMode(isOrdered, isFair);
+        begin(isOrdered, threads::add, Optional.of(Duration.ofSeconds(1)), message -> {
+            Runnable renewal = engine.scheduled.remove();
+            engine.scheduled.remove().run(); // the timeout
+            renewal.run();
+        });
+        member.deadline = engine.clock().instant();
+        member.give(1);
+        runAll();
+
+        assertThat(member.extending).hasSize(renewals);
+        member.extending.forEach(each -> each.complete(lease(0, Instant.EPOCH.plus(INVISIBLE))));
+        assertThat(member.retried).singleElement().asString().contains("took longer");
+    }
+
     @Test
     void aLeaseThatCouldNotBeRenewedIsRenewedLater() {
         begin(false, threads::add);
@@ -433,7 +452,10 @@ class TopicLeasingTest {
     }
 
     private TopicLeasing begin(boolean ordered, Executor executor) {
-        MessageHandler handler = message -> handled.add(message.offset());
+        return begin(ordered, executor, Optional.empty(), message -> handled.add(message.offset()));
+    }
+
+    private TopicLeasing begin(boolean ordered, Executor executor, Optional<Duration> timeout, MessageHandler handler) {
         TopicPlan topic = new TopicPlan("orders", Filter.all(), 1, messages -> handler.handle(messages.get(0)));
         ConsumerPlan.Options options = new ConsumerPlan.Options(
                 Optional.empty(),
@@ -443,7 +465,7 @@ class TopicLeasingTest {
                 Optional.empty(),
                 Optional.empty(),
                 Duration.ZERO,
-                Optional.empty());
+                timeout);
         ConsumerPlan plan = new ConsumerPlan(
                 "billing",
                 MemberOptions.Mode.LEASED,
@@ -454,8 +476,12 @@ class TopicLeasingTest {
                 INVISIBLE,
                 options,
                 List.of());
-        HandlerInvoker handlerInvoker =
-                new HandlerInvoker("billing", List.of(), new ContextPropagation(), new Converters(List.of()), null);
+        HandlerInvoker handlerInvoker = new HandlerInvoker(
+                "billing",
+                List.of(),
+                new ContextPropagation(),
+                new Converters(List.of()),
+                timeout.map(time -> new HandlerTimeout(engine::schedule, time)).orElse(null));
         TopicLeasing leasing =
                 new TopicLeasing(engine, member, plan, topic, handlerInvoker, executor, new Isolation(engine));
         leasing.resume();
@@ -500,12 +526,14 @@ class TopicLeasingTest {
 
         private final Queue<LeaseRequest> asked = new ArrayDeque<>();
         private final List<Long> acked = new ArrayList<>();
+        private final List<String> retried = new ArrayList<>();
         private final List<Long> putBack = new ArrayList<>();
         private final List<CompletableFuture<LeasedMessage>> extending = new ArrayList<>();
         private final Map<CompletableFuture<List<LeasedMessage>>, LeaseRequest> open = new LinkedHashMap<>();
         private int receiveMax = RECEIVE_MAX;
         private boolean releasesFreely = true;
         private boolean ordersByKey;
+        private DeliveryMode mode = DeliveryMode.PLAIN;
         private Consumer<LeasedMessage> beforeAck = lease -> {};
         private Instant deadline = Instant.EPOCH.plus(INVISIBLE);
         private Object lastHandle = "";
@@ -539,6 +567,17 @@ class TopicLeasingTest {
         @Override
         public boolean ordersByKey() {
             return ordersByKey;
+        }
+
+        @Override
+        public DeliveryMode deliveryMode(String topic) {
+            return mode;
+        }
+
+        @Override
+        public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax, String reason) {
+            retried.add(reason);
+            return CompletableFuture.allOf();
         }
 
         void give(int count) {

@@ -5,6 +5,7 @@ import io.ternmq.protocol.message.DeltaRecord;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.RecordBatchWriter;
+import io.ternmq.protocol.receive.DeliveryMode;
 import io.ternmq.protocol.receive.LeasedMessageSink;
 import io.ternmq.protocol.receive.ReceiveCollector;
 import io.ternmq.protocol.receive.ReceiveOutcome;
@@ -183,6 +184,10 @@ final class PopResponseBuilder implements ReceiveCollector {
         response.field("startOffsetInfo", offsetFields.starts());
         if (isBulk) {
             response.field("hasRetries", Boolean.toString(offsetFields.hasRetries()));
+
+            if (end.mode().isFair()) {
+                response.field(DeliveryMode.FAIR_FIELD, "true");
+            }
             if (!offsetFields.expiries().isEmpty()) {
                 response.field("expiredInfo", offsetFields.expiries());
             }
