@@ -198,6 +198,18 @@ public interface Admin {
     }
 
     /**
+     * Lists the {@linkplain GroupSettings#fairBy(String) fair keys} with the largest lag. A group finds its keys while
+     * its consumers receive, so messages that have arrived since the last consumer stopped are not counted.
+     *
+     * @param group the consumer group
+     * @return up to 100 keys, largest lag first; none if the group is not fair
+     * @throws InvalidRequestException if the group does not exist
+     */
+    default List<FairKey> fairKeys(String group) {
+        throw unsupported("fairKeys");
+    }
+
+    /**
      * Acknowledges a message that a group cannot process, so that its ordering key continues. The message stays in its
      * topic and is not dead-lettered. A handler that is processing it is not interrupted.
      *

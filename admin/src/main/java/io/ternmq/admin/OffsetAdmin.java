@@ -52,6 +52,12 @@ public interface OffsetAdmin {
     /** Returns the ordering keys whose messages wait for a delivered one, longest backlog first. */
     List<BlockedKeyView> blockedKeys(@Name(Name.Of.GROUP) String group, int countMax);
 
+    /**
+     * Returns the fair keys with the largest lag, followed by those without lag that have settings of their own. The
+     * list is empty if the group is not fair.
+     */
+    List<FairKeyView> fairKeys(@Name(Name.Of.GROUP) String group, int countMax);
+
     /** Returns what a group has acknowledged in a partition beyond its committed offset. */
     Checkpoint checkpoint(@Name(Name.Of.GROUP) String group, @Name String topic, int partition);
 
@@ -229,5 +235,37 @@ public interface OffsetAdmin {
 
         public static final Comparator<BlockedKeyView> LONGEST_FIRST =
                 Comparator.comparingLong(BlockedKeyView::waiting).reversed();
+    }
+
+    /**
+     * A fair key, with the settings that apply to it.
+     *
+     * @param key empty for the messages without the header
+     * @param lagMessages the unacknowledged messages that have been found so far, including those in flight
+     * @param concurrency 0 for no limit
+     * @param ratePerSecond 0 for no limit
+     */
+    record FairKeyView(
+            String key,
+            long lagMessages,
+            int inFlight,
+            int weight,
+            int concurrency,
+            double ratePerSecond,
+            boolean paused) {
+        public static final Comparator<FairKeyView> LARGEST_LAG_FIRST =
+                Comparator.comparingLong(FairKeyView::lagMessages).reversed().thenComparing(FairKeyView::key);
+
+        /** Adds the key's messages in another shard or partition. */
+        public FairKeyView merge(FairKeyView other) {
+            return new FairKeyView(
+                    key,
+                    lagMessages + other.lagMessages,
+                    inFlight + other.inFlight,
+                    weight,
+                    concurrency,
+                    ratePerSecond,
+                    paused);
+        }
     }
 }

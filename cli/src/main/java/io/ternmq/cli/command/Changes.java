@@ -15,7 +15,12 @@ public final class Changes {
         List<String> changes = new ArrayList<>();
         after.forEach((name, value) -> {
             if (!Objects.equals(before.get(name), value)) {
-                changes.add(name + " " + before.get(name) + " -> " + value);
+                changes.add(name + " " + Objects.toString(before.get(name), "none") + " -> " + value);
+            }
+        });
+        before.forEach((name, value) -> {
+            if (!after.containsKey(name)) {
+                changes.add(name + " " + value + " -> none");
             }
         });
         return changes.isEmpty() ? "nothing changed" : String.join(", ", changes);

@@ -18,6 +18,8 @@ public final class GroupCommandFactory {
         commands.put("set", () -> new CommandLine(new GroupSetCommand(context)));
         commands.put("describe", () -> new CommandLine(new GroupDescribeCommand(context)));
         commands.put("blocked", () -> new CommandLine(new GroupBlockedCommand(context)));
+        commands.put("keys", () -> new CommandLine(new GroupKeysCommand(context)));
+        commands.put("set-key", () -> new CommandLine(new GroupSetKeyCommand(context)));
         commands.put("skip", () -> new CommandLine(new GroupSkipCommand(context)));
         commands.put("reset", () -> new CommandLine(new GroupResetCommand(context)));
         commands.put("delete", () -> new CommandLine(new GroupDeleteCommand(context)));

@@ -30,6 +30,9 @@ final class GroupCreateCommand extends QueueCommand {
     @Mixin
     private final GroupOptions options = new GroupOptions();
 
+    @Mixin
+    private final FairOptions fair = new FairOptions();
+
     @Parameters(paramLabel = "GROUP", description = "group name")
     private String group = "";
 
@@ -45,8 +48,11 @@ final class GroupCreateCommand extends QueueCommand {
             Optional<Map<String, Object>> known = AdminException.ifFound(
                             () -> admin.groups().get(group))
                     .map(view -> GroupOptions.fields(admin, group));
-            Map<String, Object> fields =
-                    GroupOptions.fields(admin, admin.groups().put(group, change).name());
+            Map<String, Object> fields = GroupOptions.fields(
+                    admin,
+                    admin.groups()
+                            .put(group, fair.addTo(change, admin.groups(), group))
+                            .name());
             Map<String, Object> json = Fields.of("group", group, "created", known.isEmpty());
             json.putAll(fields);
             String what = known.map(before -> " already exists"

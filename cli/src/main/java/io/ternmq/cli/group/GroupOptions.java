@@ -154,10 +154,12 @@ final class GroupOptions {
      * names.
      */
     static Map<String, Object> fields(ServerAdmin admin, String group) {
-        Map<String, Object> fields = fields(admin.groups().settings(group));
+        GroupAdmin.Settings settings = admin.groups().settings(group);
+        Map<String, Object> fields = fields(settings);
         if (!Lookups.hasSettings(admin)) {
             fields.keySet().retainAll(Set.of("retries", "consuming", "ordered"));
         }
+        FairOptions.addFields(fields, settings.attributes());
         return fields;
     }
 

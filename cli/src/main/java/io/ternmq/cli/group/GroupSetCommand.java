@@ -20,12 +20,16 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "  tern group set billing --retries 3 --retry-delays 1s..10m",
-            "  tern group set billing --consuming off"
+            "  tern group set billing --consuming off",
+            "  tern group set render --fair-by tenant --concurrency-per-key 4"
         })
 final class GroupSetCommand extends QueueCommand {
 
     @Mixin
     private final GroupOptions options = new GroupOptions();
+
+    @Mixin
+    private final FairOptions fair = new FairOptions();
 
     @Parameters(paramLabel = "GROUP", description = "group name")
     private String group = "";
@@ -42,8 +46,11 @@ final class GroupSetCommand extends QueueCommand {
         return server.administer(context, admin -> {
             Map<String, Object> before =
                     GroupOptions.fields(admin, Lookups.group(admin, group).name());
-            Map<String, Object> after =
-                    GroupOptions.fields(admin, admin.groups().put(group, change).name());
+            Map<String, Object> after = GroupOptions.fields(
+                    admin,
+                    admin.groups()
+                            .put(group, fair.addTo(change, admin.groups(), group))
+                            .name());
             Map<String, Object> line = Fields.of("group", group);
             line.putAll(after);
             return printResult(line, "group " + group + ": " + Changes.text(before, after));

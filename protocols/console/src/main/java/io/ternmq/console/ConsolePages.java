@@ -67,6 +67,7 @@ public final class ConsolePages implements Pages {
             "parts/chart.js",
             "parts/dialog.js",
             "parts/export.js",
+            "parts/fair-keys.js",
             "parts/filter.js",
             "parts/grants.js",
             "parts/jobs.js",

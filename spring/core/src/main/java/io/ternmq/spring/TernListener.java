@@ -132,6 +132,29 @@ public @interface TernListener {
     String lane() default "";
 
     /**
+     * The header whose values share the group's consumers in turn; see {@link io.ternmq.GroupSettings#fairBy(String)}.
+     * The listener stores it in the group when it starts, so it applies to all the group's consumers. A change needs the
+     * right to manage the group.
+     *
+     * @return a header name; empty to leave the group as it is
+     */
+    String fairBy() default "";
+
+    /**
+     * The most messages of one fair key that the whole group handles at once. Requires {@link #fairBy}.
+     *
+     * @return 1 to 1,000,000, or 0 for no limit; empty to keep the group's limit
+     */
+    String concurrencyPerKey() default "";
+
+    /**
+     * The most messages of one fair key that the whole group receives per second. Requires {@link #fairBy}.
+     *
+     * @return 0.001 to 1,000,000, or 0 for no limit; empty to keep the group's limit
+     */
+    String ratePerKey() default "";
+
+    /**
      * The start position of a new group.
      *
      * @return {@code earliest} or {@code latest}; for the default see {@link io.ternmq.ConsumerBuilder#startAt}

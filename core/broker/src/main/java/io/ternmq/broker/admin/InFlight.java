@@ -2,7 +2,10 @@ package io.ternmq.broker.admin;
 
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.OffsetAdmin.BlockedKeyView;
+import io.ternmq.admin.OffsetAdmin.FairKeyView;
 import io.ternmq.admin.OffsetAdmin.Given;
+import io.ternmq.admin.common.FairKeyList;
+import io.ternmq.admin.common.FairPolicy;
 import io.ternmq.admin.common.TraceRules;
 import io.ternmq.protocol.message.OrderingKey;
 import io.ternmq.protocol.receive.QueueRef;
@@ -38,6 +41,15 @@ final class InFlight {
         List<Leases.BlockingLease> found =
                 shard.execute(outcome -> shard.shard().leases().listBlocking(name, countMax, outcome));
         return found.stream().flatMap(each -> Stream.ofNullable(view(each))).toList();
+    }
+
+    List<FairKeyView> fairKeys(String group, int countMax) {
+        FairPolicy policy = FairPolicy.of(shard.group(group).attributes());
+        if (policy == null) {
+            return List.of();
+        }
+        var keys = new FairKeyList(policy);
+        return keys.largest(countMax);
     }
 
     /** Returns null if the message has been deleted, or if the caller may not read it. */

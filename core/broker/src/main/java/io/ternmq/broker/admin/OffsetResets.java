@@ -61,6 +61,12 @@ public final class OffsetResets implements OffsetAdmin {
     }
 
     @Override
+    public List<FairKeyView> fairKeys(String group, int countMax) {
+        PageSize.checkCount(countMax);
+        return new InFlight(shard).fairKeys(group, countMax);
+    }
+
+    @Override
     public Checkpoint checkpoint(String group, String topic, int queueId) {
         ShardAccess.requireQueue(shard.topic(topic), queueId);
         return new InFlight(shard).checkpoint(new QueueRef(shard.group(group).name(), topic, queueId));

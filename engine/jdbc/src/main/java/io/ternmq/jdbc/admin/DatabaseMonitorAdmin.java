@@ -11,6 +11,7 @@ import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.Reading;
 import io.ternmq.admin.StorageUse;
 import io.ternmq.admin.TopicAdmin.Purpose;
+import io.ternmq.admin.common.FairKeySeries;
 import io.ternmq.admin.common.MetricFamilies;
 import io.ternmq.admin.common.QueueSeries;
 import io.ternmq.admin.problem.AttentionView;
@@ -208,6 +209,9 @@ final class DatabaseMonitorAdmin implements MonitorAdmin {
                 .limit(QueueSeries.PAIRS_MAX)
                 .forEach(lag -> metrics.value(given(lag), pair(lag).labels()));
         QueueSeries.lags(metrics, lags.stream().map(DatabaseMonitorAdmin::pair).toList());
+        Map<String, Long> groupLags =
+                lags.stream().collect(Collectors.toMap(TopicLag::group, TopicLag::messages, Long::sum));
+        FairKeySeries.add(metrics, admin.groups(), admin.offsets(), group -> groupLags.getOrDefault(group, 0L));
         QueueSeries.beginExpired(metrics);
         context.sql()
                 .call(context.parts().expiry().expired()::read)

@@ -4,6 +4,7 @@ import io.ternmq.Partition;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.common.FairPolicy;
 import io.ternmq.admin.common.PageSize;
 import io.ternmq.admin.common.ResetPlan;
 import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
@@ -185,6 +186,17 @@ record DatabaseOffsetAdmin(AdminContext context) implements OffsetAdmin {
                     }
                 });
         return blocked;
+    }
+
+    @Override
+    public List<FairKeyView> fairKeys(String group, int countMax) {
+        PageSize.checkCount(countMax);
+        FairPolicy policy = FairPolicy.of(context.catalog().group(group).attributes());
+        return policy == null
+                ? List.of()
+                : new FairKeyCount(context.rows(), policy, context.nowMs())
+                        .of(lags(group))
+                        .largest(countMax);
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -205,25 +206,35 @@ record LogRows(AdminSql sql) {
 
     /** Returns the ordering key of each message that still exists; empty if it has none. */
     Map<Location, HashedKey> orderingKeys(Collection<Location> locations) {
-        Map<Location, Optional<HashedKey>> inline = read(
+        return fromProperties(locations, HashedKey::of);
+    }
+
+    /**
+     * Derives a value from each message that still exists. Large properties are loaded one message at a time.
+     *
+     * @param extractor gets a row that has only the properties
+     */
+    <T> Map<Location, T> fromProperties(Collection<Location> locations, Function<MessageRow, T> extractor) {
+        Function<String, T> parser = props -> extractor.apply(MessageRow.of(0, "", 0, 0, props, NO_BODY));
+        Map<Location, Optional<T>> inline = read(
                 locations,
                 MessageRows.INLINE_PROPS,
-                row -> Optional.ofNullable(row.getString(3)).map(HashedKey::of));
-        Map<Location, HashedKey> keys = new HashMap<>();
-        inline.forEach((location, key) -> {
-            if (key.isPresent()) {
-                keys.put(location, key.get());
+                row -> Optional.ofNullable(row.getString(3)).map(parser));
+        Map<Location, T> values = new HashMap<>();
+        inline.forEach((location, value) -> {
+            if (value.isPresent()) {
+                values.put(location, value.get());
             } else {
-                keys.putAll(read(List.of(location), "props", row -> HashedKey.of(row.getString(3))));
+                values.putAll(read(List.of(location), "props", row -> parser.apply(row.getString(3))));
             }
         });
-        return keys;
+        return values;
     }
 
     /** An ordering key's hash and its text, which is truncated because a key may be as large as a message. */
     record HashedKey(long hash, String shown) {
-        private static HashedKey of(String props) {
-            String key = MessageRow.of(0, "", 0, 0, props, NO_BODY).orderingGroup();
+        private static HashedKey of(MessageRow row) {
+            String key = row.orderingGroup();
             return new HashedKey(
                     Unfinished.hash(key),
                     key.length() > KEY_CHARS_SHOWN ? key.substring(0, KEY_CHARS_SHOWN) + "…" : key);

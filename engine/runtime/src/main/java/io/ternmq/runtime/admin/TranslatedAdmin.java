@@ -5,6 +5,7 @@ import io.ternmq.Backup;
 import io.ternmq.BlockedKey;
 import io.ternmq.DeadLetterQueue;
 import io.ternmq.DelayedQueue;
+import io.ternmq.FairKey;
 import io.ternmq.GroupDescription;
 import io.ternmq.GroupSettings;
 import io.ternmq.Health;
@@ -50,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 public final class TranslatedAdmin implements Admin {
 
     private static final int PARTITIONS_MAX = 1_024;
-    private static final int BLOCKED_KEYS_MAX = 100;
+    private static final int KEYS_MAX = 100;
 
     private final Engine engine;
     private final @Nullable TransactionOutbox outbox;
@@ -226,8 +227,16 @@ public final class TranslatedAdmin implements Admin {
     }
 
     @Override
+    public List<FairKey> fairKeys(String group) {
+        return calls.read(admin -> admin.offsets().fairKeys(group, KEYS_MAX).stream()
+                .filter(key -> key.lagMessages() > 0)
+                .map(key -> new FairKey(key.key(), key.lagMessages(), key.inFlight()))
+                .toList());
+    }
+
+    @Override
     public List<BlockedKey> blockedKeys(String group) {
-        return calls.read(admin -> admin.offsets().blockedKeys(group, BLOCKED_KEYS_MAX).stream()
+        return calls.read(admin -> admin.offsets().blockedKeys(group, KEYS_MAX).stream()
                 .map(key -> {
                     String broker = Objects.requireNonNullElse(
                             key.broker(), admin.shards().get(0));

@@ -11,6 +11,7 @@ import { duration, localField, number, t } from '../core/text.js';
 import { bar, button, card, clock, empty, facts, head, link, mono, problemBox, segmented, waiting } from '../parts/basics.js';
 import { Chart } from '../parts/chart.js';
 import { ask, fieldOf, say } from '../parts/dialog.js';
+import { fairFields, FairKeys, HEADER, withFairAttributes } from '../parts/fair-keys.js';
 import { Rates } from '../parts/rates.js';
 import { ofBrokers, table } from '../parts/table.js';
 import { delayText, policy, policyFields, stateOf } from './groups.js';
@@ -43,7 +44,7 @@ export const Group = defineComponent(() => {
       ]),
       problemBox(group.problem, group.reload),
       h('div', { class: ['split', { stacked: data.kafka?.members > 0 || topic?.partitions?.some(({ broker }) => broker) }] }, [
-        h('div', [lagCard(data, topic, topics, history.data, members.data?.items), blockedKeys(name, blocked), kafkaCard(data.kafka), settings(data)]),
+        h('div', [lagCard(data, topic, topics, history.data, members.data?.items), data.attributes[HEADER] && h(FairKeys, { group: data }), blockedKeys(name, blocked), kafkaCard(data.kafka), settings(data)]),
         h('div', [
           topic && h(Rates, { group: data }),
           topic && may('manage', 'group', name) && h(OffsetReset, { key: topic.topic, group: name, topic: topic.topic, partitions: byNumber(topic.partitions || []), onMoved: group.reload }),
@@ -268,10 +269,11 @@ function changeGroup(group, reload) {
         { name: 'broadcastEnabled', needs: 'settings', type: 'checkbox', value: group.broadcastEnabled, label: t('Allow broadcast consumption') },
         { name: 'ordered', type: 'checkbox', value: group.ordered, label: t('Ordered consumption') },
       ] : []),
+      ...(hasDelivery || group.attributes[HEADER] ? fairFields(group) : []),
     ],
     action: t('Save'),
     async submit(values, edited) {
-      await put(path`groups/${group.name}`, { ...edited, ...policy(edited) });
+      await put(path`groups/${group.name}`, { ...withFairAttributes(group, edited), ...policy(edited) });
       say(t('Saved {name}', { name: group.name }));
       reload();
     },

@@ -6,6 +6,7 @@ import io.ternmq.admin.GroupView;
 import io.ternmq.admin.MemberView;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.Page;
+import io.ternmq.admin.common.KeyChange;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
@@ -83,6 +84,15 @@ public final class GroupResource {
             @Nullable Integer partitionNumber,
             @Nullable Long offset) {}
 
+    /** A request to change the settings of one fair key; omitted properties stay unchanged. */
+    public record FairKeyBody(
+            @Nullable String key,
+            boolean reset,
+            @Nullable Integer weight,
+            @Nullable Integer concurrency,
+            @Nullable Double ratePerSecond,
+            @Nullable Boolean paused) {}
+
     public static List<Operation> operations() {
         return List.of(
                 Operation.get(GROUPS, "Lists consumer groups with their lag.")
@@ -135,6 +145,16 @@ public final class GroupResource {
                         .with(HttpCall.LIMIT)
                         .requires(RequiredRole.LOGIN)
                         .returnsList(OffsetAdmin.BlockedKeyView.class, GroupResource::blockedKeys),
+                Operation.get(
+                                GROUP + "/fair-keys",
+                                "Lists the fair keys with the largest lag, and then the others with settings of their own.")
+                        .with(HttpCall.LIMIT)
+                        .requires(RequiredRole.LOGIN)
+                        .returnsList(OffsetAdmin.FairKeyView.class, GroupResource::fairKeys),
+                Operation.post(GROUP + "/fair-keys", "Changes the weight, limits or pause of one fair key.")
+                        .accepts(FairKeyBody.class)
+                        .requires(RequiredRole.LOGIN)
+                        .responds(GroupView.class, GroupResource::changeKey),
                 Operation.post(
                                 GROUP + "/skip",
                                 "Permanently skips a message that the group cannot process: one in flight, or the next "
@@ -160,6 +180,17 @@ public final class GroupResource {
 
     private static List<OffsetAdmin.BlockedKeyView> blockedKeys(HttpCall call, AdminAreas admin) {
         return admin.offsets().blockedKeys(call.path("group"), call.get(HttpCall.LIMIT, IN_FLIGHT_DEFAULT));
+    }
+
+    private static List<OffsetAdmin.FairKeyView> fairKeys(HttpCall call, AdminAreas admin) {
+        return admin.offsets().fairKeys(call.path("group"), call.get(HttpCall.LIMIT, IN_FLIGHT_DEFAULT));
+    }
+
+    private static void changeKey(HttpCall call) {
+        FairKeyBody body = call.body(FairKeyBody.class);
+        String key = Problem.require("key", body.key, "a value of the group's header");
+        var change = new KeyChange(key, body.reset, body.weight, body.concurrency, body.ratePerSecond, body.paused);
+        call.respond(admin -> change.applyTo(admin.groups(), call.path("group")));
     }
 
     private static void put(HttpCall call) {

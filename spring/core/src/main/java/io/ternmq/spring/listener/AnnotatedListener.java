@@ -4,11 +4,13 @@ import io.ternmq.ConsumerBuilder;
 import io.ternmq.Filter;
 import io.ternmq.Retry;
 import io.ternmq.StartAt;
+import io.ternmq.TernMQ;
 import io.ternmq.spring.TernListener;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -37,6 +39,7 @@ final class AnnotatedListener {
     private final Expressions expressions;
     private final ListenerDefinition definition;
     private final List<String> topics;
+    private final Optional<DeclaredFairness> fairness;
     private final List<Consumer<ConsumerBuilder>> settings = new ArrayList<>();
 
     /**
@@ -73,6 +76,7 @@ final class AnnotatedListener {
         require(
                 !definition.group().isEmpty(),
                 "no group (expected: @TernListener(group = …), or ternmq.consumer.group, or spring.application.name)");
+        this.fairness = DeclaredFairness.of(annotation, expressions);
         readCalls(filter, methods);
         readSettings(defaults);
     }
@@ -104,6 +108,26 @@ final class AnnotatedListener {
 
     void applyTo(ConsumerBuilder consumer) {
         settings.forEach(setting -> setting.accept(consumer));
+    }
+
+    /** Stores the declared fair keys. Call before the consumer starts, so that its first messages obey the limits. */
+    void configureGroup(TernMQ queue) {
+        fairness.ifPresent(declared -> queue.admin().configureGroup(definition.group(), declared::applyTo));
+    }
+
+    /** Rejects different declarations for one group, because the listener that starts last would silently win. */
+    void requireSameFairness(AnnotatedListener other) {
+        if (fairness.isPresent()
+                && other.fairness.isPresent()
+                && !fairness.equals(other.fairness)
+                && definition.connection().equals(other.definition.connection())
+                && definition.group().equals(other.definition.group())) {
+            throw new InvalidListenerException(
+                    declared,
+                    new IllegalArgumentException("fair keys that differ from those of the listener '"
+                            + other.definition.id() + "' (expected: the same for all listeners of the group '"
+                            + definition.group() + "')"));
+        }
     }
 
     private Filter filter() {

@@ -135,6 +135,7 @@ public final class TernListenerProcessor implements BeanPostProcessor, BeanFacto
                             listenerBean.beanName() + '.' + method.getName(),
                             new Expressions(factory(), method),
                             registry.defaults()));
+            annotated.forEach(listener::requireSameFairness);
             registry.register(listener.definition(), () -> start(registry, listener));
             annotated.forEach(listener::warnIfCompeting);
             annotated.add(listener);
@@ -155,6 +156,7 @@ public final class TernListenerProcessor implements BeanPostProcessor, BeanFacto
     }
 
     private static Subscription start(TernListenerRegistry registry, AnnotatedListener listener) {
+        listener.configureGroup(registry.queue(listener.definition().connection()));
         var consumer = registry.queue(listener.definition().connection())
                 .consumer(listener.definition().group());
         listener.applyTo(registry.defaults().applyTo(consumer));

@@ -29,6 +29,8 @@ class UsageTest {
                 "group describe",
                 "group reset",
                 "group blocked",
+                "group keys",
+                "group set-key",
                 "group skip",
                 "dlq list",
                 "dlq show",

@@ -10,6 +10,9 @@ import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +30,7 @@ final class GroupGrants {
             Map.entry("members.consume", GroupGrants::consume),
             Map.entry("offsets.inFlight", GroupGrants::inFlight),
             Map.entry("offsets.blockedKeys", GroupGrants::blockedKeys),
+            Map.entry("offsets.fairKeys", GroupGrants::fairKeys),
             Map.entry("offsets.checkpoint", GroupGrants::inTopic),
             Map.entry("offsets.skip", GroupGrants::inTopic),
             Map.entry("offsets.copy", GroupGrants::copy));
@@ -84,6 +88,27 @@ final class GroupGrants {
     private static List<OffsetAdmin.BlockedKeyView> blockedKeys(GrantedCall call) {
         call.user().requireViewGroup(call.subject());
         return call.visibleItems(key -> call.user().mayReadMessage(key.topic(), property -> null));
+    }
+
+    /**
+     * A fair key is a part of a message, and its lag is a sum over the group's topics. The user must therefore be allowed
+     * to read all of them. The group's retries are copies from those topics.
+     */
+    private static List<OffsetAdmin.FairKeyView> fairKeys(GrantedCall call) {
+        call.user().requireViewGroup(call.subject());
+        List<OffsetAdmin.FairKeyView> keys = call.result();
+        boolean mayRead = keys.isEmpty()
+                || call.asOwner().groups().get(call.subject()).topics().stream()
+                        .map(GroupView.TopicProgress::topic)
+                        .allMatch(topic -> topic.equals(Names.retryTopic(call.subject()))
+                                || call.user().mayReadMessage(topic, property -> null));
+        if (!mayRead) {
+            throw new RejectedException(
+                    ErrorCode.NOT_PERMITTED,
+                    "the fair keys of the group '" + call.subject()
+                            + "' need the right to receive from all its topics");
+        }
+        return keys;
     }
 
     private static @Nullable Object inTopic(GrantedCall call) {

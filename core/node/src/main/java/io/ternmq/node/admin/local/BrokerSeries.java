@@ -1,6 +1,7 @@
 package io.ternmq.node.admin.local;
 
 import io.ternmq.admin.MetricsSnapshot;
+import io.ternmq.admin.common.FairKeySeries;
 import io.ternmq.admin.common.MetricFamilies;
 import io.ternmq.admin.common.QueueSeries;
 import io.ternmq.broker.admin.AdminService;
@@ -51,6 +52,11 @@ record BrokerSeries(Broker broker) {
                 "Age of the oldest message in a response when it was delivered to a consumer",
                 broker.traffic().deliveryLatencies());
         lags(metrics, adminService.backlog().recent().lags());
+        FairKeySeries.add(
+                metrics,
+                adminService.groups(),
+                adminService.offsets(),
+                adminService.backlog().recent()::ofGroup);
         QueueSeries.beginExpired(metrics);
         broker.shard()
                 .expired()

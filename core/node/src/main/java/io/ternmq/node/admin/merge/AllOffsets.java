@@ -1,7 +1,10 @@
 package io.ternmq.node.admin.merge;
 
 import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.Merges;
 import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.common.PageSize;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -43,6 +46,20 @@ record AllOffsets(ShardCalls calls) implements OffsetAdmin {
     public List<BlockedKeyView> blockedKeys(String group, int countMax) {
         return calls.items(admin -> admin.offsets().blockedKeys(group, countMax))
                 .sorted(BlockedKeyView.LONGEST_FIRST)
+                .limit(countMax)
+                .toList();
+    }
+
+    /** Asks each shard for more keys, because a key can lead in total without leading in any shard. */
+    @Override
+    public List<FairKeyView> fairKeys(String group, int countMax) {
+        PageSize.checkCount(countMax);
+        return Merges.byKey(
+                        calls.items(admin -> admin.offsets().fairKeys(group, Page.LIMIT_MAX)),
+                        FairKeyView::key,
+                        FairKeyView::merge)
+                .stream()
+                .sorted(FairKeyView.LARGEST_LAG_FIRST)
                 .limit(countMax)
                 .toList();
     }
