@@ -36,6 +36,7 @@ public final class Message {
     private final List<String> keys;
     private final Map<String, String> properties;
     private final Routing routing;
+    private final Expiry expiry;
     private final Optional<String> id;
     private final Binary binary;
 
@@ -63,12 +64,18 @@ public final class Message {
                 Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), 0);
     }
 
+    /** At most one of the two is present. */
+    private record Expiry(Optional<Duration> after, Optional<Instant> at) {
+        static final Expiry NONE = new Expiry(Optional.empty(), Optional.empty());
+    }
+
     private Message(
             String topic,
             Object body,
             List<String> keys,
             Map<String, String> properties,
             Routing routing,
+            Expiry expiry,
             Optional<String> id,
             Binary binary) {
         this.topic = topic;
@@ -76,6 +83,7 @@ public final class Message {
         this.keys = keys;
         this.properties = properties;
         this.routing = routing;
+        this.expiry = expiry;
         this.id = id;
         this.binary = binary;
     }
@@ -88,7 +96,14 @@ public final class Message {
      */
     public static Message to(String topic) {
         return new Message(
-                present("topic", topic), NO_BODY, List.of(), Map.of(), Routing.NONE, Optional.empty(), Binary.NONE);
+                present("topic", topic),
+                NO_BODY,
+                List.of(),
+                Map.of(),
+                Routing.NONE,
+                Expiry.NONE,
+                Optional.empty(),
+                Binary.NONE);
     }
 
     /**
@@ -98,7 +113,7 @@ public final class Message {
      * @return a modified copy
      */
     public Message toTopic(String newTopic) {
-        return new Message(present("topic", newTopic), body, keys, properties, routing, id, binary);
+        return new Message(present("topic", newTopic), body, keys, properties, routing, expiry, id, binary);
     }
 
     /**
@@ -113,7 +128,7 @@ public final class Message {
             throw new IllegalArgumentException(
                     "id: '" + newId + "' (expected: 1 to " + ID_CHARS_MAX + " characters without spaces)");
         }
-        return new Message(topic, body, keys, properties, routing, Optional.of(newId), binary);
+        return new Message(topic, body, keys, properties, routing, expiry, Optional.of(newId), binary);
     }
 
     private static boolean isVisible(int character) {
@@ -128,7 +143,8 @@ public final class Message {
      * @return a modified copy
      */
     public Message body(Object newBody) {
-        return new Message(topic, Objects.requireNonNull(newBody, "body"), keys, properties, routing, id, binary);
+        return new Message(
+                topic, Objects.requireNonNull(newBody, "body"), keys, properties, routing, expiry, id, binary);
     }
 
     /**
@@ -173,7 +189,7 @@ public final class Message {
         }
         List<String> all =
                 more.size() == 1 ? Collections.singletonList(more.get(0)) : Collections.unmodifiableList(more);
-        return new Message(topic, body, all, properties, routing, id, binary);
+        return new Message(topic, body, all, properties, routing, expiry, id, binary);
     }
 
     /**
@@ -186,7 +202,7 @@ public final class Message {
     public Message binaryKey(byte[] key) {
         List<String> view = MessageHeader.decode(key).filter(text -> isStorable(text) && isTextKey(text)).stream()
                 .toList();
-        return new Message(topic, body, view, properties, routing, id, new Binary(key.clone(), binary.headers));
+        return new Message(topic, body, view, properties, routing, expiry, id, new Binary(key.clone(), binary.headers));
     }
 
     private static boolean isTextKey(String key) {
@@ -248,7 +264,7 @@ public final class Message {
             moreProperties.forEach((name, value) -> all.add(MessageHeader.ofText(name, value)));
             return headers(all);
         }
-        return new Message(topic, body, keys, Collections.unmodifiableMap(more), routing, id, binary);
+        return new Message(topic, body, keys, Collections.unmodifiableMap(more), routing, expiry, id, binary);
     }
 
     /**
@@ -279,7 +295,7 @@ public final class Message {
                     .ifPresentOrElse(text -> view.put(header.name(), text), () -> view.remove(header.name()));
         }
         return new Message(
-                topic, body, keys, Collections.unmodifiableMap(view), routing, id, new Binary(binary.key, all));
+                topic, body, keys, Collections.unmodifiableMap(view), routing, expiry, id, new Binary(binary.key, all));
     }
 
     /**
@@ -333,6 +349,35 @@ public final class Message {
                 Optional.empty(),
                 Optional.of(time),
                 routing.priority));
+    }
+
+    /**
+     * Lets the message expire if it is not delivered in time, as {@link #expireAt(Instant)} describes. The time counts
+     * from the send by the sender's clock, or from the end of the message's delay. Replaces any expiry time.
+     *
+     * @param timeToLive 1 ms to {@link #DELAY_MAX}
+     * @return a modified copy
+     */
+    public Message expireAfter(Duration timeToLive) {
+        if (timeToLive.compareTo(Duration.ofMillis(1)) < 0 || timeToLive.compareTo(DELAY_MAX) > 0) {
+            throw new IllegalArgumentException("expireAfter: " + timeToLive + " (expected: 1 ms to " + DELAY_MAX + ")");
+        }
+        return with(new Expiry(Optional.of(timeToLive), Optional.empty()));
+    }
+
+    /**
+     * Lets the message expire at a point in time, replacing any time to live. From then on no attempt starts, not even
+     * a retry: when the message's turn comes in a group, it becomes a dead letter of that group. A handler that is
+     * already running goes on.
+     *
+     * <p>Readers and other consumers by offset still get the message, and can check {@link ReceivedMessage#expiresAt}.
+     * A send to a server that cannot let messages expire fails with an {@link UnsupportedException}.
+     *
+     * @param time the expiry time; with a time in the past, the message is stored and has already expired
+     * @return a modified copy
+     */
+    public Message expireAt(Instant time) {
+        return with(new Expiry(Optional.empty(), Optional.of(time)));
     }
 
     /**
@@ -510,6 +555,33 @@ public final class Message {
     }
 
     /**
+     * Returns the time to live.
+     *
+     * @return the duration, or empty if none or an absolute expiry time is set
+     */
+    public Optional<Duration> expireAfter() {
+        return expiry.after;
+    }
+
+    /**
+     * Returns the absolute expiry time.
+     *
+     * @return the time, or empty if none or a time to live is set
+     */
+    public Optional<Instant> expireAt() {
+        return expiry.at;
+    }
+
+    /**
+     * Returns whether the message can expire.
+     *
+     * @return true if a time to live or an expiry time is set
+     */
+    public boolean expires() {
+        return expiry.after.isPresent() || expiry.at.isPresent();
+    }
+
+    /**
      * Returns the canary lane to which the message is routed.
      *
      * @return the lane, or empty
@@ -542,7 +614,11 @@ public final class Message {
     }
 
     private Message with(Routing newRouting) {
-        return new Message(topic, body, keys, properties, newRouting, id, binary);
+        return new Message(topic, body, keys, properties, newRouting, expiry, id, binary);
+    }
+
+    private Message with(Expiry newExpiry) {
+        return new Message(topic, body, keys, properties, routing, newExpiry, id, binary);
     }
 
     private static String present(String what, String value) {

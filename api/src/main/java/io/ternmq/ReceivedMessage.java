@@ -150,6 +150,15 @@ public interface ReceivedMessage {
     int priority();
 
     /**
+     * Returns when the message {@linkplain Message#expireAt(Instant) expires}.
+     *
+     * @return the time, to the millisecond; empty if the message does not expire
+     */
+    default Optional<Instant> expiresAt() {
+        return Optional.empty();
+    }
+
+    /**
      * Returns the number of this delivery attempt within the group.
      *
      * @return 1 for the first delivery

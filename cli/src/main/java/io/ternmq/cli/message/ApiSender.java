@@ -77,7 +77,8 @@ final class ApiSender implements PipelinedSender.Transport {
         Message message = Message.to(topic).body(body);
         Map<String, String> unchecked = new LinkedHashMap<>();
         for (Map.Entry<String, String> each : properties.entrySet()) {
-            if (isDatabase || isRouting(each.getKey(), each.getValue())) {
+            if ((isDatabase && !each.getKey().equals(PropertyNames.EXPIRES_AT_MS))
+                    || isRouting(each.getKey(), each.getValue())) {
                 message = with(message, each.getKey(), each.getValue());
             } else { // a server also takes delay levels, system properties and whatever other protocols can store
                 unchecked.put(each.getKey(), each.getValue());

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -79,6 +80,9 @@ final class PubCommand extends QueueCommand {
 
     @Mixin
     private final MqttOptions mqtt = new MqttOptions();
+
+    @Mixin
+    private final ExpiryOptions expiry = new ExpiryOptions();
 
     @Parameters(paramLabel = "TOPIC", description = "topic to send to")
     private String topic = "";
@@ -147,6 +151,7 @@ final class PubCommand extends QueueCommand {
         Ranges.check("--delay-level", delayLevel, 0, DELAY_LEVEL_MAX);
         Map<String, String> allProperties = messageProperties();
         BinaryFields fields = binaryFields();
+        UnaryOperator<Map<String, String>> expiring = expiry.parse(context.clock());
         var options = new PipelinedSender.Options(server.timeout(), retryDuration(), busyDuration(), common.json());
         try (TernMQ queue = server.isHttp() ? null : server.api(context, true, ApiSender.SETTINGS);
                 MessageBodies source = bodies.open(context.console().in(), common.json())) {
@@ -155,7 +160,7 @@ final class PubCommand extends QueueCommand {
                     : new ApiSender(queue, topic, server.isDatabase(), server.timeout());
             var sender = new PipelinedSender(context, transport, this::findStored, options);
             try {
-                publish(source, allProperties, fields, sender);
+                publish(source, allProperties, fields, expiring, sender);
             } catch (InvalidRequestException notSent) {
                 sender.flush();
                 throw notSent;
@@ -189,6 +194,8 @@ final class PubCommand extends QueueCommand {
                 "--delay",
                 "--at",
                 "--retry-for",
+                "--expire-after",
+                "--expire-at",
                 "--binary-key",
                 "--header",
                 "--null-body");
@@ -210,7 +217,11 @@ final class PubCommand extends QueueCommand {
     }
 
     private void publish(
-            MessageBodies source, Map<String, String> allProperties, BinaryFields fields, PipelinedSender sender)
+            MessageBodies source,
+            Map<String, String> allProperties,
+            BinaryFields fields,
+            UnaryOperator<Map<String, String>> expiring,
+            PipelinedSender sender)
             throws IOException {
         if (bodies.areLines() && context.console().interactiveInput()) {
             context.err().println("tern pub: each line that you type is a message; Ctrl-D ends");
@@ -233,7 +244,7 @@ final class PubCommand extends QueueCommand {
                     throw new IllegalArgumentException(
                             "too long for a message (expected: at most " + BodyOptions.SIZE_MAX + " bytes)");
                 }
-                sender.send(message.properties(), message.body());
+                sender.send(expiring.apply(message.properties()), message.body());
             } catch (IllegalArgumentException invalid) {
                 throw bodies.areLines()
                         ? new InvalidRequestException(

@@ -15,6 +15,7 @@ import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.engine.RawSendResult;
+import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,18 +50,21 @@ public final class RestTopic {
 
     /** Blocks until the response arrives, because concurrent HTTP requests could be reordered. */
     public CompletableFuture<RawSendResult> send(String id, Map<String, String> properties, byte[] body) {
+        Map<String, Object> message = new LinkedHashMap<>(Map.of(
+                "id",
+                id,
+                "properties",
+                properties,
+                "encoding",
+                "base64",
+                "body",
+                Base64.getEncoder().encodeToString(body)));
+        long expiresAtMs = MessageExpiry.expiresAtMs(properties.get(PropertyNames.EXPIRES_AT_MS));
+        if (expiresAtMs != MessageExpiry.NEVER) { // an older server rejects this field, but would ignore the property
+            message.put("expireAt", Instant.ofEpochMilli(expiresAtMs).toString());
+        }
         try {
-            JsonObject sent = connection.post(
-                    "/topics/" + RestConnection.encode(topic) + "/messages",
-                    Map.of(
-                            "id",
-                            id,
-                            "properties",
-                            properties,
-                            "encoding",
-                            "base64",
-                            "body",
-                            Base64.getEncoder().encodeToString(body)));
+            JsonObject sent = connection.post("/topics/" + RestConnection.encode(topic) + "/messages", message);
             var partition = new Partition(
                     NameEscaping.unescape(topic),
                     text(sent, "broker").orElseGet(() -> admin.shards().get(0)),

@@ -34,9 +34,10 @@ public record ScheduleDefinition(
     private static final int PROPERTIES_BYTES_MAX = 8 * 1024;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,100}");
 
-    /** Properties that would defer delivery or are set by the broker. */
+    /** Properties that would defer delivery, hold a fixed time or are set by the broker. */
     private static final List<String> FORBIDDEN_PROPERTIES = List.of(
             PropertyNames.UNIQUE_KEY,
+            PropertyNames.EXPIRES_AT_MS,
             PropertyNames.DELAY_LEVEL,
             PropertyNames.TIMER_DELIVER_MS,
             PropertyNames.TIMER_DELAY_SECONDS,

@@ -203,7 +203,7 @@ class StoredBatchTest {
         var plan = DeliveryPlan.of(
                 new LeasedMessages(TOPIC, 0, queueNo, new long[] {0, 1, 3}, new int[] {1, 1, 1}, new boolean[3]));
         var wanted = new LeasedMessageReader.Wanted(
-                TOPIC, null, 16, DeletedTopics.of(shard.shard().catalog()));
+                TOPIC, null, 16, DeletedTopics.of(shard.shard().catalog()), 0);
 
         new LeasedMessageReader(plan, wanted, (record, lease) -> LeasedMessageSink.Result.TAKEN, 15_000)
                 .read(shard.log().reader(), 0, scratch);

@@ -11,8 +11,10 @@ import io.ternmq.jdbc.sql.PostgresDialect;
 import io.ternmq.jdbc.sql.PostgresDriver;
 import io.ternmq.jdbc.sql.QueueSchema;
 import io.ternmq.jdbc.sql.ReadRouting;
+import io.ternmq.jdbc.state.ProcessIds;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -38,7 +40,8 @@ record Database(
         String url,
         long timeMs,
         DatabaseSetup setup,
-        Optional<String> hidden) {
+        Optional<String> hidden,
+        List<String> olderProcesses) {
 
     private static final int NEWEST = Integer.MAX_VALUE;
 
@@ -112,7 +115,8 @@ record Database(
                     DatabaseIdentity.url(borrowed.connection()),
                     timeMs,
                     setup,
-                    hidden);
+                    hidden,
+                    ProcessIds.beforeRelease4(borrowed.connection(), dialect));
         }
     }
 

@@ -29,7 +29,6 @@ import io.ternmq.jdbc.admin.AdminParts;
 import io.ternmq.jdbc.admin.DatabaseAdmin;
 import io.ternmq.jdbc.consume.DetachedLeases;
 import io.ternmq.jdbc.consume.JdbcConsumers;
-import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.message.RowOrigin;
 import io.ternmq.jdbc.outbox.OutboxParts;
 import io.ternmq.jdbc.read.LogPoller;
@@ -53,6 +52,7 @@ import io.ternmq.jdbc.sql.PooledConnections;
 import io.ternmq.jdbc.sql.SentId;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.SqlFailures;
+import io.ternmq.jdbc.state.OlderProcesses;
 import io.ternmq.jdbc.state.SharedState;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
@@ -179,7 +179,10 @@ public final class JdbcEngine implements Engine {
         DeduplicatedSends deduplicated =
                 new DeduplicatedSends(appending, recalling, qualified, topics, waiting, tail::wake);
         this.prepared = new PreparedMessages(waiting, mover, databaseClock, dialect, topics, deduplicated);
-        this.sends = new JdbcSends(topics, appender, waiting, deduplicated, mover, transactions, databaseClock, clock);
+        var olderProcesses = new OlderProcesses(checkpointing, dialect, database.olderProcesses());
+        every(settings.heartbeat(), olderProcesses::refresh);
+        this.sends = new JdbcSends(
+                topics, appender, waiting, deduplicated, mover, transactions, olderProcesses, databaseClock, clock);
         this.offsetReads = new OffsetReads(!settings.deletes(), reading, log, tail, topics, this::schedule);
         this.requests = new JdbcRequestReply(topics, reading, log, tail, appender, this::schedule, process.hashCode());
         this.consumers = new JdbcConsumers(
@@ -417,7 +420,7 @@ public final class JdbcEngine implements Engine {
                 sends.target(partition, message.message()),
                 options.transactions().orElseThrow().producerGroup(),
                 message.id(),
-                MessageRows.of(message, clock.millis()),
+                sends.row(message, Map.of()),
                 sends.route(partition, message)));
     }
 

@@ -16,6 +16,7 @@ import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.SentId;
 import io.ternmq.jdbc.sql.SqlFailures;
+import io.ternmq.jdbc.state.OlderProcesses;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
@@ -43,6 +44,7 @@ record JdbcSends(
         DeduplicatedSends deduplicated,
         DueMover mover,
         TransactionBinding transactions,
+        OlderProcesses olderProcesses,
         DatabaseClock databaseClock,
         InstantSource clock) {
 
@@ -52,6 +54,13 @@ record JdbcSends(
         return topic.isPrioritized() && message.orderingGroup().isEmpty()
                 ? topic.ofPriority(Integer.toString(message.priority()))
                 : topic.parts().get(selected.id());
+    }
+
+    NewMessage row(OutgoingMessage message, Map<String, String> systemProperties) {
+        if (message.expires()) {
+            olderProcesses.requireNone("a message with an expiry time");
+        }
+        return MessageRows.of(message, clock.millis(), systemProperties);
     }
 
     /** A waiting message follows its key, unless its priority selects the partition. */
@@ -67,7 +76,7 @@ record JdbcSends(
         JdbcPartition part = target(selected, message.message());
         JdbcTopic topic = topics.topicOf(selected);
         long delayMs = delayMs(message.message());
-        NewMessage row = MessageRows.of(message, clock.millis(), systemProperties);
+        NewMessage row = row(message, systemProperties);
         if (delayMs > 0) {
             long dueMs = dueMs(message.message(), delayMs);
             return sendLater(topic, part, message.id(), row, dueMs, route(selected, message))
@@ -139,7 +148,7 @@ record JdbcSends(
                 throw new InvalidRequestException("priority: " + own.id() + " in a batch (expected: " + partition.id()
                         + "; messages of different priorities cannot be sent together)");
             }
-            rows.add(MessageRows.of(each, clock.millis()));
+            rows.add(row(each, Map.of()));
         }
         if (topic.deduplicationMs() > 0) {
             return deduplicated.append(
@@ -165,9 +174,8 @@ record JdbcSends(
                 .mapToObj(i -> target(partitions.get(i), messages.get(i).message()))
                 .toList();
         List<Partition> targets = parts.stream().map(JdbcPartition::partition).toList();
-        List<NewMessage> rows = messages.stream()
-                .map(each -> MessageRows.of(each, clock.millis()))
-                .toList();
+        List<NewMessage> rows =
+                messages.stream().map(each -> row(each, Map.of())).toList();
         if (parts.stream().anyMatch(each -> each.log() != parts.get(0).log())) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
@@ -206,7 +214,7 @@ record JdbcSends(
     SendReceipt join(Partition selected, OutgoingMessage message, Object resource) {
         JdbcTopic topic = topics.topicOf(selected);
         JdbcPartition part = target(selected, message.message());
-        NewMessage row = MessageRows.of(message, clock.millis());
+        NewMessage row = row(message, Map.of());
         long delayMs = delayMs(message.message());
         SendReceipt receipt = transactions.with(resource, connection -> {
             Supplier<SendReceipt> insert = () -> insert(connection, part, message, row, delayMs);

@@ -61,6 +61,10 @@ public interface GroupMember extends AutoCloseable {
         public LeaseRequest(String topic, int countMax, Duration invisible, Duration waitAtMost) {
             this(topic, countMax, invisible, waitAtMost, 0);
         }
+
+        public LeaseRequest waiting(Duration newWait) {
+            return new LeaseRequest(topic, countMax, invisible, newWait, attemptsMax, perKeyMax);
+        }
     }
 
     /** The usual number of messages per receive. A batch handler may ask for more. */

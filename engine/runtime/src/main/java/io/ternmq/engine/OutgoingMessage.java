@@ -1,6 +1,7 @@
 package io.ternmq.engine;
 
 import io.ternmq.Message;
+import io.ternmq.protocol.message.PropertyNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the permanent message id, the same for every send attempt
  * @param message everything except the body
- * @param reserved system properties, which applications cannot set; used by tools that copy messages
+ * @param reserved system properties, which applications cannot set: the expiry time, and what tools copy
  * @param routeSize the number of partitions among which the routing key has chosen the message's; 0 if it has not.
  *     A send fails with a {@link StaleRouteException} if the topic has another number.
  * @param original null unless the message is a copy of a stored one
@@ -47,6 +48,16 @@ public record OutgoingMessage(
     /** Returns the timestamp to store: the original's, or else the given time. */
     public long sentMs(long nowMs) {
         return original == null ? nowMs : original.sentMs();
+    }
+
+    /** Returns the part of a message's properties that belongs in {@link #reserved} if it is sent on. */
+    public static Map<String, String> expiryIn(Map<String, String> properties) {
+        String time = properties.get(PropertyNames.EXPIRES_AT_MS);
+        return time == null ? Map.of() : Map.of(PropertyNames.EXPIRES_AT_MS, time);
+    }
+
+    public boolean expires() {
+        return reserved.containsKey(PropertyNames.EXPIRES_AT_MS);
     }
 
     public int flag() {

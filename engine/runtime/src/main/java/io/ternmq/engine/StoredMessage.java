@@ -4,8 +4,10 @@ import io.ternmq.MessageHeader;
 import io.ternmq.Partition;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.TraceParent;
+import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +51,11 @@ public final class StoredMessage {
     public interface OrderingKeyDecoder {
         /** Returns the empty string for a message without one. */
         String orderingKey();
+
+        /** Returns the flags of the message's record. */
+        default int sysFlag() {
+            return 0;
+        }
 
         /** Returns the encoded properties, without a copy; none if the decoder shares those of another message. */
         default byte[] properties() {
@@ -178,6 +185,20 @@ public final class StoredMessage {
             return keys.orderingKey();
         }
         return headers().orderingGroup().orElse("");
+    }
+
+    /** Returns the expiry time in epoch milliseconds, or {@link MessageExpiry#NEVER}, for which nothing is decoded. */
+    public long expiresAtMs() {
+        return decoder instanceof OrderingKeyDecoder encoded && !MessageExpiry.isSet(encoded.sysFlag())
+                ? MessageExpiry.NEVER
+                : MessageExpiry.expiresAtMs(reserved().get(PropertyNames.EXPIRES_AT_MS));
+    }
+
+    /** See {@link MessageExpiry#hasExpired}. The clock is read only for a message that has an expiry time. */
+    public boolean hasExpired(String subscribedTopic, InstantSource clock) {
+        long expiresAtMs = expiresAtMs();
+        return expiresAtMs != MessageExpiry.NEVER
+                && MessageExpiry.hasExpired(expiresAtMs, subscribedTopic, clock.millis());
     }
 
     public Map<String, String> properties() {

@@ -77,7 +77,8 @@ public final class EngineMQ implements TernMQ {
         this.sendGate = new SendGate(engine);
         this.options = options;
         this.converters = new Converters(options.converters());
-        this.messagePreparer = new MessagePreparer(contextPropagation, converters, new MessageIds(engine.clock()));
+        this.messagePreparer =
+                new MessagePreparer(contextPropagation, converters, new MessageIds(engine.clock()), engine.clock());
         this.plan = SendPlan.of(options.sendInterceptors());
         this.producer = new EngineProducer(sendGate, plan, messagePreparer, outbox, null);
         this.consumers = new ConsumerRegistry(engine, contextPropagation, converters);

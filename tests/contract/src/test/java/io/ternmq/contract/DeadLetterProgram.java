@@ -11,7 +11,10 @@ import io.ternmq.MessageSelection;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
 import io.ternmq.TernMQ;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -23,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A chain of groups, of which each consumes the dead letters of the one before, and a bystander on the first topic. Calls
  * run one at a time, so the model is exact: each group's pending messages and unresolved dead letters.
+ * Some messages are sent expired, directly, with a delay or in a transaction. Each group of the first topic must turn
+ * those into dead letters.
  */
 final class DeadLetterProgram extends Program {
 
@@ -42,6 +47,9 @@ final class DeadLetterProgram extends Program {
         final String name;
         final String topic;
         final List<Content> pending = new ArrayList<>();
+        /** The messages that the next receives must dead-letter. */
+        final List<Content> expired = new ArrayList<>();
+
         final List<Content> unresolved = new ArrayList<>();
 
         /** The group that consumes this one's dead letters. */
@@ -86,11 +94,14 @@ final class DeadLetterProgram extends Program {
     }
 
     @Override
-    void run(Enum<?> operation) {
+    void run(Enum<?> operation) throws SQLException {
         Optional<Group> failed =
                 any(groups.stream().filter(group -> !group.unresolved.isEmpty()).toList());
         switch ((Operation) operation) {
-            case SEND -> send();
+            case SEND -> {
+                send();
+                sendExpired();
+            }
             case CONSUME -> {
                 if (groups.stream().skip(1).allMatch(group -> group.pending.isEmpty())) {
                     send();
@@ -117,6 +128,7 @@ final class DeadLetterProgram extends Program {
 
     @Override
     String finish() {
+        groups.stream().filter(group -> !group.expired.isEmpty()).forEach(group -> consume(group, false));
         groups.forEach(this::retryAll);
         groups.forEach(group -> consume(group, false));
         deleteAll(instance.mq.admin());
@@ -128,6 +140,7 @@ final class DeadLetterProgram extends Program {
             String body = "m" + count++;
             Message message =
                     Message.to(topic).binaryKey(BYTES).header("schema", BYTES).body(body);
+            message = count % 2 == 0 ? message.expireAfter(Duration.ofHours(1)) : message;
             published(new Content(
                     instance.mq
                             .producer()
@@ -137,6 +150,47 @@ final class DeadLetterProgram extends Program {
                             .id(),
                     body));
         }
+    }
+
+    private void sendExpired() throws SQLException {
+        for (int i = random.nextInt(3); i > 0; i--) {
+            var content = new Content(target.name + '-' + count, "expired" + count++);
+            Message message = Message.to(topic)
+                    .id(content.id())
+                    .binaryKey(BYTES)
+                    .header("schema", BYTES)
+                    .body(content.body())
+                    .expireAt(Instant.EPOCH);
+            message = random.nextBoolean() ? message.delay(BRIEFLY) : message;
+            if (random.nextBoolean() && target.hasDatabase()) {
+                try (Connection connection = target.connect()) {
+                    instance.mq.joining(connection).send(message);
+                    connection.commit();
+                }
+            } else {
+                instance.mq.producer().timeout(PATIENCE).open().send(message);
+            }
+            // A restart in the middle of an outbox's relay could store the message twice.
+            eventually(() -> assertThat(instance.mq.admin().messages(topic).browse(MessageSelection.ALL))
+                    .anyMatch(stored -> stored.id().equals(content.id())));
+            groups.stream().filter(group -> group.topic.equals(topic)).forEach(group -> group.expired.add(content));
+        }
+    }
+
+    /** Checks that exactly the expired messages have become dead letters, and continues with them as with others. */
+    private void onExpired(Group group) {
+        assertThat(letters(group).browse(MessageSelection.ALL))
+                .filteredOn(letter -> group.expired.contains(content(letter.message())))
+                .hasSameSizeAs(group.expired)
+                .allSatisfy(letter -> {
+                    assertThat(letter.failure().orElseThrow()).contains("the message expired");
+                    assertThat(letter.message().expiresAt()).contains(Instant.EPOCH);
+                });
+        group.unresolved.addAll(group.expired);
+        if (group.next != null) {
+            group.next.pending.addAll(group.expired);
+        }
+        group.expired.clear();
     }
 
     private void published(Content content) {
@@ -162,6 +216,9 @@ final class DeadLetterProgram extends Program {
                 assertThat(leases.size())
                         .as("leases of %s, for %s", group.name, group.pending)
                         .isGreaterThanOrEqualTo(group.pending.size());
+                if (!group.expired.isEmpty()) {
+                    onExpired(group);
+                }
             });
             assertThat(leases)
                     .as("leases of %s", group.name)

@@ -8,12 +8,15 @@ import io.ternmq.Admin;
 import io.ternmq.BlockedKey;
 import io.ternmq.BusyException;
 import io.ternmq.ConsumerBuilder;
+import io.ternmq.DeadLetter;
+import io.ternmq.DelayedQueue;
 import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Lag;
 import io.ternmq.Lease;
 import io.ternmq.LeaseLostException;
 import io.ternmq.Message;
+import io.ternmq.MessageSelection;
 import io.ternmq.Partition;
 import io.ternmq.Producer;
 import io.ternmq.Reader;
@@ -24,12 +27,14 @@ import io.ternmq.RetryLaterException;
 import io.ternmq.StartAt;
 import io.ternmq.Subscription;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -434,5 +439,114 @@ abstract class LeaseContract extends TopicContract {
             }
         }
         return texts;
+    }
+
+    @Test
+    void expiredMessagesAmongOthersBecomeDeadLettersThatDoNotExpireAgain() {
+        Message job = Message.to(topic).orderingGroup("k");
+        List<Message> kinds = List.of(job, job.expireAfter(Duration.ofHours(1)), job.expireAt(Instant.EPOCH));
+        // Similar neighbours are stored as deltas, which a server copies without decoding them.
+        mq.send(IntStream.range(0, 36)
+                .mapToObj(i -> kinds.get(i / 3 % 3).body("m" + i))
+                .toList());
+        List<String> live = IntStream.range(0, 36)
+                .filter(i -> i / 3 % 3 < 2)
+                .mapToObj(i -> "m" + i)
+                .toList();
+
+        try (Receiver receiver = mq.receiver(group, topic).ordered().open()) {
+            assertThat(acknowledge(receiver, 24)).map(ReceivedMessage::text).isEqualTo(live);
+            assertThat(awaitExpired(receiver, 12))
+                    .allMatch(dead -> dead.message().expiresAt().equals(Optional.of(Instant.EPOCH)));
+            try (Receiver ofDead = mq.receiver(group + "-dead", mq.admin().deadLetterTopic(group))
+                    .open()) {
+                assertThat(acknowledge(ofDead, 12)).hasSize(12);
+            }
+            mq.admin().deadLetters(group).retryAll();
+            assertThat(acknowledge(receiver, 12))
+                    .allMatch(message -> message.expiresAt().isEmpty());
+        }
+        try (Reader reader = mq.reader(topic).open()) {
+            await().until(() -> reader.read(100, SOON).stream()
+                    .anyMatch(message -> message.text().equals("m6")));
+        }
+    }
+
+    @Test
+    void oneReceiveLooksPastExpiredMessages() {
+        mq.send(Collections.nCopies(5, Message.to(topic).expireAt(Instant.EPOCH)));
+        mq.send(Message.to(topic).body("live"));
+        try (Receiver receiver = mq.receiver(group, topic).open()) {
+            assertThat(receiver.receive(1, LEASE, LONG))
+                    .map(lease -> lease.message().text())
+                    .containsExactly("live");
+        }
+    }
+
+    @Test
+    void aTimeToLiveCountsFromTheEndOfTheDelayAndAMoveKeepsIt() {
+        Instant due = Instant.ofEpochSecond(Instant.now().getEpochSecond()).plus(Duration.ofDays(1));
+        String id = mq.send(Message.to(topic).deliverAt(due).expireAfter(Duration.ofSeconds(5)))
+                .id();
+        mq.send(Message.to(topic).delay(SOON).expireAt(Instant.EPOCH));
+        DelayedQueue delayed = mq.admin().delayed(topic);
+        assertThat(delayed.move(delayed.find(id).orElseThrow(), Instant.now().plus(SOON)))
+                .isTrue();
+
+        try (Receiver receiver = mq.receiver(group, topic).open()) {
+            assertThat(acknowledge(receiver, 1))
+                    .map(ReceivedMessage::expiresAt)
+                    .containsExactly(Optional.of(due.plusSeconds(5)));
+            awaitExpired(receiver, 1);
+        }
+    }
+
+    @Test
+    void neitherARetryNorAPrefetchedMessageStartsAfterItsExpiry() {
+        List<String> started = Collections.synchronizedList(new ArrayList<>());
+        mq.consumer(group)
+                .concurrency(1)
+                .on(topic, message -> {
+                    started.add(message.text());
+                    await().until(() ->
+                            Instant.now().isAfter(message.expiresAt().orElseThrow()));
+                    throw new RetryLaterException(SOON);
+                })
+                .start();
+        Message job = Message.to(topic).expireAt(Instant.now().plusMillis(700));
+        mq.send(List.of(job.body("retried"), job.body("prefetched")));
+
+        await().untilAsserted(() -> assertExpired(2));
+        assertThat(started).as("none, if the machine is slow").hasSizeLessThan(2);
+    }
+
+    private static List<ReceivedMessage> acknowledge(Receiver receiver, int count) {
+        List<ReceivedMessage> received = new ArrayList<>();
+        await().pollInterval(SOON).until(() -> {
+            for (Lease lease : receiver.receive(32, LEASE, SOON)) {
+                received.add(lease.message());
+                lease.ack();
+            }
+            return received.size() >= count;
+        });
+        return received;
+    }
+
+    private List<DeadLetter> awaitExpired(Receiver receiver, int count) {
+        await().untilAsserted(() -> {
+            assertThat(receiver.receive(32, LEASE, SOON)).isEmpty();
+            assertExpired(count);
+        });
+        return assertExpired(count);
+    }
+
+    private List<DeadLetter> assertExpired(int count) {
+        List<DeadLetter> letters =
+                mq.admin().deadLetters(group).browse(MessageSelection.ALL).toList();
+        assertThat(letters)
+                .map(DeadLetter::failure)
+                .hasSize(count)
+                .containsOnly(Optional.of("the message expired before it was delivered"));
+        return letters;
     }
 }

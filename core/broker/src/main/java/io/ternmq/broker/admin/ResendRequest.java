@@ -93,6 +93,12 @@ record ResendRequest(
         return new ResendRequest(topic, properties, body, flag, sysFlag, bornMs, alongside, chosen);
     }
 
+    /** Returns a copy with the expiry time of a timer that is moved. Other resent messages lose theirs. */
+    ResendRequest withExpiryOf(MessageRecord timer) {
+        String time = timer.property(PropertyNames.EXPIRES_AT_MS);
+        return time == null ? this : with(null, Map.of(PropertyNames.EXPIRES_AT_MS, time));
+    }
+
     /** Returns no limit, so that a message resent to a retry topic is not dead-lettered before it has failed again. */
     @Override
     public int retryMax() {

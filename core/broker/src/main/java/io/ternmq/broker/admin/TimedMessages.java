@@ -168,6 +168,7 @@ public final class TimedMessages implements TimerAdmin {
                     MessageRecord record = new MessageRecord().wrap(buffer, index, length);
                     copy[0] = ResendRequest.of(record, key.topic())
                             .toQueueOf(record)
+                            .withExpiryOf(record)
                             .with(
                                     null,
                                     // marks the copy as an intentional duplicate

@@ -265,8 +265,8 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
         RequestFilter.Others others = groupFilter.others();
         RecordFilter forOthers = groupFilter.onlyFor(others);
         areFiltersCurrent = others.isCurrent();
-        LeasedMessageReader.Wanted wanted =
-                new LeasedMessageReader.Wanted(request.topic(), filter, retryMax, DeletedTopics.of(shard().catalog()));
+        LeasedMessageReader.Wanted wanted = new LeasedMessageReader.Wanted(
+                request.topic(), filter, retryMax, DeletedTopics.of(shard().catalog()), nowMs());
         List<DeliveryPlan> deliveries = new ArrayList<>(poll.leased().size());
         for (LeasedMessages taken : poll.leased()) {
             DeliveryPlan deliveryPlan = DeliveryPlan.of(taken);

@@ -4,6 +4,7 @@ import io.ternmq.protocol.attribute.SendRules;
 import io.ternmq.protocol.batch.ProducedBatch;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MalformedMessageException;
+import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecordEncoder;
@@ -219,10 +220,19 @@ final class RecordWriter {
         if (!hasTrustedOrigin) {
             disownMqttOrigin();
         }
+        if (properties.isExpiring()) {
+            markExpiring();
+        }
         if (properties.isLeased() || properties.uniqueKeyLength() == 0) {
             normalise(nowMs);
         }
         return properties;
+    }
+
+    private void markExpiring() {
+        level.require(Feature.MESSAGE_EXPIRY, "a message with an expiry time");
+        MessageExpiry.check(property(PropertyNames.EXPIRES_AT_MS));
+        fields.sysFlag(fields.sysFlag() | SysFlag.EXPIRES);
     }
 
     private void disownMqttOrigin() {

@@ -26,6 +26,7 @@ final class SentProperties {
     private boolean regional;
     private boolean prioritized;
     private boolean lite;
+    private boolean expiring;
     private boolean redriven;
     private boolean namingMqttClient;
     private boolean possiblyNamingMqttUser;
@@ -47,6 +48,7 @@ final class SentProperties {
         regional = false;
         prioritized = false;
         lite = false;
+        expiring = false;
         redriven = false;
         namingMqttClient = false;
         possiblyNamingMqttUser = false;
@@ -131,6 +133,10 @@ final class SentProperties {
         return lite;
     }
 
+    boolean isExpiring() {
+        return expiring;
+    }
+
     boolean hasMqttClient() {
         return namingMqttClient;
     }
@@ -187,6 +193,8 @@ final class SentProperties {
             prioritized = true;
         } else if (scanner.nameIs(PropertyNames.LITE_TOPIC)) {
             lite = true;
+        } else if (scanner.nameIs(PropertyNames.EXPIRES_AT_MS)) {
+            expiring = true;
         } else if (scanner.nameIs(PropertyNames.REDRIVEN_FROM)) {
             redriven = true;
         } else if (scanner.nameIs(MqttOrigin.CLIENT)) {

@@ -183,6 +183,11 @@ public final class TopicRoutes {
         return broker.writes().isOpen();
     }
 
+    /** Returns whether every node follows the feature, so that clients may rely on it. */
+    public boolean offers(Feature feature) {
+        return broker.shard().featureLevel().has(feature);
+    }
+
     public boolean exists(String topic) {
         return broker.catalog().topic(topic) != null;
     }

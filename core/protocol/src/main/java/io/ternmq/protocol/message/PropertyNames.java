@@ -50,6 +50,9 @@ public final class PropertyNames {
 
     public static final String PRIORITY = "_SYS_MSG_PRIORITY_";
 
+    /** When the message {@linkplain MessageExpiry expires}, in epoch milliseconds. TernMQ-specific. */
+    public static final String EXPIRES_AT_MS = "__TERN_EXPIRES";
+
     /**
      * Set on a message that was deliberately resent, such as a redriven dead letter. The value is the offset message
      * id of the original message.

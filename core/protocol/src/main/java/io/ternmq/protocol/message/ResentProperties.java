@@ -24,6 +24,8 @@ public final class ResentProperties {
             PropertyNames.POP_CHECK,
             PropertyNames.FAILURE,
             PropertyNames.FAILURE_MS,
+            // an expired message would expire again at once
+            PropertyNames.EXPIRES_AT_MS,
             // these properties would delay the new delivery
             PropertyNames.DELAY_LEVEL,
             PropertyNames.REAL_TOPIC,

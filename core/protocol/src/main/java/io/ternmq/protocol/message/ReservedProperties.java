@@ -16,6 +16,7 @@ public final class ReservedProperties {
             SHARDING_KEY,
             LANE,
             PRIORITY,
+            PropertyNames.EXPIRES_AT_MS,
             PropertyNames.BINARY_KEY,
             PropertyNames.BINARY_HEADERS,
             PropertyNames.NULL_BODY,

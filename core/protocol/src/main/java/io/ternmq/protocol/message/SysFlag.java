@@ -29,5 +29,11 @@ public final class SysFlag {
     /** TernMQ's own: the sender is no MQTT client, although the message has the property {@link MqttOrigin#CLIENT}. */
     public static final int COPIED_MQTT_CLIENT = 1 << 26;
 
+    /**
+     * TernMQ's own: the message has an {@linkplain MessageExpiry expiry time}. A delta shares this flag with its base,
+     * and a stored batch never has it, so both can be delivered without a look at each message's properties.
+     */
+    public static final int EXPIRES = 1 << 27;
+
     private SysFlag() {}
 }

@@ -63,6 +63,8 @@ public enum Feature {
 
     /** A topic can opt out of the deadline for erasure. */
     OPTIONAL_ERASURE(FeatureLevel.V0_4),
+    /** A message can have an expiry time, after which it is dead-lettered instead of leased. */
+    MESSAGE_EXPIRY(FeatureLevel.V0_4),
     /** A replica that copies another one's checkpoint keeps its own indexes. */
     KEPT_INDEXES(FeatureLevel.V0_4),
     /** A group can share its consumers among the values of a header. */

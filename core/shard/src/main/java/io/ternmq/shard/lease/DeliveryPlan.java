@@ -14,6 +14,7 @@ import org.agrona.collections.LongArrayList;
  * @param declined filtered out, but wanted by another member
  * @param foreign meant for consumers of another topic
  * @param exhausted out of retries
+ * @param expired past their expiry time
  * @param overflow did not fit into the response
  * @param withheld left to other consumers, because this one has no right on their original topic
  */
@@ -25,6 +26,7 @@ public record DeliveryPlan(
         LongArrayList declined,
         List<Foreign> foreign,
         LongArrayList exhausted,
+        LongArrayList expired,
         LongArrayList overflow,
         LongArrayList withheld) {
     /** A message that belongs to a topic other than the requested one. */
@@ -37,6 +39,7 @@ public record DeliveryPlan(
                 new LongArrayList(),
                 new LongArrayList(),
                 new ArrayList<>(0),
+                new LongArrayList(),
                 new LongArrayList(),
                 new LongArrayList(),
                 new LongArrayList());

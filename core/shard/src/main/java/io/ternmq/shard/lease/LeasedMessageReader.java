@@ -8,6 +8,7 @@ import io.ternmq.protocol.batch.BatchSlice;
 import io.ternmq.protocol.batch.StoredBatch;
 import io.ternmq.protocol.filter.RecordFilter;
 import io.ternmq.protocol.message.DeltaRecord;
+import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OrderingKey;
 import io.ternmq.protocol.message.PropertyNames;
@@ -57,8 +58,10 @@ public final class LeasedMessageReader implements RecordSink {
      * @param matcher the filter for the topic's messages, or null
      * @param retryMax the retry limit for messages from the retry topic
      * @param deleted the topics whose retries are skipped
+     * @param nowMs messages that have expired by this time are not sent
      */
-    public record Wanted(String topic, @Nullable RecordFilter matcher, int retryMax, DeletedTopics deleted) {}
+    public record Wanted(
+            String topic, @Nullable RecordFilter matcher, int retryMax, DeletedTopics deleted, long nowMs) {}
 
     /**
      * @param sink receives the messages to send
@@ -227,6 +230,11 @@ public final class LeasedMessageReader implements RecordSink {
             deliveryPlan.skipped().addLong(offsets[next]);
             return true;
         }
+        if (MessageExpiry.hasExpired(MessageExpiry.expiresAtMs(message), wanted.topic(), wanted.nowMs())) {
+            deliveryPlan.expired().addLong(offsets[next]);
+            mayCopy = false;
+            return true;
+        }
         if (oldestMs == Long.MAX_VALUE) {
             oldestMs = message.storeTimestamp();
         }
@@ -235,7 +243,8 @@ public final class LeasedMessageReader implements RecordSink {
                 && !isOfRetryTopic
                 && wanted.matcher() == null
                 && forOthers == null
-                && message.reconsumeTimes() == 0;
+                && message.reconsumeTimes() == 0
+                && !MessageExpiry.isSet(message.sysFlag());
         return switch (sink.accept(message, entry(index, length, reconsumeTimes))) {
             case TAKEN -> {
                 deliveryPlan.sent().addLong(offsets[next]);

@@ -1,5 +1,6 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.receive.LeasedMessages;
 import io.ternmq.protocol.receive.QueueRef;
@@ -62,6 +63,10 @@ public final class UnsentLeases {
         if (!deliveryPlan.exhausted().isEmpty()) {
             submit.accept(leases.deadLetterUndelivered(
                     handle(leased, deliveryPlan.exhausted().toLongArray()), Outcome.ignored()));
+        }
+        if (!deliveryPlan.expired().isEmpty()) {
+            submit.accept(leases.deadLetter(
+                    handle(leased, deliveryPlan.expired().toLongArray()), MessageExpiry.FAILURE, Outcome.ignored()));
         }
         for (DeliveryPlan.Foreign foreign : deliveryPlan.foreign()) {
             LeaseHandle handle = handle(leased, new long[] {foreign.offset()});

@@ -67,6 +67,11 @@ final class RecordBatchReader {
             return expanded().orderingKey();
         }
 
+        @Override
+        public int sysFlag() {
+            return base.sysFlag();
+        }
+
         private EncodedDetails expanded() {
             byte[] shared = base.properties();
             byte[] properties = Arrays.copyOf(shared, prefixBytes + ownBytes + suffixBytes);
@@ -91,6 +96,11 @@ final class RecordBatchReader {
         @Override
         public String orderingKey() {
             return "";
+        }
+
+        @Override
+        public int sysFlag() {
+            return base.sysFlag();
         }
     }
 

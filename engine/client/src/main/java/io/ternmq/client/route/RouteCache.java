@@ -4,6 +4,7 @@ import io.ternmq.ClosedException;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
 import io.ternmq.UnavailableException;
+import io.ternmq.UnsupportedException;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.Connections;
@@ -271,6 +272,24 @@ public final class RouteCache {
     public boolean offersAtomicLists(String topic) {
         Entry entry = byTopic.get(topic);
         return entry == null || entry.route.offersAtomicLists();
+    }
+
+    /**
+     * Rejects a message with an expiry time if the topic's server would ignore that time.
+     *
+     * @throws UnsupportedException if the server does not let messages expire
+     * @throws UnavailableException if the route must be looked up first
+     */
+    public void requireExpiry(String topic) {
+        TopicRoute route = lastRoutes.get(topic);
+        if (route == null) {
+            throw new UnavailableException("cannot send to " + topic + ": its route is not known yet");
+        }
+        if (!route.offersExpiry()) {
+            invalidate(topic); // so that the next send notices an upgrade
+            throw new UnsupportedException("expiry: set for a message of '" + topic
+                    + "' (expected: none, or a server of TernMQ 0.4 or later after 'tern upgrade finalize')");
+        }
     }
 
     /**

@@ -2,6 +2,7 @@ package io.ternmq.client.route;
 
 import io.ternmq.Partition;
 import io.ternmq.client.json.JsonObject;
+import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.partition.PartitionNumbers;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.SendRequest;
@@ -22,6 +23,7 @@ import java.util.Optional;
  * @param assumed whether this is the expected route of a topic that the first send will auto-create
  * @param numbers the number of each partition in the whole topic, where it is known
  * @param offersAtomicLists whether the server stores a list atomically in several partitions
+ * @param offersExpiry whether the server lets messages expire
  */
 public record TopicRoute(
         List<Partition> readable,
@@ -30,7 +32,8 @@ public record TopicRoute(
         String cluster,
         boolean assumed,
         Map<Partition, Integer> numbers,
-        boolean offersAtomicLists) {
+        boolean offersAtomicLists,
+        boolean offersExpiry) {
 
     private static final int READABLE = 4;
     private static final int WRITABLE = 2;
@@ -40,7 +43,7 @@ public record TopicRoute(
     /** RocketMQ's broker id of a master; replicas are numbered from 1. */
     private static final String MASTER = "0";
 
-    static final TopicRoute NONE = new TopicRoute(List.of(), List.of(), Map.of(), "", false, Map.of(), false);
+    static final TopicRoute NONE = new TopicRoute(List.of(), List.of(), Map.of(), "", false, Map.of(), false, false);
 
     static TopicRoute read(String topic, JsonObject body) {
         Map<String, HostPort> masters = masters(body);
@@ -74,7 +77,8 @@ public record TopicRoute(
                 cluster,
                 false,
                 Map.copyOf(numbers),
-                body.text(SendRequest.ATOMIC_LISTS, "").equals("true"));
+                body.text(SendRequest.ATOMIC_LISTS, "").equals("true"),
+                body.text(MessageExpiry.ROUTE_FIELD, "").equals("true"));
     }
 
     /**
@@ -98,7 +102,8 @@ public record TopicRoute(
         Map<Partition, Integer> expected = new HashMap<>();
         numbers.forEach(
                 (partition, number) -> expected.put(new Partition(topic, partition.broker(), partition.id()), number));
-        return new TopicRoute(List.of(), partitions, brokers, cluster, true, Map.copyOf(expected), offersAtomicLists);
+        return new TopicRoute(
+                List.of(), partitions, brokers, cluster, true, Map.copyOf(expected), offersAtomicLists, offersExpiry);
     }
 
     private static Map<String, HostPort> masters(JsonObject body) {

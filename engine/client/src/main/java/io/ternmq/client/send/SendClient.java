@@ -224,6 +224,7 @@ public final class SendClient {
     }
 
     private WireMessage encode(Partition partition, OutgoingMessage message, byte[] properties, long bornMs) {
+        requireSupported(partition, message);
         Bodies.Encoded body = bodies.encode(message.body());
         return new WireMessage(
                 partition,
@@ -241,6 +242,7 @@ public final class SendClient {
      * messages.
      */
     private WireMessage encodeUncompressed(Partition partition, OutgoingMessage message) {
+        requireSupported(partition, message);
         byte[] properties = PropertiesText.encode(message);
         return new WireMessage(
                 partition,
@@ -251,6 +253,12 @@ public final class SendClient {
                 0,
                 message.sentMs(clock.time()),
                 message.routeSize());
+    }
+
+    private void requireSupported(Partition partition, OutgoingMessage message) {
+        if (message.expires()) {
+            context.routes().requireExpiry(partition.topic());
+        }
     }
 
     private static void rejectDelayed(OutgoingMessage message, String where) {

@@ -143,8 +143,8 @@ public final class JdbcConsumers implements AutoCloseable {
                         .thenCompose(created -> LatestStart.skipExisting(engine, options, Duration.ZERO))
                         .thenCompose(begun ->
                                 assignor.join(group, Processes.Registration.of(options, name, clock.nowMs()), events))
-                        .thenApply(
-                                assigned -> new JdbcMember(name, group, options, assignor, failed, assigned, wanted)));
+                        .thenApply(assigned -> new JdbcMember(
+                                name, group, options, assignor, failed, assigned, wanted, engine.clock())));
     }
 
     public CompletableFuture<OptionalLong> committed(String group, Partition partition) {

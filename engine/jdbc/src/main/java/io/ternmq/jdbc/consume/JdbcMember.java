@@ -11,10 +11,13 @@ import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.topic.Group;
+import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.receive.DeliveryMode;
 import io.ternmq.protocol.receive.LeaseExpiry;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +33,9 @@ final class JdbcMember implements GroupMember {
 
     private static final Logger LOG = LoggerFactory.getLogger(JdbcMember.class);
 
+    /** How long beyond its wait a receive goes on looking for a message behind expired ones. */
+    private static final Duration OVERTIME_MAX = Duration.ofSeconds(1);
+
     private final String name;
     private final Group group;
     private final MemberOptions options;
@@ -38,6 +44,7 @@ final class JdbcMember implements GroupMember {
     private final Map<String, GroupTopic> topics;
     private final Map<String, MemberReceives> receives = new HashMap<>();
     private final Map<String, Predicate<MessageRow>> wanted;
+    private final InstantSource clock;
     private volatile boolean closed;
 
     /** @param topics the subscribed topics by name; empty for a member that reads by offset */
@@ -48,7 +55,9 @@ final class JdbcMember implements GroupMember {
             PartitionAssignor assignor,
             FailureRouter failed,
             Map<String, GroupTopic> topics,
-            Map<String, Predicate<MessageRow>> wanted) {
+            Map<String, Predicate<MessageRow>> wanted,
+            InstantSource clock) {
+        this.clock = clock;
         this.name = name;
         this.group = group;
         this.options = options;
@@ -97,20 +106,83 @@ final class JdbcMember implements GroupMember {
             return CompletableFuture.failedFuture(new InvalidRequestException(
                     "topic: '" + request.topic() + "' (expected: one of " + topics.keySet() + ")"));
         }
-        CompletableFuture<List<LeasedMessage>> received = topic.receive(request, filter, isOrdered());
         CompletableFuture<List<LeasedMessage>> result = new CompletableFuture<>();
-        var unused = received.thenCompose(all -> afterExpiries(all, request.attemptsMax()))
-                .whenComplete((messages, failure) -> {
-                    if (failure != null) {
-                        result.completeExceptionally(Awaiting.cause(failure));
-                    } else if (!result.complete(messages)) {
-                        messages.forEach(each -> {
-                            var unusedRelease = release(each);
-                        });
-                    }
-                });
-        var unusedCancellation = result.whenComplete((messages, failure) -> received.complete(List.of()));
+        new Receive(topic, filter, result).start(request);
         return result;
+    }
+
+    /** One call of {@link #receive}. It starts again if all messages that it has leased become dead letters. */
+    private final class Receive {
+        private final MemberReceives topic;
+        private final Predicate<MessageRow> filter;
+        private final CompletableFuture<List<LeasedMessage>> result;
+        private volatile CompletableFuture<List<LeasedMessage>> pending = new CompletableFuture<>();
+
+        private Duration overtime = Duration.ZERO;
+
+        Receive(MemberReceives topic, Predicate<MessageRow> filter, CompletableFuture<List<LeasedMessage>> result) {
+            this.topic = topic;
+            this.filter = filter;
+            this.result = result;
+            var unusedCancellation = result.whenComplete((messages, failure) -> pending.complete(List.of()));
+        }
+
+        void start(LeaseRequest request) {
+            Instant deadline = clock.instant().plus(request.waitAtMost());
+            CompletableFuture<List<LeasedMessage>> received =
+                    Futures.of(() -> topic.receive(request, filter, isOrdered()));
+            pending = received;
+            var unused = received.thenCompose(all -> withoutExpired(all, request.topic()))
+                    .thenCompose(live -> afterExpiries(live, request.attemptsMax()))
+                    .whenComplete((messages, failure) -> {
+                        if (failure != null) {
+                            result.completeExceptionally(Awaiting.cause(failure));
+                        } else if (messages.isEmpty() && !received.join().isEmpty()) {
+                            startAgain(request, Duration.between(clock.instant(), deadline));
+                        } else if (!result.complete(messages)) {
+                            messages.forEach(each -> {
+                                var unusedRelease = release(each);
+                            });
+                        }
+                    });
+            if (result.isDone()) {
+                received.complete(List.of());
+            }
+        }
+
+        private void startAgain(LeaseRequest request, Duration waitLeft) {
+            overtime = waitLeft.isNegative() ? overtime.minus(waitLeft) : overtime;
+            if (closed || result.isDone() || overtime.compareTo(OVERTIME_MAX) > 0) {
+                result.complete(List.of());
+            } else {
+                start(request.waiting(waitLeft.isNegative() ? Duration.ZERO : waitLeft));
+            }
+        }
+    }
+
+    /**
+     * Dead-letters the messages that are past their expiry time, and returns the others. If that fails, it is tried again
+     * when their leases have ended.
+     */
+    private CompletableFuture<List<LeasedMessage>> withoutExpired(List<LeasedMessage> received, String topic) {
+        List<LeasedMessage> live = new ArrayList<>(received.size());
+        List<CompletableFuture<Void>> moves = new ArrayList<>(0);
+        for (LeasedMessage each : received) {
+            if (each.message().hasExpired(topic, clock)) {
+                StoredMessage undelivered =
+                        each.message().withAttempt(Math.max(1, each.message().attempt() - 1));
+                moves.add(deadLetter(
+                        new LeasedMessage(undelivered, each.deadline(), each.handle()), MessageExpiry.FAILURE));
+            } else {
+                live.add(each);
+            }
+        }
+        return Futures.all(moves.stream()).handle((moved, failure) -> {
+            if (failure != null) {
+                LOG.warn("Failed to dead-letter expired messages of group '{}': {}", group.name(), failure.toString());
+            }
+            return live;
+        });
     }
 
     /**

@@ -7,6 +7,8 @@ import io.ternmq.engine.BinaryProperties;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.sql.NewMessage;
+import io.ternmq.protocol.message.MalformedMessageException;
+import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
 import io.ternmq.protocol.naming.Names;
@@ -64,6 +66,7 @@ public final class MessageRows {
             });
         }
         properties.putAll(outgoing.reserved());
+        checkExpiry(properties.get(PropertyNames.EXPIRES_AT_MS));
         properties.putAll(systemProperties);
         return create(outgoing.id(), outgoing.sentMs(nowMs), properties, outgoing.body());
     }
@@ -113,6 +116,16 @@ public final class MessageRows {
                 ? null
                 : "properties: " + propertiesChars + " characters as JSON (expected: at most " + charsMax
                         + " beside a body of " + bodyBytes + " bytes)";
+    }
+
+    private static void checkExpiry(@Nullable String time) {
+        try {
+            if (time != null) {
+                MessageExpiry.check(time);
+            }
+        } catch (MalformedMessageException e) {
+            throw new InvalidRequestException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     private static NewMessage row(String id, long nowMs, Map<String, String> properties, byte[] body) {

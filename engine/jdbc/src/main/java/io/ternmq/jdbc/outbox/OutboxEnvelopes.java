@@ -38,6 +38,7 @@ public final class OutboxEnvelopes {
         Message message = outgoing.message();
         Map<String, String> fields = new LinkedHashMap<>();
         OutgoingProperties.forEachProperty(message, fields::put);
+        fields.putAll(outgoing.reserved());
         Message envelope = to(outbox, message.topic(), message.routingKey())
                 .id(outgoing.id())
                 .property(FIELDS, PropertiesJson.write(fields))
@@ -99,14 +100,21 @@ public final class OutboxEnvelopes {
 
     /** Returns the message as the application has sent it, with the time of that send. */
     static OutgoingMessage unwrap(MessageRow envelope) {
+        Map<String, String> fields = PropertiesJson.read(envelope.all().getOrDefault(FIELDS, "{}"));
         var original = new OutgoingMessage.Original(envelope.sentMs(), 0);
-        return new OutgoingMessage(envelope.id(), message(envelope), envelope.body(), Map.of(), 0, original);
+        return new OutgoingMessage(
+                envelope.id(),
+                message(envelope, fields),
+                envelope.body(),
+                OutgoingMessage.expiryIn(fields),
+                0,
+                original);
     }
 
-    private static Message message(MessageRow envelope) {
+    private static Message message(MessageRow envelope, Map<String, String> fields) {
         String topic = topic(envelope)
                 .orElseThrow(() -> new InvalidRequestException(TOPIC + ": none (expected: a message of an outbox)"));
-        Map<String, String> fields = PropertiesJson.read(envelope.all().getOrDefault(FIELDS, "{}"));
+
         var headers = StoredMessage.SenderHeaders.of(fields);
         Map<String, String> ofUser = new LinkedHashMap<>(fields);
         ofUser.keySet().removeIf(ReservedProperties::contains);

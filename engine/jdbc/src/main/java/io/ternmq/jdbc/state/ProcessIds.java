@@ -77,9 +77,17 @@ public final class ProcessIds {
     public static void requireAllOnRelease4(Connection connection, Dialect dialect, String feature)
             throws SQLException {
         requireAllOnVersion3(connection, dialect, feature);
-        List<String> behind = running(connection, dialect)
-                .filter(id -> !id.contains("" + VERSION_3 + RELEASE_4))
+        requireNone(beforeRelease4(connection, dialect), feature);
+    }
+
+    /** Returns the running processes of releases before 0.4, whatever their schema version. */
+    public static List<String> beforeRelease4(Connection connection, Dialect dialect) throws SQLException {
+        return running(connection, dialect)
+                .filter(id -> !id.contains("" + VERSION_3 + RELEASE_4) && !id.contains("" + OLD_SCHEMA + RELEASE_4))
                 .toList();
+    }
+
+    static void requireNone(List<String> behind, String feature) {
         if (!behind.isEmpty()) {
             throw new UnsupportedException(feature + ": the processes " + behind
                     + " run a release before 0.4, which would ignore it; update all processes first");

@@ -97,6 +97,9 @@ record TranslatedDeadLetters(AdminCalls calls, Converters converters, String gro
             throw new InvalidRequestException(
                     "edit: a delay or an id (expected: neither; a dead letter is sent at once, under its own id)");
         }
+        if (after.expires()) {
+            throw new InvalidRequestException("edit: an expiry (expected: none; a resent dead letter does not expire)");
+        }
         Map<String, String> stored = OutgoingProperties.unchecked(before);
         byte[] body = converters.write(after.body());
         return new MessageAdmin.Edit(

@@ -42,6 +42,9 @@ public final class TranslatedSchedules implements Schedules {
             throw new InvalidRequestException(
                     "message: delayed (expected: no delay, because the schedule sets the send time)");
         }
+        if (message.expires()) {
+            throw new InvalidRequestException("message: with an expiry (expected: none in a schedule)");
+        }
         var definition = new ScheduleAdmin.Schedule(
                 schedule.name(),
                 schedule.form()

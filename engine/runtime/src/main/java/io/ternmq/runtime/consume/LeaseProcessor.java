@@ -2,8 +2,10 @@ package io.ternmq.runtime.consume;
 
 import io.ternmq.RetryLaterException;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.receive.LeaseExpiry;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -77,7 +79,27 @@ final class LeaseProcessor {
         return overdueCount.get() >= plan.concurrency();
     }
 
-    private boolean handleNow(List<HeldMessage> messages, Runnable onTimeout) {
+    /** Dead-letters the messages that have expired while they waited for a handler, and returns the others. */
+    private List<HeldMessage> withoutExpired(List<HeldMessage> messages) {
+        List<HeldMessage> live = null;
+        for (int i = 0; i < messages.size(); i++) {
+            HeldMessage each = messages.get(i);
+            if (each.message().hasExpired(topic.topic(), each.batch().engine().clock())) {
+                live = live == null ? new ArrayList<>(messages.subList(0, i)) : live;
+                each.deadLetter(MessageExpiry.FAILURE);
+            } else if (live != null) {
+                live.add(each);
+            }
+        }
+        return live == null ? messages : live;
+    }
+
+    /** Makes one call of the handler, and returns whether the following messages may be handled. */
+    private boolean handleNow(List<HeldMessage> leased, Runnable onTimeout) {
+        List<HeldMessage> messages = withoutExpired(leased);
+        if (messages.isEmpty()) {
+            return true;
+        }
         HeldMessage first = messages.get(0);
         if (messages.size() == 1 && first.isExhaustedByExpiry(plan.retry().attempts())) {
             LOG.warn("Dead-lettering message {} of group '{}': {}", first.message(), plan.group(), LeaseExpiry.FAILURE);

@@ -7,6 +7,7 @@ import io.ternmq.ReceivedMessage;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.engine.BinaryProperties;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
 import java.lang.reflect.Type;
@@ -143,6 +144,12 @@ public final class EngineReceivedMessage implements ReceivedMessage {
     @Override
     public int priority() {
         return stored.headers().priority();
+    }
+
+    @Override
+    public Optional<Instant> expiresAt() {
+        long expiresAtMs = stored.expiresAtMs();
+        return expiresAtMs == MessageExpiry.NEVER ? Optional.empty() : Optional.of(Instant.ofEpochMilli(expiresAtMs));
     }
 
     @Override

@@ -3,9 +3,14 @@ package io.ternmq.runtime.send;
 import io.ternmq.Message;
 import io.ternmq.SendInterceptor;
 import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.message.ContextPropagation;
 import io.ternmq.runtime.message.Converters;
+import io.ternmq.runtime.message.EpochMillis;
 import io.ternmq.runtime.message.MessageIds;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Prepares messages for sending: propagates context, runs interceptors, serialises the body and assigns an id. */
@@ -14,11 +19,14 @@ public final class MessagePreparer {
     private final ContextPropagation contextPropagation;
     private final Converters converters;
     private final MessageIds ids;
+    private final InstantSource clock;
 
-    public MessagePreparer(ContextPropagation contextPropagation, Converters converters, MessageIds ids) {
+    public MessagePreparer(
+            ContextPropagation contextPropagation, Converters converters, MessageIds ids, InstantSource clock) {
         this.contextPropagation = contextPropagation;
         this.converters = converters;
         this.ids = ids;
+        this.clock = clock;
     }
 
     /**
@@ -46,10 +54,25 @@ public final class MessagePreparer {
                 seen++;
             }
             String id = ready.id().orElse(reservedId);
-            return new OutgoingMessage(id != null ? id : ids.next(), ready, converters.write(ready.body()));
+            return new OutgoingMessage(
+                    id != null ? id : ids.next(), ready, converters.write(ready.body()), expiryOf(ready));
         } catch (RuntimeException e) { // from an interceptor or a converter
             new SendInterceptorChain(plan.interceptors().subList(0, seen)).afterSend(ready, null, e);
             throw e;
         }
+    }
+
+    /** Fixes the expiry time now, so that it is the same for every attempt, and a wait in an outbox counts. */
+    private Map<String, String> expiryOf(Message message) {
+        if (!message.expires()) {
+            return Map.of();
+        }
+        long dueMs = Math.max(
+                clock.millis() + message.delay().map(Duration::toMillis).orElse(0L),
+                message.deliverAt().map(EpochMillis::ms).orElse(0L));
+        long expiresAtMs = message.expireAt()
+                .map(EpochMillis::ms)
+                .orElseGet(() -> dueMs + message.expireAfter().orElseThrow().toMillis());
+        return Map.of(PropertyNames.EXPIRES_AT_MS, Long.toString(expiresAtMs));
     }
 }

@@ -1,12 +1,14 @@
 package io.ternmq.remoting.route;
 
 import io.ternmq.node.messaging.TopicRoutes;
+import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.partition.PartitionNumbers;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.SendRequest;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.remoting.body.JsonBody;
 import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.connection.Exchange;
@@ -41,15 +43,18 @@ public final class RouteRequests {
 
     public void route(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
+        boolean isRocketMq = !request.getBoolean("acceptStandardJsonOnly", false); // TernMQ's client always sets it
         if (!exchange.connection().principal().isAuthenticated()) {
             exchange.succeed(JsonObjectBody.of("brokerDatas", List.of(broker(exchange)))
+                    // The send must go on, to fail for its missing login.
+                    .with(MessageExpiry.ROUTE_FIELD, isRocketMq ? null : true)
                     .with(
                             "queueDatas",
                             // A placeholder route, which does not reveal whether the topic exists.
                             List.of(placeholderQueues(exchange))));
             return;
         }
-        boolean isRocketMq = !request.getBoolean("acceptStandardJsonOnly", false); // TernMQ's client always sets it
+
         routes.whenReplicated(topic, exchange.connection(), () -> route(exchange, topic, isRocketMq));
     }
 
@@ -92,6 +97,7 @@ public final class RouteRequests {
             return;
         }
         exchange.succeed(JsonObjectBody.of(SendRequest.ATOMIC_LISTS, isRocketMq ? null : true)
+                .with(MessageExpiry.ROUTE_FIELD, isRocketMq ? null : routes.offers(Feature.MESSAGE_EXPIRY))
                 .with("brokerDatas", brokers)
                 .with("filterServerTable", Map.of())
                 .with("orderTopicConf", isMerged ? null : routes.partitionOrder(topic))

@@ -126,8 +126,10 @@ final class DatabaseSends {
             message = with(message, property.getKey(), property.getValue(), userProperties);
         }
         userProperties.keySet().removeAll(BinaryProperties.NAMES);
+        Map<String, String> expiry = OutgoingMessage.expiryIn(userProperties);
+        userProperties.keySet().removeAll(expiry.keySet());
         message = BinaryProperties.restore(message.withProperties(userProperties), outgoing.properties());
-        return new OutgoingMessage(message.id().orElseGet(ids::next), message, outgoing.body());
+        return new OutgoingMessage(message.id().orElseGet(ids::next), message, outgoing.body(), expiry);
     }
 
     /** Sets a system property on the message. Any other property is added to {@code userProperties} instead. */

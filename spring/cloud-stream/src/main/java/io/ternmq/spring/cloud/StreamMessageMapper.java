@@ -20,6 +20,9 @@ final class StreamMessageMapper {
     /** The header that requests a delay: a {@link Duration} or a number of milliseconds. */
     private static final String DELAY = "ternmq_delay";
 
+    /** The header that sets the time to live, in the same forms. */
+    private static final String EXPIRE_AFTER = "ternmq_expire_after";
+
     private static final String RESERVED_PREFIX = "ternmq_";
 
     private StreamMessageMapper() {}
@@ -37,14 +40,17 @@ final class StreamMessageMapper {
             case TernHeaders.KEY -> message.key(value.toString());
             case TernHeaders.TAG -> message.tag(value.toString());
             case TernHeaders.ORDERING_GROUP -> message.orderingGroup(value.toString());
-            case DELAY ->
-                message.delay(
-                        value instanceof Duration delay ? delay : Duration.ofMillis(Long.parseLong(value.toString())));
+            case DELAY -> message.delay(duration(value));
+            case EXPIRE_AFTER -> message.expireAfter(duration(value));
             case BinderHeaders.PARTITION_HEADER -> message.orderingGroup("partition-" + value);
             case MessageHeaders.ID, MessageHeaders.TIMESTAMP -> message;
             default ->
                 isText(value) && !name.startsWith(RESERVED_PREFIX) ? message.property(name, value.toString()) : message;
         };
+    }
+
+    private static Duration duration(Object value) {
+        return value instanceof Duration given ? given : Duration.ofMillis(Long.parseLong(value.toString()));
     }
 
     /**

@@ -166,6 +166,11 @@ class ClientCommandsTest {
     }
 
     @Test
+    void deliversNoExpiredMessage() {
+        DatabaseCommandsTest.sendsWithAnExpiry(tern);
+    }
+
+    @Test
     void looksAfterTopics() {
         tern.succeed("topic create invoices --queues 3");
         assertThat(tern.out()).isEqualTo("topic invoices has 3 partitions\n");

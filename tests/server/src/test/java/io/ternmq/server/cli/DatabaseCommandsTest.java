@@ -53,6 +53,7 @@ class DatabaseCommandsTest {
         reschedulesAndCancelsDelayedMessages(tern);
         changesSettingsAndSchedules(tern);
         sendsWithAPriorityAndAnId(tern);
+        sendsWithAnExpiry(tern);
         keepsBinaryFields(tern, url);
         reportsTheQueueCountAfterAShrink(tern);
         tern.succeed("topic delete orders");
@@ -85,6 +86,16 @@ class DatabaseCommandsTest {
         tern.succeed("topic set shrunk --queues 8");
         assertThat(tern.out()).isEqualTo("topic shrunk: partitions 4 -> 8\n");
         tern.succeed("topic delete shrunk");
+    }
+
+    static void sendsWithAnExpiry(ServerCommands tern) {
+        tern.succeed("topic create codes --queues 1");
+        tern.succeed("pub codes --expire-after 1ms --body stale");
+        tern.succeed("pub codes --expire-at 2999-01-01 --body fresh");
+        tern.succeed("sub codes --group g-codes --from earliest --count 1 --wait 60 --json");
+        assertThat(tern.bodies()).containsExactly("fresh");
+        tern.misuse("pub codes --expire-after 0s --body x");
+        tern.misuse("pub codes --expire-after 1s --expire-at 2999-01-01 --body x");
     }
 
     static void sendsWithAPriorityAndAnId(ServerCommands tern) {

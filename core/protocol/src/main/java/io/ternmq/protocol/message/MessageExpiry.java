@@ -1,0 +1,52 @@
+package io.ternmq.protocol.message;
+
+import io.ternmq.protocol.naming.Names;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rule for messages that expire. Such a message has the property {@link PropertyNames#EXPIRES_AT_MS}. If a group
+ * leases it at or after that time, it becomes a dead letter of that group instead of reaching the consumer.
+ *
+ * <p>A dead letter keeps the property, so that operators see it. It has no effect on the consumers of a dead-letter
+ * topic, and a redrive removes it.
+ */
+public final class MessageExpiry {
+    /** The expiry time of a message that does not expire. */
+    public static final long NEVER = Long.MAX_VALUE;
+
+    /** The reason in the dead letter of an expired message. */
+    public static final String FAILURE = "the message expired before it was delivered";
+
+    /** The field of a topic's route with which a server announces that it lets messages expire. */
+    public static final String ROUTE_FIELD = "messageExpiry";
+
+    private MessageExpiry() {}
+
+    /** Returns the epoch milliseconds in the property's value; {@link #NEVER} if it is missing or malformed. */
+    public static long expiresAtMs(@Nullable String value) {
+        return MessageProperties.number(value, NEVER);
+    }
+
+    /** Returns the record's expiry time. Only the properties of a record that has one are read. */
+    public static long expiresAtMs(MessageRecord record) {
+        return isSet(record.sysFlag()) ? expiresAtMs(record.property(PropertyNames.EXPIRES_AT_MS)) : NEVER;
+    }
+
+    /** Returns whether a record with these flags has an expiry time. */
+    public static boolean isSet(int sysFlag) {
+        return (sysFlag & SysFlag.EXPIRES) != 0;
+    }
+
+    /** @param subscribedTopic the topic that the consumer has asked for, also if the message is a retry */
+    public static boolean hasExpired(long expiresAtMs, String subscribedTopic, long nowMs) {
+        return expiresAtMs <= nowMs && !Names.isDeadLetterTopic(subscribedTopic);
+    }
+
+    /** @throws MalformedMessageException unless a sender's value of the property is a time */
+    public static void check(String value) {
+        if (MessageProperties.number(value, -1) < 0) {
+            throw new MalformedMessageException(
+                    PropertyNames.EXPIRES_AT_MS, "'" + value + "'", "milliseconds since 1970");
+        }
+    }
+}
