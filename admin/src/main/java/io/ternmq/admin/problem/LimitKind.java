@@ -233,16 +233,16 @@ public enum LimitKind {
             Effect.SHARED,
             Unit.COUNT,
             "entries in a shard's internal table of users, locks, Kafka's groups and in-memory MQTT state",
-            Size.fixed(200_000),
+Size.ofHeap(1, 200_000, 8_000_000),
             "No entry is added. The last tenth is reserved for users, schedules and other settings.",
-            "delete groups, users and MQTT sessions that are no longer needed"),
+            "raise TERN_HEAP, or delete groups, users and MQTT sessions that are no longer needed"),
     TABLE_BYTES(
             Effect.SHARED,
             Unit.BYTES,
             "the size of a shard's internal table",
-            Size.fixed(32 << 20),
+new Size("", followHeap(8, 32 << 20, 1 << 30), "an eighth of the heap, from 32 MiB to 1 GiB"),
             "No entry is added or enlarged. The last tenth is reserved for users, schedules and other settings.",
-            "delete groups, users and MQTT sessions that are no longer needed"),
+            "raise TERN_HEAP, or delete groups, users and MQTT sessions that are no longer needed"),
     INDEX_ROWS(
             Effect.SHARED,
             Unit.COUNT,
@@ -419,7 +419,7 @@ public enum LimitKind {
             Effect.SHARED,
             Unit.COUNT,
             "Kafka's transactional ids",
-            Size.described("50,000, or fewer with a small heap"),
+            Size.described("a quarter of the memory budget, at about 1.2 KB each"),
             "New ids are rejected.",
             "reuse transactional ids, or raise TERN_HEAP"),
     KAFKA_OPEN_TRANSACTIONS(
@@ -753,7 +753,7 @@ public enum LimitKind {
             return "one for each " + size.heapKibEach + " KiB of heap, from " + format(size.least) + " to "
                     + format(size.most);
         }
-        return size.fixed == 0 ? size.text : format(size.fixed);
+        return size.fixed == 0 || !size.text.isEmpty() ? size.text : format(size.fixed);
     }
 
     /** Returns sentences that say what happens at the limit. */

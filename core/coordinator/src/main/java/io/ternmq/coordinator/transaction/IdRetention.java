@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -19,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Limits the transactional ids by their count and their memory, because Flink takes new ones for each checkpoint.
  *
  * @param budgetBytes the size of the node's memory budget
+ * @param tableRowsMax the limit of the state table, which the ids share with groups and users
  */
-record IdRetention(long retentionMs, long budgetBytes) {
+record IdRetention(long retentionMs, long budgetBytes, IntSupplier tableRowsMax) {
 
     /** The estimated heap size of an id's row, without the id. */
     private static final int ROW_BYTES = 1_100;
@@ -28,16 +30,21 @@ record IdRetention(long retentionMs, long budgetBytes) {
     private static final int BYTES_PER_CHAR = 4;
     private static final int PERCENT = 100;
     private static final int BUDGET_PERCENT_MAX = 25;
+    private static final int TABLE_ROWS_PER_ID = 4;
 
     /** What differs between the ids of one application: counters and UUIDs. */
     private static final Pattern SERIAL = Pattern.compile("[0-9a-f]+");
 
     private static final List<Stage> STAGES = List.of(
-            new Stage(40_000, 10, TimeUnit.HOURS.toMillis(1), Long.MAX_VALUE),
-            new Stage(45_000, 15, TimeUnit.MINUTES.toMillis(5), 1));
+            new Stage(80, 10, TimeUnit.HOURS.toMillis(1), Long.MAX_VALUE),
+            new Stage(90, 15, TimeUnit.MINUTES.toMillis(5), 1));
 
-    /** Beyond a count or a part of the budget, ids expire if they are idle and have had few enough transactions. */
-    private record Stage(int count, int budgetPercent, long idleMs, long transactionsMax) {}
+    /** Beyond a part of {@link #idsMax} or of the budget, idle ids expire if they have had few enough transactions. */
+    private record Stage(int countPercent, int budgetPercent, long idleMs, long transactionsMax) {}
+
+    private int idsMax() {
+        return tableRowsMax.getAsInt() / TABLE_ROWS_PER_ID;
+    }
 
     /**
      * Returns how many ids of this one's size there may be.
@@ -45,7 +52,7 @@ record IdRetention(long retentionMs, long budgetBytes) {
      * @param largest see {@link #largestApplication}; it must leave a tenth to the others
      */
     long countMax(String id, @Nullable String largest) {
-        long count = Math.min(TransactionLimits.IDS_MAX, budgetBytes / PERCENT * BUDGET_PERCENT_MAX / heapBytes(id));
+        long count = Math.min(idsMax(), budgetBytes / PERCENT * BUDGET_PERCENT_MAX / heapBytes(id));
         return application(id).equals(largest) ? count - count / 10 : count;
     }
 
@@ -78,7 +85,7 @@ record IdRetention(long retentionMs, long budgetBytes) {
         for (Stage stage : stages) {
             // Only the excess is examined. If its ids are too young, those of other applications must not go instead.
             long excessBytes = bytes - budgetBytes / PERCENT * stage.budgetPercent;
-            int excessCount = ids.size() - expired.size() - stage.count;
+            int excessCount = ids.size() - expired.size() - idsMax() / PERCENT * stage.countPercent;
             for (int i = 0; i < candidates.size() && (excessBytes > 0 || excessCount > 0); i++) {
                 String id = candidates.get(i).getKey();
                 TransactionalId state = candidates.get(i).getValue();

@@ -13,6 +13,7 @@ import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.send.ProducerEpoch;
 import io.ternmq.protocol.send.TransactionalId;
 import io.ternmq.protocol.state.StateKey;
+import io.ternmq.shard.state.Settings;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,8 +42,10 @@ public final class TransactionCoordinator implements AutoCloseable {
         this.topics = topics;
         this.limits = limits;
         this.rollForward = new RollForward(shard.node());
-        var retention =
-                new IdRetention(limits.idRetentionMs(), shard.memory().budget().sizeBytes());
+        var retention = new IdRetention(
+                limits.idRetentionMs(),
+                shard.memory().budget().sizeBytes(),
+                () -> Settings.countMax(shard.broker().catalog().featureLevel()));
         this.store = new TransactionStore(shard, rollForward, retention);
         this.sweeper = new TransactionSweeper(shard, store, retention);
         sweeper.start();

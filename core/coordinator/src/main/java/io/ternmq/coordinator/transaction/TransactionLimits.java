@@ -9,7 +9,6 @@ import io.ternmq.admin.problem.LimitKind;
  * @param idRetentionMs how long an unused transactional id is kept
  */
 public record TransactionLimits(long timeoutMsMax, long idRetentionMs) {
-    public static final int IDS_MAX = 50_000;
 
     /** Includes the transactions that are decided, but have not ended in every shard. */
     public static final int OPEN_MAX = LimitKind.KAFKA_OPEN_TRANSACTIONS.max();

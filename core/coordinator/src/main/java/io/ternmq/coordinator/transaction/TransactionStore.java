@@ -12,6 +12,7 @@ import io.ternmq.protocol.send.TransactionalId;
 import io.ternmq.protocol.send.TransactionalId.Open;
 import io.ternmq.protocol.send.TransactionalId.Phase;
 import io.ternmq.protocol.state.StateKey;
+import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.state.StateValue;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.command.Command;
@@ -44,7 +45,9 @@ final class TransactionStore {
     private final Set<String> openIds = ConcurrentHashMap.newKeySet();
     private volatile Runnable openListener = () -> {};
     private volatile @Nullable String largestApplication;
-    private boolean isLoaded; // shard thread only
+
+    /** The shard's own table, once a command has seen it. The catalog's copy has no transactional ids. */
+    private volatile @Nullable StateTable table;
 
     /** Returns the next state, or throws a {@link TransactionRejection}. */
     interface Step {
@@ -63,8 +66,9 @@ final class TransactionStore {
 
     private Limit.Use idUse() {
         String largest = largestApplication;
+        StateTable rows = table;
         return new Limit.Use(
-                shard.broker().catalog().table().count(TransactionalId.STORED),
+                rows == null ? 0 : rows.count(TransactionalId.STORED),
                 retention.countMax("", null),
                 largest == null ? List.of() : List.of(largest));
     }
@@ -209,9 +213,9 @@ final class TransactionStore {
     }
 
     private Set<String> openIds(Decision decision) {
-        if (!isLoaded) {
+        if (table == null) {
             decision.state().table().all(TransactionalId.STORED).forEach((key, state) -> track(key.name(0), state));
-            isLoaded = true;
+            table = decision.state().table();
         }
         return openIds;
     }

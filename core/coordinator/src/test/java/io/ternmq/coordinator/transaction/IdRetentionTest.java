@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class IdRetentionTest {
 
     /** With the budget of a heap of 128 MB. */
-    private final IdRetention retention = new IdRetention(Duration.ofDays(7).toMillis(), 77_000_000);
+    private final IdRetention retention = new IdRetention(Duration.ofDays(7).toMillis(), 77_000_000, () -> 200_000);
 
     private final Map<String, TransactionalId> ids = new HashMap<>();
     private long nowMs;
@@ -73,6 +73,14 @@ class IdRetentionTest {
         assertThat(count).isGreaterThan(15_000);
         assertThat(accepts("payments")).isTrue();
         assertThat(ids.size() + 1_000L).isLessThan(retention.countMax("payments", null));
+    }
+
+    @Test
+    void aLargerHeapHoldsMoreIdsUnlessTheTableIsSmall() {
+        assertThat(new IdRetention(1, 2_400_000_000L, () -> 4_000_000).countMax("payments", null))
+                .isGreaterThan(500_000);
+        assertThat(new IdRetention(1, 2_400_000_000L, () -> 200_000).countMax("payments", null))
+                .isEqualTo(50_000);
     }
 
     private boolean accepts(String id) {

@@ -48,6 +48,8 @@ public enum Feature {
     PROVIDER_LOGIN(FeatureLevel.V0_4),
     /** A checkpoint has slices for the state of idempotent producers, and every replica keeps that state compactly. */
     PRODUCER_SLICES(FeatureLevel.V0_4),
+    /** A checkpoint divides a large state table among several slices, so the table's limits follow the heap. */
+    TABLE_SLICES(FeatureLevel.V0_4),
     /** A committed offset includes its leader epoch, which then needs no row of its own. */
     OFFSET_EPOCHS(FeatureLevel.V0_4),
     /** Kafka's DENY rules and {@code User:*}, and users that are named after a certificate's subject. */

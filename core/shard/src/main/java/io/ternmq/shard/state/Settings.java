@@ -9,6 +9,8 @@ import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.state.StateId;
 import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.state.StateValue;
+import io.ternmq.protocol.upgrade.Feature;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.record.RecordInput;
 import io.ternmq.shard.record.RecordOutput;
 import io.ternmq.shard.record.SettingDeleted;
@@ -18,24 +20,26 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key-value entries of clients and tools, and the table of the server's own state. The two share one slice of a
- * checkpoint, and therefore their limits. Shard thread only.
+ * The key-value entries of clients and tools, and the table of the server's own state. The two share their limits.
+ * Shard thread only.
  */
 public final class Settings {
-    /** The maximum number of entries and rows together. */
-    public static final int COUNT_MAX = LimitKind.TABLE_ENTRIES.max();
+    /** The limit of entries and rows at the feature levels whose checkpoints store all of them in one slice. */
+    private static final int UNSLICED_COUNT_MAX = 200_000;
 
-    /**
-     * No setting is added beyond this total size. A checkpoint stores all settings in one of its parts, and a part
-     * holds at most 64 MiB.
-     */
-    public static final long BYTES_MAX = LimitKind.TABLE_BYTES.max();
+    /** Half of what a checkpoint's slice can hold, which leaves room for changes that must not be rejected. */
+    private static final long SLICE_BYTES_MAX = 32 << 20;
+
+    /** The usual size of a slice of rows. Sends wait while a slice is being encoded. */
+    private static final long SLICE_BYTES = 256 * 1024;
 
     /**
      * When the settings are full, an existing value may still grow by this many bytes, so that counters stored in it
@@ -51,20 +55,48 @@ public final class Settings {
     private final StateTable table = new StateTable();
     private final Owners entryOwners = new Owners();
     private final Owners byteOwners = new Owners();
+    private final Supplier<FeatureLevel> level;
     private int rowCount;
     private long heapBytes;
     private long storedBytes;
 
+    /** The part of {@link #storedBytes} that the key-value entries take. They are always in one slice. */
+    private long entryBytes;
+
+    /** What the slices of a checkpoint can hold, from when it has counted them until it has copied the rows. */
+    private long checkpointBytesMax = Long.MAX_VALUE;
+
+    private @Nullable TableSlices unwritten;
+
     /** Null on a follower, which rejects nothing. */
     private @Nullable Limits limits;
+
+    Settings(Supplier<FeatureLevel> level) {
+        this.level = level;
+    }
+
+    /** Returns the maximum number of entries and rows together. Thread-safe. */
+    public static int countMax(FeatureLevel level) {
+        return level.has(Feature.TABLE_SLICES) ? LimitKind.TABLE_ENTRIES.max() : UNSLICED_COUNT_MAX;
+    }
+
+    private int countMax() {
+        return countMax(level.get());
+    }
+
+    private long bytesMax() {
+        return level.get().has(Feature.TABLE_SLICES)
+                ? Math.min(LimitKind.TABLE_BYTES.max(), checkpointBytesMax)
+                : SLICE_BYTES_MAX;
+    }
 
     /** Call when the node begins to lead the shard. */
     public void reportTo(Limits ofShard) {
         limits = ofShard;
         ofShard.get(LimitKind.TABLE_ENTRIES)
-                .measure(() -> new Limit.Use(count(), forClients(COUNT_MAX), entryOwners.largest()));
+                .measure(() -> new Limit.Use(count(), forClients(countMax()), entryOwners.largest()));
         ofShard.get(LimitKind.TABLE_BYTES)
-                .measure(() -> new Limit.Use(storedBytes, forClients(BYTES_MAX), byteOwners.largest()));
+                .measure(() -> new Limit.Use(storedBytes, forClients(bytesMax()), byteOwners.largest()));
     }
 
     private int count() {
@@ -90,7 +122,7 @@ public final class Settings {
 
     /** Returns whether a new entry must be rejected, and counts that as a rejection. */
     public boolean isFull() {
-        return problem(true, 0, false) != null;
+        return entryProblem(true, 0) != null;
     }
 
     /**
@@ -98,13 +130,21 @@ public final class Settings {
      */
     public @Nullable String problem(SettingKey key, String value) {
         String known = values.get(key);
-        return problem(known == null, value.length() - (known == null ? 0 : known.length()), false);
+        return entryProblem(known == null, value.length() - (known == null ? 0 : known.length()));
+    }
+
+    private @Nullable String entryProblem(boolean isNew, int addedBytes) {
+        return problem(isNew, addedBytes, countMax(), entryBytes >= SLICE_BYTES_MAX ? SLICE_BYTES_MAX : bytesMax());
     }
 
     @Nullable
     String problem(boolean isNew, int addedBytes, boolean isForClient) {
-        long countMax = isForClient ? forClients(COUNT_MAX) : COUNT_MAX;
-        long bytesMax = isForClient ? forClients(BYTES_MAX) : BYTES_MAX;
+        return isForClient
+                ? problem(isNew, addedBytes, forClients(countMax()), forClients(bytesMax()))
+                : problem(isNew, addedBytes, countMax(), bytesMax());
+    }
+
+    private @Nullable String problem(boolean isNew, int addedBytes, long countMax, long bytesMax) {
         boolean isRejected = isNew
                 ? count() >= countMax || storedBytes >= bytesMax
                 : storedBytes >= bytesMax && addedBytes > SMALL_GROWTH_BYTES;
@@ -118,10 +158,10 @@ public final class Settings {
 
     /** Returns whether a client may add a row. Small owners may use half of what other clients may not. */
     boolean admitsRow(Owner owner, long bytes) {
-        long countMax = forClients(COUNT_MAX);
-        long bytesMax = forClients(BYTES_MAX);
-        return entryOwners.admits(owner, 1, count(), countMax, (COUNT_MAX - countMax) / 2)
-                && byteOwners.admits(owner, bytes, storedBytes, bytesMax, (BYTES_MAX - bytesMax) / 2);
+        long countMax = forClients(countMax());
+        long bytesMax = forClients(bytesMax());
+        return entryOwners.admits(owner, 1, count(), countMax, (countMax() - countMax) / 2)
+                && byteOwners.admits(owner, bytes, storedBytes, bytesMax, (bytesMax() - bytesMax) / 2);
     }
 
     /** Returns the heap growth from storing the value; negative if it shrinks. */
@@ -156,7 +196,9 @@ public final class Settings {
             boolean unused = now == null ? movedTimerKeys.remove(key.key()) : movedTimerKeys.add(key.key());
         }
         heapBytes += HeapBytes.ofSetting(key, now) - HeapBytes.ofSetting(key, before);
-        storedBytes += HeapBytes.storedBytes(key, now) - HeapBytes.storedBytes(key, before);
+        long addedBytes = HeapBytes.storedBytes(key, now) - HeapBytes.storedBytes(key, before);
+        storedBytes += addedBytes;
+        entryBytes += addedBytes;
     }
 
     void apply(StateChanged change) {
@@ -168,8 +210,24 @@ public final class Settings {
         storedBytes += HeapBytes.storedBytes(id, change.value()) - HeapBytes.storedBytes(id, before);
     }
 
-    void write(RecordOutput out) {
-        StateSnapshot.write(values, table, out);
+    /** Returns the number of slices for the rows; 0 if they share the slice of the key-value entries. */
+    int beginCheckpoint() {
+        int rowSlices = level.get().has(Feature.TABLE_SLICES) ? (int) ((storedBytes - entryBytes) / SLICE_BYTES) : 0;
+        checkpointBytesMax = Math.max(1, rowSlices) * SLICE_BYTES_MAX;
+        return rowSlices;
+    }
+
+    /** @param rowSlices how many calls of {@link #writeRows} follow */
+    void write(int rowSlices, RecordOutput out) {
+        checkpointBytesMax = Long.MAX_VALUE;
+        unwritten = rowSlices == 0 ? null : new TableSlices(table, rowCount, storedBytes - entryBytes, rowSlices);
+        StateSnapshot.write(values, rowSlices == 0 ? table : new StateTable(), out);
+    }
+
+    void writeRows(RecordOutput out) {
+        if (!Objects.requireNonNull(unwritten).writeNext(out)) {
+            unwritten = null;
+        }
     }
 
     void restore(RecordInput in) {

@@ -61,12 +61,12 @@ public final class ShardState {
     private static final int TIMER_SLICES = LEASE_SLICES + StateBuckets.COUNT;
 
     private static final int PRODUCER_SLICES = TIMER_SLICES + Timers.SLICE_COUNT;
-    private static final int SLICES_MAX = PRODUCER_SLICES + ProducerTable.PARTS;
+    private static final int ROW_SLICES = PRODUCER_SLICES + ProducerTable.PARTS;
 
     private final GroupTable groups = new GroupTable();
     private final Progress progress = new Progress();
     private final DelayCursors delayCursors = new DelayCursors();
-    private final Settings settings = new Settings();
+    private final Settings settings = new Settings(this::featureLevel);
     private final TopicTable topics = new TopicTable(new LegacyTopics(settings::get));
     private final HalfMessages halfMessages = new HalfMessages();
     private final LeaseTable leases = new LeaseTable();
@@ -75,7 +75,7 @@ public final class ShardState {
     private final ProducerTable producers = new ProducerTable(this::featureLevel);
     private final ProducerTransactions producerTransactions;
     private final FirstOffsets firstOffsets = new FirstOffsets();
-    private final long[] stamps = new long[SLICES_MAX];
+    private final long[] stamps = new long[ROW_SLICES];
     private final Set<String> changedTopics = new HashSet<>();
     private final Set<String> changedGroups = new HashSet<>();
     private final Set<SettingKey> changedSettings = new HashSet<>();
@@ -329,13 +329,16 @@ public final class ShardState {
         }
     }
 
-    /** Returns the number of slices for a checkpoint that begins now. Producers may not need any of their own. */
+    /** Returns the number of slices for a checkpoint that begins now. Producers and rows may need none. */
     public int sliceCount() {
-        return producers.isCompact() && !producers.isEmpty() ? SLICES_MAX : PRODUCER_SLICES;
+        int rowSlices = settings.beginCheckpoint();
+        return rowSlices > 0 || (producers.isCompact() && !producers.isEmpty())
+                ? ROW_SLICES + rowSlices
+                : PRODUCER_SLICES;
     }
 
     /**
-     * Writes one slice of a checkpoint.
+     * Writes one slice of a checkpoint. Slices must be written in order.
      *
      * @param sliceCount what {@link #sliceCount} returned when the checkpoint began
      */
@@ -358,20 +361,26 @@ public final class ShardState {
                 producerTransactions.write(out);
             }
         } else if (slice == SETTING_SLICE) {
-            settings.write(out);
+            settings.write(Math.max(0, sliceCount - ROW_SLICES), out);
         } else if (slice < LEASE_SLICES) {
             halfMessages.write(slice - HALF_SLICES, out);
         } else if (slice < TIMER_SLICES) {
             leases.write(slice - LEASE_SLICES, out);
         } else if (slice < PRODUCER_SLICES) {
             timers.write(slice - TIMER_SLICES, out);
-        } else {
+        } else if (slice < ROW_SLICES) {
             producers.writePart(slice - PRODUCER_SLICES, out);
+        } else {
+            settings.writeRows(out);
         }
     }
 
     /** Restores one slice into a fresh state. The slice already includes all records before {@code stamp}. */
     public void restoreSlice(int slice, RecordInput in, long stamp) {
+        if (slice >= ROW_SLICES) {
+            settings.restore(in); // these rows were copied with SETTING_SLICE, whose stamp holds for them
+            return;
+        }
         stamps[slice] = stamp;
         if (slice < GROUP_SLICES) {
             topics.restore(in);

@@ -5,16 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.send.ProducerSequence;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
+import io.ternmq.protocol.state.StateValue;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.record.CommittedOffset;
+import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.FeatureLevelRaised;
+import io.ternmq.shard.record.GroupDeleted;
 import io.ternmq.shard.record.OffsetsCommitted;
 import io.ternmq.shard.record.ProducerBatchStored;
 import io.ternmq.shard.record.ProducersExpired;
 import io.ternmq.shard.record.RecordInput;
 import io.ternmq.shard.record.RecordOutput;
+import io.ternmq.shard.record.StateChanged;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -104,6 +111,43 @@ class StateSizeTest {
         assertThat(restored.metadataBytes()).isEqualTo(chargedBytes);
         assertThat(restored.progress().leaderEpoch("group-7", TOPIC + 0, partitions - 1))
                 .isEqualTo(3);
+    }
+
+    @Test
+    void aLargeTableFitsSmallSlicesAndMayChangeWhileTheyAreWritten() {
+        StateType<String> type = StateType.of(StateKind.GROUP_MEMBER, String.class);
+        StateValue value = type.encode("x".repeat(120), FeatureLevel.NEWEST);
+        for (int i = 0; i < 250_000; i++) {
+            state.apply(
+                    new StateChanged(
+                            type.key("group-" + i % 1_000, "member-" + i).id(), value),
+                    0);
+        }
+        assertThat(state.settings().isFull()).isFalse();
+
+        var restored = new ShardState(NO_EFFECTS);
+        List<ControlRecord> changes = new ArrayList<>();
+        for (int slice = 0, count = state.sliceCount(); slice < count; slice++) {
+            var out = new RecordOutput();
+            state.writeSlice(slice, count, out);
+            assertThat(out.length()).isLessThan(SLICE_BYTES_MAX);
+            restored.restoreSlice(slice, new RecordInput(out.toBytes()), slice);
+            changes.add(
+                    slice % 10 == 0
+                            ? new GroupDeleted("group-" + slice / 10)
+                            : new StateChanged(
+                                    type.key("group-" + slice % 100, "new-" + slice)
+                                            .id(),
+                                    value));
+            state.apply(changes.get(slice), slice);
+        }
+        for (int position = 0; position < changes.size(); position++) {
+            restored.apply(changes.get(position), position);
+        }
+
+        assertThat(restored.table().ids(type.kind()).equals(state.table().ids(type.kind())))
+                .isTrue();
+        assertThat(restored.metadataBytes()).isEqualTo(state.metadataBytes());
     }
 
     private ShardState restore() {
