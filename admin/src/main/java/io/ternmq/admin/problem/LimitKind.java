@@ -94,7 +94,7 @@ public enum LimitKind {
             "the size of a message or batch",
             Size.setting(
                     "kafka.message-size-max",
-                    "4 MiB for a body, up to 16 MiB for Kafka; or the topic's max.message.bytes"),
+                    "4 MiB for a body, up to 16 MiB for Kafka and MQTT; or the topic's max.message.bytes"),
             "The send is rejected.",
             "send smaller batches, or store large contents elsewhere and send a reference"),
     REQUEST_SIZE(
@@ -233,14 +233,14 @@ public enum LimitKind {
             Effect.SHARED,
             Unit.COUNT,
             "entries in a shard's internal table of users, locks, Kafka's groups and in-memory MQTT state",
-Size.ofHeap(1, 200_000, 8_000_000),
+            Size.ofHeap(1, 200_000, 8_000_000),
             "No entry is added. The last tenth is reserved for users, schedules and other settings.",
             "raise TERN_HEAP, or delete groups, users and MQTT sessions that are no longer needed"),
     TABLE_BYTES(
             Effect.SHARED,
             Unit.BYTES,
             "the size of a shard's internal table",
-new Size("", followHeap(8, 32 << 20, 1 << 30), "an eighth of the heap, from 32 MiB to 1 GiB"),
+            new Size("", followHeap(8, 32 << 20, 1 << 30), "an eighth of the heap, from 32 MiB to 1 GiB"),
             "No entry is added or enlarged. The last tenth is reserved for users, schedules and other settings.",
             "raise TERN_HEAP, or delete groups, users and MQTT sessions that are no longer needed"),
     INDEX_ROWS(

@@ -146,6 +146,11 @@ public final class PubSub implements AutoCloseable {
         return stats.logBytes();
     }
 
+    /** Returns the size of the largest payload that the log takes at its settings and feature level. */
+    public int payloadBytesMax() {
+        return context.broker().shard().limits().bodyBytesMax();
+    }
+
     public MemoryAccount memory() {
         return context.account();
     }

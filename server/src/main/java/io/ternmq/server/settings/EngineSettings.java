@@ -114,8 +114,7 @@ public final class EngineSettings {
                 flush == ShardSettings.Flush.SYNC ? Math.min(log.zeroFillAheadBytes(), segmentBytes) : 0;
         return log.withSizes(segmentBytes, zeroFillAheadBytes, log.entryBytes())
                 .withSpace(retentionPolicy, config.get(ServerSetting.RESERVE_SIZE))
-                .withBodyBytesMax(
-                        config.get(ServerSetting.KAFKA_MESSAGE_SIZE_MAX).intValue())
+                .withBodyBytesMax(MessageSizePlan.bodyBytesMax(config))
                 .withCheckpoint(checkpoint)
                 .withScrub(config.get(ServerSetting.SCRUB_RATE).intValue());
     }
@@ -181,6 +180,7 @@ public final class EngineSettings {
     }
 
     private static MqttConnectionLimits mqttConnections(ServerConfig config) {
+        MessageSizePlan.requireMemory(config);
         return new MqttConnectionLimits(
                 config.get(ServerSetting.CONNECTIONS_MAX),
                 Math.toIntExact(config.get(ServerSetting.MQTT_PACKET_SIZE_MAX)),

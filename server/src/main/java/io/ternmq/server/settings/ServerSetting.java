@@ -500,9 +500,9 @@ public final class ServerSetting {
 
     public static final Setting<Long> MQTT_PACKET_SIZE_MAX = define(
             "mqtt.packet-size-max",
-            Quantity.bytes(KIB, 4 * MIB + 64 * KIB),
+            Quantity.bytes(KIB, 16 * MIB + 64 * KIB),
             "4160KiB",
-            "Maximum size of a packet from an MQTT client.");
+            "Maximum size of a packet from an MQTT client. A limit above the default needs more memory.");
 
     public static final Setting<Long> MQTT_HEADER_SIZE_MAX = define(
             "mqtt.header-size-max",

@@ -107,7 +107,7 @@ final class RecordWriter {
         }
     }
 
-    /** Only Kafka's producers may send such a body, and the server itself, which may be sending it again. */
+    /** Only Kafka's and MQTT's clients may send such a body, and the server itself, which may be sending it again. */
     private void admitLarge(ProduceRequest produceRequest) {
         if (!produceRequest.isAppend() && !(produceRequest instanceof AtomicProduceRequest)) {
             return; // the encoder rejects it

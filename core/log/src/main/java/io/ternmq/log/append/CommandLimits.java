@@ -33,7 +33,7 @@ public record CommandLimits(int recordBytesMax, int commandBytesMax) {
         return new CommandLimits(bodyBytes + RECORD_OVERHEAD_BYTES, bodyBytes + COMMAND_OVERHEAD_BYTES);
     }
 
-    /** Returns the largest body that a Kafka producer may send. A small limit for records may still reject it. */
+    /** Returns the largest body that a Kafka or MQTT client may send. A small limit for records may still reject it. */
     public int bodyBytesMax() {
         return Math.max(MessageRecordLayout.BODY_BYTES_MAX, recordBytesMax - RECORD_OVERHEAD_BYTES);
     }

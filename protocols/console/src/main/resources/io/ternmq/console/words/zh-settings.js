@@ -65,7 +65,7 @@ export default {
   'mqtt.drop-forbidden': 'MQTT 3 客户端的发布被禁止时，是否确认并丢弃该消息，而不是关闭连接。',
   'mqtt.topic-aliases-max': '每个 MQTT 5 连接的主题别名数上限。Eclipse Paho for Java 只要允许就会使用别名，之后断线将无法恢复。',
   'mqtt.outbound-aliases-max': '客户端允许主题别名时，服务器为每个 MQTT 5 连接分配的别名数上限。',
-  'mqtt.packet-size-max': 'MQTT 客户端发送的报文大小上限。',
+  'mqtt.packet-size-max': 'MQTT 客户端发送的报文大小上限。高于默认值时需要更多内存。',
   'mqtt.header-size-max': '除 PUBLISH 以外的 MQTT 报文以及 PUBLISH 属性的大小上限。',
   'mqtt.properties-size-max': 'MQTT 消息的主题名和属性存储后的大小上限。',
   'mqtt.topic-levels-max': 'MQTT 主题名或过滤器的层级数上限。',

@@ -47,13 +47,18 @@ final class PublishTopics {
     }
 
     private static void checkSize(PublishContent content, String clientId, MqttConnections server) {
-        if (content.payload().length > MessageRecordLayout.BODY_BYTES_MAX) {
+        // These are stored twice, which might not fit one entry of the log, or the limit at a later time.
+        boolean isCopied = content.isRetained() || content.delayMs() > 0;
+        int payloadBytesMax =
+                isCopied ? MessageRecordLayout.BODY_BYTES_MAX : server.pubSub().payloadBytesMax();
+        if (content.payload().length > payloadBytesMax) {
             server.pubSub().memory().limits().hit(LimitKind.MESSAGE_SIZE, clientId);
             throw new PacketRejection(
                     ReasonCode.IMPLEMENTATION_SPECIFIC,
-                    "payload: " + content.payload().length + " bytes (expected: at most "
-                            + MessageRecordLayout.BODY_BYTES_MAX
-                            + "; the rest of mqtt.packet-size-max is for headers)");
+                    "payload: " + content.payload().length + " bytes (expected: at most " + payloadBytesMax
+                            + (isCopied
+                                    ? " in a retained or delayed message)"
+                                    : "; more needs a higher mqtt.packet-size-max and a finalized upgrade)"));
         }
         int bytesMax = server.limits().propertiesBytesMax();
         if (content.storedPropertyBytesMax(clientId) > bytesMax) {

@@ -26,6 +26,10 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.eclipse.paho.client.mqttv3.MqttClient;
+import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
+import org.eclipse.paho.client.mqttv3.MqttException;
+import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -100,6 +104,48 @@ class LargeMessagesTest {
         String address = servers.endpoints().get(0).remoting();
         servers.tern(Map.of(), "backup", backups.toString(), "--connect", address);
         servers.tern(Map.of(), "backup", "verify", backups.toString());
+    }
+
+    @Test
+    @Tag("slow")
+    void mqttDevicesPublishThemToEveryShard() throws Exception {
+        servers = ServerGroup.standalone(mqttSettings("server.shards"));
+        publishAndReceiveTheLargest();
+    }
+
+    @Test
+    @Tag("soak")
+    void mqttDevicesPublishThemInACluster() throws Exception {
+        servers = ServerGroup.cluster(3, mqttSettings("cluster.shards"));
+        publishAndReceiveTheLargest();
+    }
+
+    private static Map<String, String> mqttSettings(String shardsKey) {
+        return Map.of("mqtt.packet-size-max", "16448KiB", shardsKey, "2", "TERN_HEAP", "512m", "TERN_DIRECT", "256m");
+    }
+
+    /** The client has a persistent session. */
+    private void publishAndReceiveTheLargest() throws Exception {
+        List<Integer> received = new CopyOnWriteArrayList<>();
+        var options = new MqttConnectOptions();
+        options.setCleanSession(false);
+        var device = new MqttClient("tcp://" + servers.endpoints().get(0).mqtt(), "camera", new MemoryPersistence());
+        try {
+            device.setTimeToWait(120_000);
+            device.connect(options);
+            device.subscribe(TOPIC + "/#", 1, (name, message) -> received.add(Arrays.hashCode(message.getPayload())));
+            for (int i = 0; i < 4; i++) {
+                byte[] body = body(LARGEST - i);
+                device.publish(TOPIC + "/" + i, body, i % 3, false);
+                patiently().until(() -> received.contains(Arrays.hashCode(body)));
+            }
+            assertThatThrownBy(() -> device.publish(TOPIC + "/0", body(LARGEST), 1, true))
+                    .isInstanceOf(MqttException.class);
+            patiently().until(() -> servers.logs().contains("in a retained or delayed message"));
+        } finally {
+            device.disconnectForcibly(0, 0, false);
+            device.close(true);
+        }
     }
 
     /** Returns the limit that the topic shows, after asking for more than any server allows. */
