@@ -32,8 +32,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,9 +45,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What MQTT devices get from the senders of each other protocol, on a server with two shards. */
 @Tag("slow")
 @Execution(ExecutionMode.SAME_THREAD)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MqttBackEndTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int DEVICES = 4;
+    private static final int RETAINED_MAX = 128;
     private static final Map<String, String> SET = Map.of("MQTT_RETAIN", "true");
 
     private static ServerProcess server;
@@ -76,7 +81,9 @@ class MqttBackEndTest {
                 "mqtt.port",
                 ServerProcess.OWN_PORT,
                 "mqtt.retain-filters",
-                "+/config/#"));
+                "+/config/#",
+                "mqtt.retained-max",
+                Integer.toString(RETAINED_MAX)));
     }
 
     @AfterAll
@@ -114,6 +121,25 @@ class MqttBackEndTest {
 
         assertThat(List.of(next(live), next(live), next(live), next(live))).contains("config/1 QoS 1 ");
         assertThat(retained()).containsExactlyInAnyOrder("config/0 QoS 1 v2", "config/2 QoS 1 v1", "config/3 QoS 1 v1");
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE) // it leaves the limit full
+    void aTopicThatFillsTheLimitOfRetainedMessagesLeavesRoomForOthers() throws Exception {
+        String large = GrpcClients.unique("large");
+        mq.admin().putTopic(large, 1);
+        BlockingQueue<String> live = subscribe(device());
+        BlockingQueue<String> filled = new LinkedBlockingQueue<>();
+        device().subscribe(large + "/#", 1, (name, message) -> filled.add(name));
+        for (int i = 0; i < RETAINED_MAX * 9 / 8; i++) {
+            mq.send(Message.to(large).tag("config/" + i).body("v1").withProperties(SET));
+            assertThat(next(filled)).endsWith("/" + i);
+        }
+
+        sender(Protocol.JAVA).send("config/0", "v1", SET);
+
+        assertThat(next(live)).isEqualTo("config/0 QoS 1 v1");
+        assertThat(retained()).containsExactly("config/0 QoS 1 v1");
     }
 
     @Test
