@@ -1,5 +1,6 @@
 package io.ternmq.kafka.group;
 
+import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.NameEscaping;
@@ -180,7 +181,7 @@ final class GroupAdminHandlers {
                 result.accept(GroupReplies.error(reply.error()));
                 return;
             }
-            var unused = admin.submit(caller, server -> deleteIfEmpty(server.groups(), group))
+            var unused = admin.submit(caller, server -> deleteIfEmpty(server, group))
                     .whenCompleteAsync(
                             (error, failure) -> result.accept(failure == null ? error : errorOf(client, failure)),
                             client.callerLoop());
@@ -188,11 +189,11 @@ final class GroupAdminHandlers {
     }
 
     /** Counts the members of all protocols. */
-    private static KafkaError deleteIfEmpty(GroupAdmin admin, String group) {
-        if (admin.get(group).members() > 0) {
+    private static KafkaError deleteIfEmpty(ServerAdmin admin, String group) {
+        if (!admin.members().ofGroup(group).isEmpty()) {
             return KafkaError.NON_EMPTY_GROUP;
         }
-        return admin.remove(group, true) ? KafkaError.NONE : KafkaError.GROUP_ID_NOT_FOUND;
+        return admin.groups().remove(group, true) ? KafkaError.NONE : KafkaError.GROUP_ID_NOT_FOUND;
     }
 
     private static KafkaError errorOf(KafkaConnection client, Throwable failure) {
