@@ -1,9 +1,8 @@
 package io.ternmq.kafka.group;
 
-import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.AdminException;
-import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.NameEscaping;
+import io.ternmq.admin.ServerAdmin;
 import io.ternmq.coordinator.ClassicMember;
 import io.ternmq.coordinator.CoordinatedGroups;
 import io.ternmq.coordinator.GroupError;
