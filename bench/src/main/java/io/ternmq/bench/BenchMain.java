@@ -13,6 +13,7 @@ import io.ternmq.bench.compare.HttpBench;
 import io.ternmq.bench.compare.IsolationBench;
 import io.ternmq.bench.compare.KafkaBench;
 import io.ternmq.bench.compare.KafkaToolsBench;
+import io.ternmq.bench.compare.KeysBench;
 import io.ternmq.bench.compare.ManyQueuesBench;
 import io.ternmq.bench.compare.MqttBench;
 import io.ternmq.bench.compare.NodeBench;
@@ -41,6 +42,7 @@ import io.ternmq.bench.responder.NullResponder;
 import io.ternmq.bench.startup.TestServerBench;
 import io.ternmq.bench.throughput.EventsLoad;
 import io.ternmq.bench.throughput.GrowthLoad;
+import io.ternmq.bench.throughput.KeysLoad;
 import io.ternmq.bench.throughput.OrderedLoad;
 import io.ternmq.bench.throughput.ThroughputLoad;
 import io.ternmq.bench.throughput.TransactionsLoad;
@@ -50,7 +52,7 @@ import java.util.List;
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
-            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, transactions, transactions-load, compaction, ageing, ordered, ordered-load, mqtt, isolation, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, outbox, outbox-backlog, cost, queues, restart, test-server, backup, many-queues, timers, timer-load";
+            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, transactions, transactions-load, compaction, ageing, ordered, ordered-load, keys, keys-load, mqtt, isolation, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, outbox, outbox-backlog, cost, queues, restart, test-server, backup, many-queues, timers, timer-load";
     private static final int FAILED = 4;
     private static final int USAGE = 2;
 
@@ -97,6 +99,8 @@ public final class BenchMain {
             case "ageing" -> new AgeingBench(options, System.out).run();
             case "ordered" -> new OrderedBench(options, System.out).run();
             case "ordered-load" -> new OrderedLoad(options, System.out).run();
+            case "keys" -> new KeysBench(options, System.out).run();
+            case "keys-load" -> new KeysLoad(options, System.out).run();
             case "mqtt" -> new MqttBench(options, System.out).run();
             case "isolation" -> new IsolationBench(options, System.out).run();
             case "http" -> new HttpBench(options, System.out).run();

@@ -2,6 +2,7 @@ package io.ternmq.bench.compare;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.ternmq.bench.measure.JsonLine;
+import io.ternmq.bench.measure.LiveHeap;
 import io.ternmq.bench.measure.Median;
 import io.ternmq.bench.measure.Options;
 import io.ternmq.bench.mqtt.DeviceFleet;
@@ -9,18 +10,14 @@ import io.ternmq.bench.mqtt.MqttLoad;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Measures MQTT against Mosquitto (without persistence) and TernMQ alternately, then TernMQ's capacity with 256 MB of
@@ -45,7 +42,6 @@ public final class MqttBench {
     private static final int RESERVED_FILE_COUNT = 1_000;
     private static final int SMALL_HEAP_MIB = 256;
     private static final String MANY_CONNECTIONS = "connection.count-max=100000";
-    private static final Pattern HEAP_TOTAL = Pattern.compile("Total +\\d+ +(\\d+)");
 
     private final PrintStream out;
     private final Path work;
@@ -247,18 +243,8 @@ public final class MqttBench {
 
     /** Returns the server's memory after a full collection. */
     private JsonLine heap(Server server) throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString());
-        command.addAll(List.of(Bench.pids(server.processes()), "GC.class_histogram"));
-        Process jcmd = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String histogram = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        Path file = Files.writeString(work.resolve("logs/heap.txt"), histogram);
-        Matcher total = HEAP_TOTAL.matcher(histogram);
-        if (!total.find()) {
-            throw new IOException("jcmd printed no histogram; see " + file);
-        }
         return new JsonLine()
-                .put("live_heap_mib", Long.parseLong(total.group(1)) / (double) (1 << 20))
+                .put("live_heap_mib", LiveHeap.mib(Bench.pids(server.processes()), work.resolve("logs/heap.txt")))
                 .put("anon_mib", server.processes().anonymousMib());
     }
 

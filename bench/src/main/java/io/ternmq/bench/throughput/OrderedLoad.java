@@ -2,7 +2,6 @@ package io.ternmq.bench.throughput;
 
 import io.ternmq.ConsumerBuilder;
 import io.ternmq.Message;
-import io.ternmq.Producer;
 import io.ternmq.StartAt;
 import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
@@ -11,11 +10,8 @@ import io.ternmq.bench.measure.Median;
 import io.ternmq.bench.measure.Options;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Random;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,7 +27,6 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 public final class OrderedLoad {
     private static final int HANDLERS = 64;
     private static final int BODY_BYTES = 100;
-    private static final int SENDS_IN_FLIGHT = 8_192;
     private static final int SLOW_HANDLER_MS = 5;
     private static final int ROUND_SECONDS_MAX = 6;
 
@@ -68,18 +63,11 @@ public final class OrderedLoad {
     private void sendBacklog(TernMQ mq) {
         Random random = new Random(1);
         int[] sequences = new int[keys];
-        List<CompletableFuture<?>> sends = new ArrayList<>();
-        Producer producer = mq.producer().open();
-        for (int sent = 1; sent <= count; sent++) {
+        Backlog.send(mq, count, () -> {
             int key = random.nextInt(keys);
             ByteBuffer body = ByteBuffer.allocate(BODY_BYTES).putInt(key).putInt(sequences[key]++);
-            sends.add(producer.sendAsync(
-                    Message.to(topic).orderingGroup("k" + key).body(body.array())));
-            if (sent % SENDS_IN_FLIGHT == 0 || sent == count) {
-                sends.forEach(CompletableFuture::join);
-                sends.clear();
-            }
-        }
+            return Message.to(topic).orderingGroup("k" + key).body(body.array());
+        });
     }
 
     private void compare(TernMQ mq, int handlerMs, String prefix, JsonLine line) throws InterruptedException {

@@ -223,6 +223,28 @@ class SharedGroupTest {
     }
 
     @Test
+    void rejectsAnExpiryWhileAConsumerWouldIgnoreIt() {
+        Message code = Message.to(topic).expireAfter(Duration.ofMinutes(5));
+        String leave = "DELETE FROM shared_process WHERE id = 'shop+0123456789ab'";
+        database.execute("INSERT INTO shared_process (id, until, members) VALUES ('shop+0123456789ab', "
+                + Long.MAX_VALUE + ", '')");
+        try (TernMQ sender = TernMQ.at(database.url())
+                .set("prefix", "shared_")
+                .set("beat", "1s")
+                .open()) {
+            assertThatThrownBy(() -> sender.send(code))
+                    .isInstanceOf(UnsupportedException.class)
+                    .hasMessageContainingAll("expiry", "shop+0123456789ab");
+            database.execute(leave);
+            await().atMost(Duration.ofSeconds(30))
+                    .ignoreException(UnsupportedException.class)
+                    .untilAsserted(() -> sender.send(code));
+        } finally {
+            database.execute(leave);
+        }
+    }
+
+    @Test
     void rejectsFeaturesThatThePreviousReleaseWouldIgnore() {
         Map<String, String> window = Map.of("deduplication.window", "1m");
         database.execute("INSERT INTO shared_process (id, until, members) VALUES ('shop-0123456789ab', "

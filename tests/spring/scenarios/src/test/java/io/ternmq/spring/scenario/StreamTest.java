@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.SpringApplication;
@@ -23,6 +24,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.messaging.support.MessageBuilder;
 import reactor.core.publisher.Flux;
 
 /** A function of Spring Cloud Stream between two topics. */
@@ -54,6 +56,36 @@ class StreamTest {
         @Bean
         Consumer<Flux<org.springframework.messaging.Message<String>>> collectAll() {
             return messages -> messages.subscribe(received::add);
+        }
+    }
+
+    @SpringBootConfiguration
+    @WithoutDatabase
+    static class Codes {
+        @Bean
+        Supplier<org.springframework.messaging.Message<String>> code() {
+            return () -> MessageBuilder.withPayload("482913")
+                    .setHeader("ternmq_expire_after", 600_000)
+                    .build();
+        }
+    }
+
+    @Test
+    void aHeaderSetsTheTimeToLive() {
+        try (ConfigurableApplicationContext application = SpringApplication.run(
+                Codes.class,
+                "--ternmq.address=mem:",
+                "--spring.main.web-application-type=none",
+                "--spring.cloud.function.definition=code",
+                "--spring.cloud.stream.bindings.code-out-0.destination=codes")) {
+            List<ReceivedMessage> codes = new CopyOnWriteArrayList<>();
+            application
+                    .getBean(TernMQ.class)
+                    .consumer("sms")
+                    .on("codes", codes::add)
+                    .start();
+            await().atMost(Duration.ofSeconds(25)).until(() -> !codes.isEmpty());
+            assertThat(codes.get(0).expiresAt()).isPresent();
         }
     }
 
