@@ -39,6 +39,7 @@ public final class Message {
     private final Expiry expiry;
     private final Optional<String> id;
     private final Binary binary;
+    private final Optional<KeyedJob> job;
 
     /**
      * The fields of which the keys and properties are views.
@@ -77,7 +78,8 @@ public final class Message {
             Routing routing,
             Expiry expiry,
             Optional<String> id,
-            Binary binary) {
+            Binary binary,
+            Optional<KeyedJob> job) {
         this.topic = topic;
         this.body = body;
         this.keys = keys;
@@ -86,6 +88,7 @@ public final class Message {
         this.expiry = expiry;
         this.id = id;
         this.binary = binary;
+        this.job = job;
     }
 
     /**
@@ -103,7 +106,8 @@ public final class Message {
                 Routing.NONE,
                 Expiry.NONE,
                 Optional.empty(),
-                Binary.NONE);
+                Binary.NONE,
+                Optional.empty());
     }
 
     /**
@@ -113,7 +117,7 @@ public final class Message {
      * @return a modified copy
      */
     public Message toTopic(String newTopic) {
-        return new Message(present("topic", newTopic), body, keys, properties, routing, expiry, id, binary);
+        return new Message(present("topic", newTopic), body, keys, properties, routing, expiry, id, binary, job);
     }
 
     /**
@@ -128,7 +132,7 @@ public final class Message {
             throw new IllegalArgumentException(
                     "id: '" + newId + "' (expected: 1 to " + ID_CHARS_MAX + " characters without spaces)");
         }
-        return new Message(topic, body, keys, properties, routing, expiry, Optional.of(newId), binary);
+        return new Message(topic, body, keys, properties, routing, expiry, Optional.of(newId), binary, job);
     }
 
     private static boolean isVisible(int character) {
@@ -144,7 +148,7 @@ public final class Message {
      */
     public Message body(Object newBody) {
         return new Message(
-                topic, Objects.requireNonNull(newBody, "body"), keys, properties, routing, expiry, id, binary);
+                topic, Objects.requireNonNull(newBody, "body"), keys, properties, routing, expiry, id, binary, job);
     }
 
     /**
@@ -189,7 +193,7 @@ public final class Message {
         }
         List<String> all =
                 more.size() == 1 ? Collections.singletonList(more.get(0)) : Collections.unmodifiableList(more);
-        return new Message(topic, body, all, properties, routing, expiry, id, binary);
+        return new Message(topic, body, all, properties, routing, expiry, id, binary, job);
     }
 
     /**
@@ -202,7 +206,8 @@ public final class Message {
     public Message binaryKey(byte[] key) {
         List<String> view = MessageHeader.decode(key).filter(text -> isStorable(text) && isTextKey(text)).stream()
                 .toList();
-        return new Message(topic, body, view, properties, routing, expiry, id, new Binary(key.clone(), binary.headers));
+        return new Message(
+                topic, body, view, properties, routing, expiry, id, new Binary(key.clone(), binary.headers), job);
     }
 
     private static boolean isTextKey(String key) {
@@ -264,7 +269,7 @@ public final class Message {
             moreProperties.forEach((name, value) -> all.add(MessageHeader.ofText(name, value)));
             return headers(all);
         }
-        return new Message(topic, body, keys, Collections.unmodifiableMap(more), routing, expiry, id, binary);
+        return new Message(topic, body, keys, Collections.unmodifiableMap(more), routing, expiry, id, binary, job);
     }
 
     /**
@@ -295,7 +300,15 @@ public final class Message {
                     .ifPresentOrElse(text -> view.put(header.name(), text), () -> view.remove(header.name()));
         }
         return new Message(
-                topic, body, keys, Collections.unmodifiableMap(view), routing, expiry, id, new Binary(binary.key, all));
+                topic,
+                body,
+                keys,
+                Collections.unmodifiableMap(view),
+                routing,
+                expiry,
+                id,
+                new Binary(binary.key, all),
+                job);
     }
 
     /**
@@ -378,6 +391,55 @@ public final class Message {
      */
     public Message expireAt(Instant time) {
         return with(new Expiry(Optional.empty(), Optional.of(time)));
+    }
+
+    /**
+     * Makes this a keyed job that replaces the topic's pending job with the same key. A job is pending from its send
+     * until it is due, so the message needs a {@link #delay} or a {@linkplain #deliverAt delivery time}.
+     * {@link SendReceipt#jobResult} says what the send has done, and {@link Producer#cancel} cancels the job.
+     *
+     * <p>The job key also becomes the {@link #key} of a message that has neither a key nor an ordering group. A
+     * producer's own {@link QueueSelector} does not apply to jobs.
+     *
+     * @param jobKey as for {@link #key}, without control characters, and at most {@value #ID_CHARS_MAX} characters
+     * @return a modified copy
+     */
+    public Message replacing(String jobKey) {
+        return with(new KeyedJob(checkedJobKey(jobKey), true, job.flatMap(KeyedJob::atMost)));
+    }
+
+    /**
+     * Like {@link #replacing}, but keeps the pending job with the same key, and skips this message instead.
+     *
+     * @param jobKey as for {@link #replacing}
+     * @return a modified copy
+     */
+    public Message unlessPending(String jobKey) {
+        return with(new KeyedJob(checkedJobKey(jobKey), false, job.flatMap(KeyedJob::atMost)));
+    }
+
+    /**
+     * Limits how long replacements can postpone a keyed job. The wait counts from the send that found no job pending.
+     *
+     * @param longestWait at least a millisecond, and at most {@link #DELAY_MAX}
+     * @return a modified copy
+     * @throws IllegalStateException if the message has no job key yet
+     */
+    public Message atMost(Duration longestWait) {
+        if (longestWait.compareTo(Duration.ofMillis(1)) < 0 || longestWait.compareTo(DELAY_MAX) > 0) {
+            throw new IllegalArgumentException("atMost: " + longestWait + " (expected: 1 ms to " + DELAY_MAX + ")");
+        }
+        KeyedJob keyed = job.orElseThrow(
+                () -> new IllegalStateException("atMost: without a job key (expected: replacing(key) before it)"));
+        return with(new KeyedJob(keyed.key(), keyed.replaces(), Optional.of(longestWait)));
+    }
+
+    private static String checkedJobKey(String key) {
+        if (!isTextKey(key) || key.length() > ID_CHARS_MAX || key.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException("job key: '" + key + "' (expected: not blank, at most " + ID_CHARS_MAX
+                    + " characters, no control characters, and no white space but spaces)");
+        }
+        return key;
     }
 
     /**
@@ -582,6 +644,15 @@ public final class Message {
     }
 
     /**
+     * Returns the job key and its options.
+     *
+     * @return empty unless {@link #replacing} or {@link #unlessPending} was called
+     */
+    public Optional<KeyedJob> job() {
+        return job;
+    }
+
+    /**
      * Returns the canary lane to which the message is routed.
      *
      * @return the lane, or empty
@@ -613,12 +684,16 @@ public final class Message {
         return "Message to " + topic + (keys.isEmpty() ? "" : ", keys " + keys);
     }
 
+    private Message with(KeyedJob newJob) {
+        return new Message(topic, body, keys, properties, routing, expiry, id, binary, Optional.of(newJob));
+    }
+
     private Message with(Routing newRouting) {
-        return new Message(topic, body, keys, properties, newRouting, expiry, id, binary);
+        return new Message(topic, body, keys, properties, newRouting, expiry, id, binary, job);
     }
 
     private Message with(Expiry newExpiry) {
-        return new Message(topic, body, keys, properties, routing, newExpiry, id, binary);
+        return new Message(topic, body, keys, properties, routing, newExpiry, id, binary, job);
     }
 
     private static String present(String what, String value) {

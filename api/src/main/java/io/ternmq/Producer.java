@@ -95,6 +95,21 @@ public interface Producer {
     }
 
     /**
+     * Cancels the pending {@linkplain Message#replacing keyed job} with this key. It needs the right to send to the
+     * topic, and is retried like a send. On a producer from {@link TernMQ#joining}, it is part of the transaction.
+     *
+     * @param topic the topic of the job
+     * @param jobKey the job key
+     * @return {@link JobResult#CANCELLED} or {@link JobResult#NOT_PENDING}; {@link JobResult#DEFERRED} through an outbox
+     * @throws UnsupportedException if the server has no keyed jobs
+     * @throws BusyException if another transaction that has used the key is still open
+     * @throws OutcomeUnknownException if the job may or may not have been cancelled
+     */
+    default JobResult cancel(String topic, String jobKey) {
+        throw new UnsupportedException("cancel on a " + getClass().getName() + " (expected: a producer of TernMQ)");
+    }
+
+    /**
      * Assigns a message its id and recall handle without sending it. The application can store the id and the handle
      * in a database transaction, and send the message after the commit. If the message has a delay, the delay counts
      * from this call. Performs no I/O.

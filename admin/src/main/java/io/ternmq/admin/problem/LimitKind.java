@@ -222,6 +222,13 @@ public enum LimitKind {
             Size.described("follows the heap"),
             "Sends to topics with a deduplication window are rejected.",
             "shorten the topics' deduplication.window, or raise TERN_HEAP"),
+    KEYED_JOBS(
+            Effect.SHARED,
+            Unit.COUNT,
+            "pending keyed jobs of one shard, and the results that are kept for retries",
+            Size.described("follows the heap"),
+            "Keyed sends to the topics with the most jobs are rejected.",
+            "cancel jobs or send fewer, or raise TERN_HEAP"),
     RESCHEDULED_MESSAGES(
             Effect.SHARED,
             Unit.COUNT,

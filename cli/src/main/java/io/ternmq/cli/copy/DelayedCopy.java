@@ -3,8 +3,10 @@ package io.ternmq.cli.copy;
 import io.ternmq.SendReceipt;
 import io.ternmq.admin.AdminException;
 import io.ternmq.engine.Engine;
+import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.send.JobRequest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -152,11 +154,19 @@ final class DelayedCopy {
         Map<String, String> added = content.mark(copy.source, copy.position);
         added.putAll(reserved);
         Engine engine = sides.to().engine();
+        OutgoingMessage message =
+                content.copy(sides.to(), delayed.topic(), Instant.ofEpochMilli(delayed.dueMs()), added);
+        String jobKey = stored.reserved().get(PropertyNames.JOB_KEY);
+        // Neither a retry nor a due job is pending, so they must not replace the job that is.
+        if (jobKey != null
+                && reserved.isEmpty()
+                && delayed.dueMs() > engine.clock().millis()) {
+            message = message.asJob(new JobRequest(JobRequest.Action.REPLACE, jobKey, 0, ""));
+        }
         topic.prepareSend();
         inFlight.add(sides.to()
                 .sending(engine.send(
-                        layout.place(delayed.partition(), content.routing(delayed.topic()), stored.id()),
-                        content.copy(sides.to(), delayed.topic(), Instant.ofEpochMilli(delayed.dueMs()), added))));
+                        layout.place(delayed.partition(), content.routing(delayed.topic()), stored.id()), message)));
         inFlightBytes += stored.body().length;
         if (inFlight.size() >= IN_FLIGHT_MAX || inFlightBytes >= IN_FLIGHT_BYTES_MAX) {
             flush();

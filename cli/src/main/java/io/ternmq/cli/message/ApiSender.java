@@ -1,7 +1,9 @@
 package io.ternmq.cli.message;
 
+import io.ternmq.JobResult;
 import io.ternmq.Message;
 import io.ternmq.Partition;
+import io.ternmq.Producer;
 import io.ternmq.ProducerBuilder;
 import io.ternmq.QueueSelector;
 import io.ternmq.QueueSelectors;
@@ -14,6 +16,7 @@ import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.RawSendResult;
 import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.send.JobRequest;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.send.EngineProducer;
@@ -87,6 +90,26 @@ final class ApiSender implements PipelinedSender.Transport {
         Map<String, String> checked = new HashMap<>(properties);
         checked.keySet().removeAll(unchecked.keySet());
         return producer.sendAlone(new OutgoingMessage(id, BinaryProperties.restore(message, checked), body, unchecked));
+    }
+
+    static JobResult sendJob(
+            Producer producer, String topic, JobRequest job, Map<String, String> properties, byte[] body) {
+        Message message = Message.to(topic).body(body);
+        for (Map.Entry<String, String> each : properties.entrySet()) {
+            message = switch (each.getKey()) {
+                case PropertyNames.UNIQUE_KEY -> message.id(each.getValue());
+                case PropertyNames.EXPIRES_AT_MS ->
+                    message.expireAt(Instant.ofEpochMilli(Long.parseLong(each.getValue())));
+                default -> with(message, each.getKey(), each.getValue());
+            };
+        }
+        message = job.action() == JobRequest.Action.SKIP
+                ? message.unlessPending(job.key())
+                : message.replacing(job.key());
+        message = job.waitMsMax() == 0 ? message : message.atMost(Duration.ofMillis(job.waitMsMax()));
+        return producer.send(BinaryProperties.restore(message, properties))
+                .jobResult()
+                .orElseThrow();
     }
 
     private static boolean isRouting(String name, String value) {

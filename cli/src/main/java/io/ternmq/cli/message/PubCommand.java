@@ -1,6 +1,7 @@
 package io.ternmq.cli.message;
 
 import io.ternmq.InvalidRequestException;
+import io.ternmq.JobResult;
 import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
@@ -25,11 +26,14 @@ import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.FieldEdits;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.mqtt.TopicName;
+import io.ternmq.protocol.send.JobRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
@@ -49,12 +53,14 @@ import picocli.CommandLine.Parameters;
             "With --json it prints a line for each message: topic, broker, queue, offset, id, "
                     + "offsetId, partition; and recallHandle for a delayed message. If standard input has the messages of 'tern sub "
                     + "--json' or of an export, also indented or in an array, --json sends them with their ids, keys, tags and properties.",
+            "For a keyed job, --json prints one object: topic, job, result (added, replaced or skipped).",
             "With MQTT nothing is retried, --connect may be mqtt://HOST:PORT, and --json prints one object: topic, sent."
         },
         footer = {
             "  tern pub orders --body 'hello' --tag paid --key 42",
             "  tern pub orders --body 'pay now' --delay '3 days'",
             "  tern pub orders --file order.json --at '2026-12-24 18:00'",
+            "  tern pub reindex --body 42 --replacing doc-42 --delay 2s --at-most 10s",
             "  tern pub orders --size 1kb --count 100000",
             "  tail -f app.log | tern pub logs",
             "  tern pub orders --json < orders.jsonl",
@@ -83,6 +89,9 @@ final class PubCommand extends QueueCommand {
 
     @Mixin
     private final ExpiryOptions expiry = new ExpiryOptions();
+
+    @Mixin
+    private final JobOptions jobOptions = new JobOptions();
 
     @Parameters(paramLabel = "TOPIC", description = "topic to send to")
     private String topic = "";
@@ -152,6 +161,10 @@ final class PubCommand extends QueueCommand {
         Map<String, String> allProperties = messageProperties();
         BinaryFields fields = binaryFields();
         UnaryOperator<Map<String, String>> expiring = expiry.parse(context.clock());
+        JobRequest job = jobOptions.request();
+        if (job != null) {
+            return publishJob(job, expiring.apply(FieldEdits.with(allProperties, fields)));
+        }
         var options = new PipelinedSender.Options(server.timeout(), retryDuration(), busyDuration(), common.json());
         try (TernMQ queue = server.isHttp() ? null : server.api(context, true, ApiSender.SETTINGS);
                 MessageBodies source = bodies.open(context.console().in(), common.json())) {
@@ -168,6 +181,23 @@ final class PubCommand extends QueueCommand {
             sender.finish();
         }
         return ExitStatus.OK;
+    }
+
+    private int publishJob(JobRequest job, Map<String, String> allProperties) throws IOException {
+        if (!bodies.isSingle() || (delay == null && at == null) || retryFor != null) {
+            throw new UsageException("job key: '" + job.key()
+                    + "' (expected: for one message, with --delay or --at, and without --retry-for)");
+        }
+        try (TernMQ queue = server.isHttp() ? null : server.api(context, true, ApiSender.SETTINGS);
+                MessageBodies source = bodies.open(context.console().in(), false)) {
+            byte[] body = Objects.requireNonNull(source.next());
+            JobResult result = queue == null
+                    ? new RestTopic(server.http(context), topic).sendJob(job, allProperties, body)
+                    : ApiSender.sendJob(
+                            queue.producer().timeout(server.timeout()).open(), topic, job, allProperties, body);
+            String word = result.name().toLowerCase(Locale.ROOT);
+            return printResult(Map.of("topic", topic, "job", job.key(), "result", word), word + " job " + job.key());
+        }
     }
 
     private Optional<RawSendResult> findStored(String messageId) {
@@ -197,6 +227,9 @@ final class PubCommand extends QueueCommand {
                 "--expire-after",
                 "--expire-at",
                 "--binary-key",
+                "--replacing",
+                "--unless-pending",
+                "--at-most",
                 "--header",
                 "--null-body");
         long count = 0;

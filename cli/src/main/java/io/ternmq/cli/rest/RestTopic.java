@@ -2,6 +2,7 @@ package io.ternmq.cli.rest;
 
 import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
+import io.ternmq.JobResult;
 import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
@@ -17,11 +18,13 @@ import io.ternmq.client.json.JsonObject;
 import io.ternmq.engine.RawSendResult;
 import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.send.JobRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -74,6 +77,31 @@ public final class RestTopic {
         } catch (TernMQException | AdminException failure) {
             return CompletableFuture.failedFuture(failure);
         }
+    }
+
+    public JobResult sendJob(JobRequest job, Map<String, String> properties, byte[] body) {
+        return changeJob(
+                "?job=" + RestConnection.encode(job.key()) + "&unless-pending="
+                        + (job.action() == JobRequest.Action.SKIP)
+                        + (job.waitMsMax() == 0 ? "" : "&at-most=" + job.waitMsMax() + "ms"),
+                Map.of(
+                        "properties",
+                        properties,
+                        "encoding",
+                        "base64",
+                        "body",
+                        Base64.getEncoder().encodeToString(body)));
+    }
+
+    public JobResult cancelJob(String key) {
+        return changeJob("/cancel?job=" + RestConnection.encode(key), Map.of());
+    }
+
+    private JobResult changeJob(String pathEnd, Map<String, ?> body) {
+        JsonObject response =
+                connection.post("/topics/" + RestConnection.encode(topic) + "/keyed-jobs" + pathEnd, body);
+        return JobResult.valueOf(
+                response.text("result", "").toUpperCase(Locale.ROOT).replace('-', '_'));
     }
 
     private static Optional<String> text(JsonObject json, String name) {

@@ -107,17 +107,18 @@ public final class ShardLog implements AutoCloseable {
 
     /**
      * Gives back the memory of expired deduplication ids once their category is in demand. A topic drops them itself
-     * only with its next message, which may never come.
+     * only with its next message, which may never come. Also drops the expired outcomes of keyed jobs.
      */
     void releaseExpired(long nowMs) {
         if (Math.abs(nowMs - expiredMs) >= EXPIRY_INTERVAL_MS
-                && state.deduplication().count() > 0) {
+                && (state.deduplication().count() > 0 || state.jobs().count() > 0)) {
             expiredMs = nowMs;
+            state.jobs().expire(nowMs);
             MemoryBudget budget = memory.budget();
             if (budget.usedBytes(MemoryUse.TRANSACTIONS) > budget.reservedBytes(MemoryUse.TRANSACTIONS) / 2) {
                 state.expireDeduplicationIds(nowMs);
-                chargeState();
             }
+            chargeState();
         }
     }
 

@@ -301,6 +301,12 @@ final class ServerEngine implements Engine {
         return guarded(() -> recallClient.recall(topic, handle));
     }
 
+    /** A cached route may be outdated, and the server creates no topic for a cancellation. */
+    @Override
+    public CompletableFuture<Boolean> mayHaveJobs(String topic) {
+        return CompletableFuture.completedFuture(true);
+    }
+
     @Override
     public CompletableFuture<GroupMember> join(MemberOptions options, Runnable events) {
         PopClient popClient =

@@ -3,6 +3,14 @@ package io.ternmq.embedded;
 import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.node.messaging.ChangeJob;
+import io.ternmq.node.messaging.Outgoing;
+import io.ternmq.node.messaging.Profile;
+import io.ternmq.node.messaging.Send;
+import io.ternmq.protocol.message.MessageFields;
+import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.send.JobOutcome;
+import io.ternmq.protocol.send.JobRequest;
 import io.ternmq.protocol.send.StoredMessages;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +27,10 @@ final class Sends {
     }
 
     CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message) {
-        return send(partition, message, Map.of(), "", stored -> receipt(partition, message, stored, 0));
+        JobRequest job = message.job();
+        return job != null
+                ? changeJob(partition, message, job)
+                : send(partition, message, Map.of(), "", stored -> receipt(partition, message, stored, 0));
     }
 
     CompletableFuture<List<SendReceipt>> send(List<Partition> partitions, List<OutgoingMessage> messages) {
@@ -59,6 +70,27 @@ final class Sends {
                 partitions, messages, added, producerGroup, client.shard().timeMs());
         client.messaging().send(client, client.shard(), request, future);
         return future;
+    }
+
+    /** No response is lost within a process, so the shard need not keep the outcome for a retry. */
+    private CompletableFuture<SendReceipt> changeJob(Partition partition, OutgoingMessage message, JobRequest job) {
+        EmbeddedClient client = node.client();
+        var fields = new MessageFields();
+        new EmbeddedProduceRequest(
+                        List.of(partition),
+                        List.of(message),
+                        Map.of(),
+                        "",
+                        client.shard().timeMs())
+                .next(fields);
+        Send send =
+                Send.of(Profile.EMBEDDED, partition.topic(), job.isCancel() ? List.of() : List.of(Outgoing.of(fields)));
+        var result = new CompletableFuture<SendReceipt>();
+        Callback<JobOutcome> callback = Callback.of(
+                outcome -> result.complete(OutgoingMessage.jobReceipt(message.id(), partition.topic(), outcome)),
+                rejection -> result.completeExceptionally(ApiExceptions.of(rejection.errorCode(), rejection.detail())));
+        client.messaging().changeJob(client, client.shard(), new ChangeJob(send, job.withoutRequestId()), callback);
+        return result;
     }
 
     static SendReceipt receipt(Partition partition, OutgoingMessage message, StoredMessages stored, int i) {

@@ -40,6 +40,8 @@ import io.ternmq.jdbc.send.DeduplicatedSends;
 import io.ternmq.jdbc.send.DelayedMessages;
 import io.ternmq.jdbc.send.DueMover;
 import io.ternmq.jdbc.send.JdbcRecallHandle;
+import io.ternmq.jdbc.send.JobRows;
+import io.ternmq.jdbc.send.JobSends;
 import io.ternmq.jdbc.send.PreparedMessages;
 import io.ternmq.jdbc.send.SentRows;
 import io.ternmq.jdbc.send.WaitingMessages;
@@ -179,10 +181,20 @@ public final class JdbcEngine implements Engine {
         DeduplicatedSends deduplicated =
                 new DeduplicatedSends(appending, recalling, qualified, topics, waiting, tail::wake);
         this.prepared = new PreparedMessages(waiting, mover, databaseClock, dialect, topics, deduplicated);
+        var jobs = new JobSends(recalling, new JobRows(qualified, waiting), mover, databaseClock, this::schedule);
         var olderProcesses = new OlderProcesses(checkpointing, dialect, database.olderProcesses());
         every(settings.heartbeat(), olderProcesses::refresh);
         this.sends = new JdbcSends(
-                topics, appender, waiting, deduplicated, mover, transactions, olderProcesses, databaseClock, clock);
+                topics,
+                appender,
+                waiting,
+                deduplicated,
+                jobs,
+                mover,
+                transactions,
+                olderProcesses,
+                databaseClock,
+                clock);
         this.offsetReads = new OffsetReads(!settings.deletes(), reading, log, tail, topics, this::schedule);
         this.requests = new JdbcRequestReply(topics, reading, log, tail, appender, this::schedule, process.hashCode());
         this.consumers = new JdbcConsumers(

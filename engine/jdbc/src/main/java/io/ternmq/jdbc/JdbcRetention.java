@@ -193,7 +193,7 @@ final class JdbcRetention {
             dialect.update(connection, "DELETE FROM tern_beat WHERE until < $now - ?", DEAD_PROCESS_MS);
         }
         if (dialect.version() >= 3) {
-            dialect.deleteUnlocked(connection, "tern_sent", List.of("high", "low"), "until < (SELECT $now)");
+            dialect.deleteUnlocked(connection, "tern_sent", Dialect.SENT_KEY, "until < (SELECT $now)");
         }
         dialect.deleteUnlocked(
                 connection,

@@ -10,6 +10,8 @@ import io.ternmq.jdbc.send.Appender;
 import io.ternmq.jdbc.send.DeduplicatedSends;
 import io.ternmq.jdbc.send.DueMover;
 import io.ternmq.jdbc.send.JdbcRecallHandle;
+import io.ternmq.jdbc.send.JobRows;
+import io.ternmq.jdbc.send.JobSends;
 import io.ternmq.jdbc.send.RouteMark;
 import io.ternmq.jdbc.send.WaitingMessages;
 import io.ternmq.jdbc.sql.DatabaseClock;
@@ -20,6 +22,8 @@ import io.ternmq.jdbc.state.OlderProcesses;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.send.JobRequest;
 import io.ternmq.runtime.message.EpochMillis;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -42,6 +46,7 @@ record JdbcSends(
         Appender appender,
         WaitingMessages waiting,
         DeduplicatedSends deduplicated,
+        JobSends jobs,
         DueMover mover,
         TransactionBinding transactions,
         OlderProcesses olderProcesses,
@@ -73,6 +78,11 @@ record JdbcSends(
 
     CompletableFuture<SendReceipt> send(
             Partition selected, OutgoingMessage message, Map<String, String> systemProperties) {
+        JobRequest job = message.job();
+        if (job != null) {
+            return jobs.submit(change(selected, message, job))
+                    .thenApply(outcome -> OutgoingMessage.jobReceipt(message.id(), selected.topic(), outcome));
+        }
         JdbcPartition part = target(selected, message.message());
         JdbcTopic topic = topics.topicOf(selected);
         long delayMs = delayMs(message.message());
@@ -92,6 +102,17 @@ record JdbcSends(
         }
         return appender.append(part.partition(), List.of(row), message.routeSize())
                 .thenApply(stored -> new SendReceipt(message.id(), part.partition(), stored.first(), Optional.empty()));
+    }
+
+    private JobRows.Change change(Partition selected, OutgoingMessage message, JobRequest job) {
+        long delayMs = delayMs(message.message());
+        return new JobRows.Change(
+                topics.topicOf(selected),
+                job,
+                target(selected, message.message()).id(),
+                row(message, Map.of(PropertyNames.JOB_KEY, job.key())),
+                delayMs > 0 ? dueMs(message.message(), delayMs) : 0,
+                route(selected, message));
     }
 
     private CompletableFuture<SendReceipt> sendLater(
@@ -212,6 +233,14 @@ record JdbcSends(
 
     /** Stores a message within the caller's transaction, on the caller's thread. */
     SendReceipt join(Partition selected, OutgoingMessage message, Object resource) {
+        JobRequest job = message.job();
+        if (job != null) { // only the application repeats its transaction, so no outcome is kept for a retry
+            JobRows.Change change = change(selected, message, job.withoutRequestId());
+            return OutgoingMessage.jobReceipt(
+                    message.id(),
+                    selected.topic(),
+                    transactions.with(resource, connection -> jobs.join(connection, change)));
+        }
         JdbcTopic topic = topics.topicOf(selected);
         JdbcPartition part = target(selected, message.message());
         NewMessage row = row(message, Map.of());

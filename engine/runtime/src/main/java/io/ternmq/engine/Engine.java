@@ -96,7 +96,12 @@ public interface Engine extends AutoCloseable {
     /** Returns the readable partitions of a topic, sorted; empty if the topic does not exist. */
     CompletableFuture<List<Partition>> readable(String topic);
 
-    /** Stores a message in one of the {@link #writable} partitions. */
+    /** Completes with false if the topic is missing, so that cancelling a keyed job does not create it. */
+    default CompletableFuture<Boolean> mayHaveJobs(String topic) {
+        return readable(topic).thenApply(partitions -> !partitions.isEmpty());
+    }
+
+    /** Stores a message in one of the {@link #writable} partitions, or runs its {@link OutgoingMessage#job}. */
     CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message);
 
     /** Like {@link #send(Partition, OutgoingMessage)}, but in a request of its own, whose response has more details. */

@@ -1,10 +1,17 @@
 package io.ternmq.engine;
 
+import io.ternmq.InvalidRequestException;
+import io.ternmq.JobResult;
 import io.ternmq.Message;
+import io.ternmq.Partition;
+import io.ternmq.SendReceipt;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.send.JobOutcome;
+import io.ternmq.protocol.send.JobRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param routeSize the number of partitions among which the routing key has chosen the message's; 0 if it has not.
  *     A send fails with a {@link StaleRouteException} if the topic has another number.
  * @param original null unless the message is a copy of a stored one
+ * @param job null unless this sends or cancels a keyed job. The message of a cancellation is not stored
  */
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record OutgoingMessage(
@@ -24,7 +32,8 @@ public record OutgoingMessage(
         byte[] body,
         Map<String, String> reserved,
         int routeSize,
-        @Nullable Original original) {
+        @Nullable Original original,
+        @Nullable JobRequest job) {
     /**
      * The fields of a stored message that its copy keeps, besides id, body and properties.
      *
@@ -32,6 +41,16 @@ public record OutgoingMessage(
      * @param flag RocketMQ's application-defined flag, which a database does not store
      */
     public record Original(long sentMs, int flag) {}
+
+    public OutgoingMessage(
+            String id,
+            Message message,
+            byte[] body,
+            Map<String, String> reserved,
+            int routeSize,
+            @Nullable Original original) {
+        this(id, message, body, reserved, routeSize, original, null);
+    }
 
     public OutgoingMessage(String id, Message message, byte[] body, Map<String, String> reserved, int routeSize) {
         this(id, message, body, reserved, routeSize, null);
@@ -43,6 +62,30 @@ public record OutgoingMessage(
 
     public OutgoingMessage(String id, Message message, byte[] body) {
         this(id, message, body, Map.of());
+    }
+
+    /** Returns the request that cancels a keyed job. It takes the path of a send, with its retries and transactions. */
+    public static OutgoingMessage cancellation(String topic, JobRequest request) {
+        return new OutgoingMessage(request.requestId(), Message.to(topic), new byte[0]).asJob(request);
+    }
+
+    /**
+     * Returns this message as a keyed job. Without a routing key of its own, it gets the job key as its key.
+     *
+     * @throws InvalidRequestException if the job has no delay
+     */
+    public OutgoingMessage asJob(JobRequest request) {
+        if (!request.isCancel() && !message.isDelayed()) {
+            throw new InvalidRequestException(request.missingDelay());
+        }
+        Message keyed = hasRoutingKey() ? message : message.key(request.key());
+        return new OutgoingMessage(id, keyed, body, reserved, routeSize, original, request);
+    }
+
+    /** @param outcome null if the request is deferred until a commit */
+    public static SendReceipt jobReceipt(String id, String topic, @Nullable JobOutcome outcome) {
+        JobResult result = outcome == null ? JobResult.DEFERRED : JobResult.valueOf(outcome.name());
+        return new SendReceipt(id, new Partition(topic, "", -1), -1, Optional.empty(), Optional.of(result));
     }
 
     /** Returns the timestamp to store: the original's, or else the given time. */
@@ -89,6 +132,6 @@ public record OutgoingMessage(
     }
 
     private OutgoingMessage withRouteSize(int partitions) {
-        return new OutgoingMessage(id, message, body, reserved, partitions, original);
+        return new OutgoingMessage(id, message, body, reserved, partitions, original, job);
     }
 }

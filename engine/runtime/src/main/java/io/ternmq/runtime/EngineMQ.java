@@ -4,6 +4,7 @@ import io.ternmq.Admin;
 import io.ternmq.ConsumerBuilder;
 import io.ternmq.Credentials;
 import io.ternmq.InvalidRequestException;
+import io.ternmq.JobResult;
 import io.ternmq.Message;
 import io.ternmq.Producer;
 import io.ternmq.ProducerBuilder;
@@ -251,6 +252,11 @@ public final class EngineMQ implements TernMQ {
     @Override
     public RecallResult recall(String topic, String handle) {
         return producer.recall(topic, handle);
+    }
+
+    @Override
+    public JobResult cancel(String topic, String jobKey) {
+        return producer.cancel(topic, jobKey);
     }
 
     @Override

@@ -28,6 +28,7 @@ import io.ternmq.remoting.lease.PopAckHandler;
 import io.ternmq.remoting.lease.PopHandler;
 import io.ternmq.remoting.pull.RemotingPullHandler;
 import io.ternmq.remoting.route.RouteRequests;
+import io.ternmq.remoting.send.RemotingJobHandler;
 import io.ternmq.remoting.send.RemotingRecallHandler;
 import io.ternmq.remoting.send.RemotingSendHandler;
 import io.ternmq.remoting.send.ReplyHandler;
@@ -74,6 +75,7 @@ final class RequestTable {
         add(new SendBackHandler(), RequestCode.CONSUMER_SEND_MSG_BACK);
         add(new RemotingEndTransactionHandler(), RequestCode.END_TRANSACTION);
         add(new RemotingRecallHandler(), RequestCode.RECALL_MESSAGE);
+        add(new RemotingJobHandler(), RequestCode.TERN_JOB);
         add(new ReplyHandler(context, names), RequestCode.SEND_REPLY_MESSAGE, RequestCode.SEND_REPLY_MESSAGE_V2);
         add(new RemotingPullHandler(context.members(), names), RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE);
         MessageRequests messages = new MessageRequests(context, admin);

@@ -2,6 +2,7 @@ package io.ternmq.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ternmq.Producer;
 import io.ternmq.SendReceipt;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -12,6 +13,21 @@ import java.net.URLEncoder;
  * @param handle empty for a message that was due when it was sent
  */
 record CancellationToken(String topic, String handle) {
+
+    /** Precedes a job key in place of a handle. No engine's handles begin like this. */
+    private static final String JOB = "job ";
+
+    static CancellationToken ofJob(String topic, String jobKey) {
+        return new CancellationToken(topic, JOB + jobKey);
+    }
+
+    void cancelWith(Producer producer) {
+        if (handle.startsWith(JOB)) {
+            producer.cancel(topic, handle.substring(JOB.length()));
+        } else {
+            producer.recall(topic, handle);
+        }
+    }
 
     static CancellationToken of(SendReceipt receipt) {
         return new CancellationToken(

@@ -198,7 +198,11 @@ public final class TernTemplate {
         if (!message.isDelayed()) {
             throw new IllegalArgumentException("message: not delayed (expected: a delay or a delivery time)");
         }
-        return CancellationToken.of(sender.sendForReceipt(message)).toString();
+        SendReceipt receipt = sender.sendForReceipt(message);
+        return message.job()
+                .map(job -> CancellationToken.ofJob(receipt.partition().topic(), job.key()))
+                .orElseGet(() -> CancellationToken.of(receipt))
+                .toString();
     }
 
     /**
@@ -216,6 +220,19 @@ public final class TernTemplate {
         if (!parsed.handle().isEmpty()) {
             sender.cancel(parsed);
         }
+    }
+
+    /**
+     * Cancels the pending {@linkplain Message#replacing keyed job} with this key, if there is one. In a transaction, the
+     * cancellation takes effect only if the transaction commits.
+     *
+     * @param topic  the topic of the job
+     * @param jobKey the job key
+     * @throws TernMQException as for {@link #cancel(String)}
+     */
+    public void cancel(String topic, String jobKey) {
+        Message unused = Message.to(topic).replacing(jobKey); // rejects an invalid key before the commit
+        sender.cancel(CancellationToken.ofJob(topic, jobKey));
     }
 
     /**

@@ -44,6 +44,9 @@ record TransactionalSender(
         } else {
             warnings.onDeferredSend(message.topic());
             Message written = withWrittenBody(message);
+            if (written.job().isPresent()) {
+                ReservedSend unused = producer.reserve(written); // rejects an invalid job before the commit
+            }
             scope.add(new PendingOperation.DeferredSend(
                     queue, written, () -> producer.send(written), new CompletableFuture<>()));
         }
@@ -101,7 +104,7 @@ record TransactionalSender(
     void cancel(CancellationToken token) {
         TransactionScope scope = scope();
         Producer joined = joined(scope);
-        Runnable recall = () -> (joined != null ? joined : queue).recall(token.topic(), token.handle());
+        Runnable recall = () -> token.cancelWith(joined != null ? joined : queue);
         if (scope == null || joined != null) {
             recall.run();
         } else {

@@ -71,6 +71,7 @@ class EngineModelTest {
         DELIVERY(2, 14, 16),
         LOG(1, 1002),
         DEAD_LETTERS(1, 993_359_994),
+        JOBS(2),
         /** Deliveries with crashes, transaction checks and handlers that outlast their leases. */
         FAULTS(2, 4, 1002, 187_018_757);
 
@@ -86,6 +87,7 @@ class EngineModelTest {
             return switch (this) {
                 case DELIVERY, FAULTS -> DeliveryProgram.generate(seed, 30, this == FAULTS);
                 case LOG -> LogProgram.generate(seed, 25);
+                case JOBS -> JobProgram.generate(seed, 30);
                 case DEAD_LETTERS -> DeadLetterProgram.generate(seed, 16);
             };
         }
@@ -94,6 +96,7 @@ class EngineModelTest {
             return switch (this) {
                 case DELIVERY, FAULTS -> new DeliveryProgram(target, seed, this == FAULTS);
                 case LOG -> new LogProgram(target, seed);
+                case JOBS -> new JobProgram(target, seed);
                 case DEAD_LETTERS -> new DeadLetterProgram(target, seed);
             };
         }
@@ -112,7 +115,7 @@ class EngineModelTest {
     @Test
     void programsFollowTheModel() {
         assumeThat(MINUTES).as("the soak runs all kinds").isNull();
-        runAll(Kind.DELIVERY, Kind.LOG, Kind.DEAD_LETTERS);
+        runAll(Kind.DELIVERY, Kind.LOG, Kind.DEAD_LETTERS, Kind.JOBS);
     }
 
     @Tag("soak")

@@ -9,7 +9,7 @@ import java.util.Set;
 
 /** An instance's own sends time out after three seconds, which an fsync on a busy machine can exceed. */
 final class PatientSends {
-    private static final Set<String> SENDS = Set.of("send", "sendAsync", "reserve");
+    private static final Set<String> SENDS = Set.of("send", "sendAsync", "reserve", "cancel");
 
     private PatientSends() {}
 

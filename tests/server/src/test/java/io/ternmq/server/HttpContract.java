@@ -95,6 +95,7 @@ final class HttpContract {
                         dynamicTest("binary fields are sent, found by key, and follow an edit", this::binaryFields),
                         dynamicTest("a binary key selects the partition", this::binaryKeyRouting),
                         dynamicTest("a flag without a value is honoured", this::bareFlag),
+                        dynamicTest("a keyed job is replaced, skipped and cancelled", this::keyedJobs),
                         dynamicTest("an ordered group gets one key's messages in order", this::orderedGroup),
                         dynamicTest("a lease ends by extension, expiry or a nack", this::leases),
                         dynamicTest("sends to topics in turn fill all partitions", this::allPartitions),
@@ -111,6 +112,45 @@ final class HttpContract {
                                     .isEqualTo(400);
                             assertThat(response.body()).contains("\"field\":\"" + row.get(3) + "\"");
                         })));
+    }
+
+    private void keyedJobs() throws Exception {
+        List<String> results = new ArrayList<>();
+        for (String request : List.of(
+                "/cancel?",
+                "?delay=1h&request-id=1&",
+                "?delay=1h&",
+                "?delay=1h&unless-pending&",
+                "/cancel?",
+                "?delay=1h&request-id=1&",
+                "/cancel?",
+                "?delay=1h&at-most=1ms&")) {
+            String body = request.startsWith("/") ? "" : "{\"body\":\"m" + results.size() + "\"}";
+            results.add(api.json("POST", "topics/keyed/keyed-jobs" + request + "job=doc/42", body)
+                    .get("result")
+                    .asText());
+        }
+        assertThat(results)
+                .containsExactly(
+                        "not-pending", "added", "replaced", "skipped", "cancelled", "added", "not-pending", "added");
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(
+                                api.get("topics/keyed/messages?key=doc/42").findValuesAsText("body"))
+                        .containsExactly("m7"));
+        Map<String, String> errors = Map.of(
+                "job=a",
+                "delay: none",
+                "delay=1h",
+                "job",
+                "job=%02&delay=1h",
+                "job key",
+                "job=a&delay=1h&at-most=0s",
+                "at-most");
+        for (var error : errors.entrySet()) {
+            HttpResponse<String> response = api.send("POST", "topics/keyed/keyed-jobs?" + error.getKey(), "{}");
+            assertThat(response.statusCode()).as(response.body()).isEqualTo(400);
+            assertThat(response.body()).contains(error.getValue());
+        }
     }
 
     private void sendsKeepJson() throws Exception {

@@ -173,6 +173,10 @@ public final class TimedMessages implements TimerAdmin {
                                     null,
                                     // marks the copy as an intentional duplicate
                                     Map.of(PropertyNames.REDRIVEN_FROM, timer.offsetId()));
+                    String jobKey = record.property(PropertyNames.JOB_KEY);
+                    if (jobKey != null) {
+                        copy[0].properties().put(PropertyNames.JOB_KEY, jobKey);
+                    }
                     return true;
                 });
             }

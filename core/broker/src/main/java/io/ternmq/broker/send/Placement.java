@@ -8,6 +8,7 @@ import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.JobRequest;
 import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Destination;
@@ -24,6 +25,7 @@ import io.ternmq.shard.dedup.RetriedSends;
 import io.ternmq.shard.delay.DelayLevels;
 import io.ternmq.shard.delay.DelayRule;
 import io.ternmq.shard.record.MessageId;
+import io.ternmq.shard.timer.JobRule;
 import io.ternmq.shard.timer.PlaceTimer;
 import io.ternmq.shard.timer.PlaceTimers;
 import io.ternmq.shard.timer.TimerKey;
@@ -255,6 +257,27 @@ final class Placement {
                 ? deduplicated(request, writer, message, new PlaceTimer(key))
                 : new TimerWithChanges(new PlaceTimer(key), writer.alongside());
         return command(request, writer, rule, request.queueNo(), key, message);
+    }
+
+    /** Returns the command for a keyed job. It becomes a timer even if it is due, so that it can be forwarded. */
+    SendCommand job(Request request, RecordWriter writer, JobRequest job, long nowMs) {
+        SentProperties sent = writer.properties();
+        String topic = request.topic().name();
+        if (sent.isTransactional() || sent.isCancelling() || writer.delayLevel() > 0) {
+            throw new RejectedException(
+                    ErrorCode.WRONG_KIND, "a keyed job cannot be transactional, cancel a timer or have a delay level");
+        }
+        long dueMs = dueMs(writer, nowMs);
+        if (dueMs == TimerRule.NOT_TIMED) {
+            throw new RejectedException(ErrorCode.ILLEGAL, job.missingDelay());
+        }
+        writer.change(properties -> {
+            TimerRule.addDestination(properties, topic, request.queueId(), Math.max(nowMs, dueMs));
+            Destination.alwaysFollowKey(properties, request.queueId());
+            properties.put(PropertyNames.JOB_KEY, job.key());
+        });
+        var rule = new JobRule(request.topic(), job, writer.property(PropertyNames.UNIQUE_KEY));
+        return command(request, writer, rule, request.queueNo(), null, write(request, writer, Names.TIMER_TOPIC, 0));
     }
 
     /** Stores a request's own changes atomically with its timed message. */

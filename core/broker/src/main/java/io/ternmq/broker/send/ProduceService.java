@@ -25,6 +25,7 @@ import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.JobRequest;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.protocol.upgrade.Feature;
@@ -321,7 +322,10 @@ public final class ProduceService {
                 properties.kind(),
                 nowMs,
                 route(produceRequest, topic, writer.properties()));
-        if (isExhausted(produceRequest, topic.name(), writer.reconsumeTimes())) {
+        JobRequest job = produceRequest.job();
+        if (job != null) {
+            submit(produceRequest, placement.job(request, writer, job, nowMs), nowMs);
+        } else if (isExhausted(produceRequest, topic.name(), writer.reconsumeTimes())) {
             deadLetter(produceRequest, request, writer, nowMs);
         } else if (properties.isCancelling() && properties.isTimed()) {
             cancel(request, writer, nowMs);
@@ -583,8 +587,10 @@ public final class ProduceService {
         Client client = command.request().client();
         Topic topic = command.request().topic();
         // An atomic request comes from the server itself. Its ids are new, and it must keep its order with other
-        // writes.
-        if (duplicates.isNeeded(client, topic) && !(produceRequest instanceof AtomicProduceRequest)) {
+        // writes. The repeats of a keyed job all come to one shard.
+        if (duplicates.isNeeded(client, topic)
+                && !(produceRequest instanceof AtomicProduceRequest)
+                && produceRequest.job() == null) {
             ProduceCallback callback = command.request().callback();
             duplicates.find(
                     client, topic.name(), command.deduplicatedIds(), command.heldBytes(), callback.after(found -> {

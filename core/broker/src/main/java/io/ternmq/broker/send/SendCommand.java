@@ -10,6 +10,7 @@ import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.Appended;
+import io.ternmq.protocol.send.JobOutcome;
 import io.ternmq.protocol.send.OtherBroker;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.StoredMessages;
@@ -25,6 +26,7 @@ import io.ternmq.shard.dedup.ProducerBatchRule;
 import io.ternmq.shard.dedup.RetriedBatchRule;
 import io.ternmq.shard.record.DeduplicationEntry;
 import io.ternmq.shard.record.MessageId;
+import io.ternmq.shard.timer.JobRule;
 import io.ternmq.shard.timer.RecallHandle;
 import io.ternmq.shard.timer.TimerKey;
 import java.util.List;
@@ -186,7 +188,10 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
         if (unknownDetail != null) {
             request.callback().onUnknown(unknownDetail);
         } else if (rejection == null) {
-            listener.stored(request.topic().name(), request.kind(), messageCount(), recordBytes(), request.sentMs());
+            if (jobOutcome() != JobOutcome.SKIPPED) {
+                listener.stored(
+                        request.topic().name(), request.kind(), messageCount(), recordBytes(), request.sentMs());
+            }
             request.callback().onSuccess(this);
         } else {
             request.callback().onRejected(rejection);
@@ -268,5 +273,10 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
     @Override
     public long appendTimeMs() {
         return request().topic().sendRules().usesAppendTime() && storeTimeMs() > 0 ? storeTimeMs() : Appended.NO_TIME;
+    }
+
+    @Override
+    public @Nullable JobOutcome jobOutcome() {
+        return rule() instanceof JobRule job ? job.outcome() : null;
     }
 }

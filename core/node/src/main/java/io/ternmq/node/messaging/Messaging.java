@@ -39,6 +39,7 @@ import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.Appended;
+import io.ternmq.protocol.send.JobOutcome;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.protocol.upgrade.Feature;
@@ -77,6 +78,7 @@ public final class Messaging {
     final ShardChooser chooser;
     private final Node node;
     private final PartitionDirectory topics;
+    private final JobRouter jobs;
     private final RoundRobin receiveTurns = new RoundRobin();
 
     public Messaging(Node node) {
@@ -84,12 +86,14 @@ public final class Messaging {
         this.router = node.router();
         this.chooser = new ShardChooser(router);
         this.topics = new PartitionDirectory(router);
+        this.jobs = new JobRouter(router, chooser);
     }
 
     /** Registers the messaging requests that other nodes may send to this node. */
     public static void register(Node node) {
         node.register(
                 StoreMessages.class,
+                ChangeJob.class,
                 FindOrCreateTopic.class,
                 FindDuplicates.class,
                 TopicLayout.FindTopicLayout.class,
@@ -317,6 +321,16 @@ public final class Messaging {
         BrokerServices.of(shard)
                 .produce
                 .endTransaction(shard.client(caller), end, callback.after(done -> callback.onSuccess(true)));
+    }
+
+    /** Sends or cancels a keyed job, in whichever shard has its key. */
+    public void changeJob(Caller caller, ChangeJob change, Callback<JobOutcome> callback) {
+        jobs.route(caller, change, callback);
+    }
+
+    /** Sends or cancels a keyed job in a queue that has only this shard. */
+    public void changeJob(Caller caller, LocalShard shard, ChangeJob change, Callback<JobOutcome> callback) {
+        change.execute(shard, shard.client(caller), callback);
     }
 
     /** Recalls a timed message by the handle from its send response. The callback gets the message id. */

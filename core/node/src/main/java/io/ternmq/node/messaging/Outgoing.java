@@ -27,7 +27,7 @@ public record Outgoing(byte[] body, Map<String, String> properties, int sysFlag,
         return new Outgoing(record.body(), properties, 0, record.bornTimestamp());
     }
 
-    static Outgoing of(MessageFields fields) {
+    public static Outgoing of(MessageFields fields) {
         DirectBuffer properties = fields.propertiesBytes();
         return new Outgoing(
                 fields.copyOfBody(),

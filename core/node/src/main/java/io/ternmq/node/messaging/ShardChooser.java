@@ -67,6 +67,12 @@ final class ShardChooser {
                 layout.map().shardAt(Partitioner.hashedShard(id, layout.map().shardCount())));
     }
 
+    /** Returns the shard in which a keyed job waits. It is one of the topic's first shards, so growth never moves it. */
+    ShardHandle byJobKey(KeyRouting layout, String key) {
+        return shard(
+                layout.map().shardAt(Partitioner.hashedShard(key, layout.map().initialShardCount())));
+    }
+
     /** Returns the shard of a compacted topic's message without an ordering key. */
     ShardHandle byCompactedKey(KeyRouting layout, @Nullable String keysProperty) {
         String key = Partitioner.firstKey(keysProperty);

@@ -7,6 +7,7 @@ import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.send.JobRequest;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,11 @@ record StoreMessages(Send send, boolean mayCreate, int routeSize) implements Sha
     public void execute(LocalShard shard, Client client, Callback<Sent> callback) {
         String broker = shard.identity().brokerName();
         ProduceCallback sent = ProduceCallback.mapping(callback, stored -> Sent.of(broker, stored));
-        BrokerServices.of(shard).creations.send(client, new Cursor(), sent);
+        BrokerServices.of(shard).creations.send(client, new Cursor(null), sent);
+    }
+
+    ProduceRequest toRequest(JobRequest job) {
+        return new Cursor(job);
     }
 
     /** A replicated shard deduplicates retries by message id. Redriven messages are never deduplicated. */
@@ -32,7 +37,17 @@ record StoreMessages(Send send, boolean mayCreate, int routeSize) implements Sha
     }
 
     private final class Cursor implements ProduceRequest {
+        private final @Nullable JobRequest job;
         private int next;
+
+        Cursor(@Nullable JobRequest job) {
+            this.job = job;
+        }
+
+        @Override
+        public @Nullable JobRequest job() {
+            return job;
+        }
 
         @Override
         public String topic() {
@@ -88,7 +103,7 @@ record StoreMessages(Send send, boolean mayCreate, int routeSize) implements Sha
 
         @Override
         public ProduceRequest retain() {
-            return new Cursor();
+            return new Cursor(job);
         }
     }
 }

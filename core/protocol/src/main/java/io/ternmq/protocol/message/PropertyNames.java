@@ -53,6 +53,9 @@ public final class PropertyNames {
     /** When the message {@linkplain MessageExpiry expires}, in epoch milliseconds. TernMQ-specific. */
     public static final String EXPIRES_AT_MS = "__TERN_EXPIRES";
 
+    /** Leads from a delayed message to its entry in the index of keyed jobs. Setting it does not create an entry. */
+    public static final String JOB_KEY = "__TERN_JOB";
+
     /**
      * Set on a message that was deliberately resent, such as a redriven dead letter. The value is the offset message
      * id of the original message.

@@ -44,6 +44,7 @@ public final class ReservedProperties {
             ORIGIN_MESSAGE_ID,
             "ORIGIN_GROUP",
             PropertyNames.RETRY_GROUP,
+            PropertyNames.JOB_KEY,
             PropertyNames.DEAD_LETTER_RETRIES,
             PropertyNames.ORIGIN_DELETED,
             DEAD_LETTER_ORIGIN_TOPIC,

@@ -142,5 +142,8 @@ public final class RequestCode {
     /** Calls an operation of the admin interface; the bodies are an {@link AdminCallRequest} and its response. */
     public static final int TERN_ADMIN_CALL = 910_004;
 
+    /** Sends or cancels a keyed job. It is no ordinary send, so that other servers cannot ignore the key. */
+    public static final int TERN_JOB = 910_005;
+
     private RequestCode() {}
 }

@@ -132,4 +132,9 @@ public interface ProduceRequest {
     default boolean isTransactional() {
         return false;
     }
+
+    /** Returns null unless the request's single message is a keyed job. */
+    default @Nullable JobRequest job() {
+        return null;
+    }
 }

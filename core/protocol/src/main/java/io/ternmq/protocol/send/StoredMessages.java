@@ -62,4 +62,9 @@ public interface StoredMessages {
     /** Returns the handle with which a client recalls a timed message of this broker; null for other messages. */
     @Nullable
     String recallHandle(String brokerName);
+
+    /** Returns the result of a {@linkplain ProduceRequest#job keyed job}, for which nothing else here is valid. */
+    default @Nullable JobOutcome jobOutcome() {
+        return null;
+    }
 }

@@ -62,6 +62,8 @@ public enum Feature {
 
     /** Users have quotas, and the state table records what counts against them. */
     USER_QUOTAS(FeatureLevel.V0_4),
+    /** A shard has an index from job keys to their pending timers. */
+    KEYED_JOBS(FeatureLevel.V0_4),
 
     /** A topic can opt out of the deadline for erasure. */
     OPTIONAL_ERASURE(FeatureLevel.V0_4),

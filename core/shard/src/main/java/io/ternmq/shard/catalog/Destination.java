@@ -74,6 +74,11 @@ public final class Destination {
         }
     }
 
+    /** Like {@link #followKey}, for a message that waits in a shard that its key has not chosen. */
+    public static void alwaysFollowKey(Map<String, String> properties, int queueId) {
+        properties.put(PropertyNames.REAL_QUEUE_ID, FOLLOWS_KEY + queueId);
+    }
+
     /** Returns whether a value of {@link PropertyNames#REAL_QUEUE_ID} lets its message follow its key. */
     public static boolean followsKey(@Nullable String stored) {
         return stored != null && stored.startsWith(FOLLOWS_KEY);

@@ -136,6 +136,10 @@ public abstract class AppendCommand extends Command {
         return messages[i];
     }
 
+    protected final AppendRule rule() {
+        return rule;
+    }
+
     /** Returns the store time, in epoch milliseconds. */
     public final long storeTimeMs() {
         return storeTimeMs;

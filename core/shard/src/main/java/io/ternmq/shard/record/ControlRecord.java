@@ -23,6 +23,7 @@ public sealed interface ControlRecord
                 StateChanged,
                 HalfMessageChange,
                 TimerRecord,
+                JobRecord,
                 LeaseRecord,
                 FirstSendChange,
                 ProducerChange,
@@ -75,6 +76,9 @@ public sealed interface ControlRecord
             case TransactionBegun.KIND -> TransactionBegun.decode(in);
             case TransactionExtended.KIND -> TransactionExtended.decode(in);
             case TransactionEnded.KIND -> TransactionEnded.decode(in);
+            case JobPlaced.KIND -> JobPlaced.decode(in);
+            case JobEnded.KIND -> JobEnded.decode(in);
+            case JobDecided.KIND -> JobDecided.decode(in);
             case FirstSendNoted.KIND -> FirstSendNoted.decode(in);
             case FirstSendForgotten.KIND -> FirstSendForgotten.decode(in);
             default ->

@@ -20,6 +20,7 @@ import io.ternmq.shard.record.FirstSendNoted;
 import io.ternmq.shard.record.GroupDeleted;
 import io.ternmq.shard.record.GroupPut;
 import io.ternmq.shard.record.HalfMessageChange;
+import io.ternmq.shard.record.JobRecord;
 import io.ternmq.shard.record.LeaseRecord;
 import io.ternmq.shard.record.LogFreed;
 import io.ternmq.shard.record.LogTrimmed;
@@ -61,7 +62,8 @@ public final class ShardState {
     private static final int TIMER_SLICES = LEASE_SLICES + StateBuckets.COUNT;
 
     private static final int PRODUCER_SLICES = TIMER_SLICES + Timers.SLICE_COUNT;
-    private static final int ROW_SLICES = PRODUCER_SLICES + ProducerTable.PARTS;
+    private static final int JOB_SLICES = PRODUCER_SLICES + ProducerTable.PARTS;
+    private static final int ROW_SLICES = JOB_SLICES + JobTable.SLICE_COUNT;
 
     private final GroupTable groups = new GroupTable();
     private final Progress progress = new Progress();
@@ -71,6 +73,7 @@ public final class ShardState {
     private final HalfMessages halfMessages = new HalfMessages();
     private final LeaseTable leases = new LeaseTable();
     private final Timers timers = new Timers();
+    private final JobTable jobs = new JobTable();
     private final DeduplicationTable deduplication = new DeduplicationTable();
     private final ProducerTable producers = new ProducerTable(this::featureLevel);
     private final ProducerTransactions producerTransactions;
@@ -147,6 +150,10 @@ public final class ShardState {
         return timers;
     }
 
+    public JobTable jobs() {
+        return jobs;
+    }
+
     public ProducerTable producers() {
         return producers;
     }
@@ -182,10 +189,11 @@ public final class ShardState {
                 + settings.heapBytes();
     }
 
-    /** Returns the estimated heap size of pending transactions, deduplication ids and producer state. */
+    /** Returns the estimated heap size of pending transactions, deduplication ids, keyed jobs and producer state. */
     public long transactionBytes() {
         return (long) HeapBytes.HALF_MESSAGE * halfMessages.count()
                 + (long) HeapBytes.DEDUPLICATION_ID * deduplication.count()
+                + jobs.heapBytes()
                 + producers.heapBytes()
                 + producerTransactions.heapBytes();
     }
@@ -242,6 +250,8 @@ public final class ShardState {
             halfMessages.apply(change, id -> position >= stamps[HALF_SLICES + StateBuckets.of(id)]);
         } else if (record instanceof TimerRecord timer) {
             timers.apply(timer, position);
+        } else if (record instanceof JobRecord job) {
+            jobs.apply(job, position);
         } else if (record instanceof QueuesTrimmed trimmed) {
             if (isUnapplied(TOPIC_SLICES, trimmed.topic(), position)) {
                 apply(trimmed);
@@ -329,10 +339,10 @@ public final class ShardState {
         }
     }
 
-    /** Returns the number of slices for a checkpoint that begins now. Producers and rows may need none. */
+    /** Returns the number of slices for a checkpoint that begins now. Producers, jobs and rows may need none. */
     public int sliceCount() {
         int rowSlices = settings.beginCheckpoint();
-        return rowSlices > 0 || (producers.isCompact() && !producers.isEmpty())
+        return rowSlices > 0 || jobs.count() > 0 || (producers.isCompact() && !producers.isEmpty())
                 ? ROW_SLICES + rowSlices
                 : PRODUCER_SLICES;
     }
@@ -368,8 +378,10 @@ public final class ShardState {
             leases.write(slice - LEASE_SLICES, out);
         } else if (slice < PRODUCER_SLICES) {
             timers.write(slice - TIMER_SLICES, out);
-        } else if (slice < ROW_SLICES) {
+        } else if (slice < JOB_SLICES) {
             producers.writePart(slice - PRODUCER_SLICES, out);
+        } else if (slice < ROW_SLICES) {
+            jobs.write(slice - JOB_SLICES, out);
         } else {
             settings.writeRows(out);
         }
@@ -412,8 +424,10 @@ public final class ShardState {
             leases.restore(in);
         } else if (slice < PRODUCER_SLICES) {
             timers.restore(slice - TIMER_SLICES, in, stamp);
-        } else {
+        } else if (slice < JOB_SLICES) {
             producers.restorePart(slice - PRODUCER_SLICES, in);
+        } else {
+            jobs.restore(slice - JOB_SLICES, in, stamp);
         }
     }
 
@@ -445,6 +459,7 @@ public final class ShardState {
             changedTopics.add(deleted.topic());
             deletedTopics.put(deleted.topic(), position);
         }
+        jobs.removeTopic(deleted.topic(), position);
         effects.dropQueues(deleted.queueNos(), position);
         producerTransactions.dropQueues(deleted.queueNos());
         for (int bucket = 0; bucket < StateBuckets.COUNT; bucket++) {

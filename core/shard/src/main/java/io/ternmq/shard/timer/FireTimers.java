@@ -5,6 +5,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.copy.DueDelivery;
+import io.ternmq.shard.record.JobPlaced;
 import io.ternmq.shard.record.TimersFired;
 import io.ternmq.shard.record.TimersFired.TopicCount;
 import java.util.List;
@@ -41,6 +42,10 @@ final class FireTimers extends Command {
                     bytes += length;
                     delivery.due().deliver(record.wrap(buffer, index, length), queueNo, at, decision);
                     counts.merge(DueDelivery.topicOf(record), 1, Integer::sum);
+                    JobPlaced job = decision.state().jobs().jobOf(record, slot, at);
+                    if (job != null) {
+                        decision.append(job.ended());
+                    }
                     return true;
                 });
             }

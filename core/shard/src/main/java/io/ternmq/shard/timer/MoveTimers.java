@@ -6,6 +6,7 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.DeletedTopics;
 import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.record.JobPlaced;
 import io.ternmq.shard.record.TimerCancelled;
 import io.ternmq.shard.record.TimersMoved;
 import io.ternmq.shard.state.Timers;
@@ -48,15 +49,22 @@ final class MoveTimers extends Command {
     private void move(Decision decision, DirectBuffer buffer, int index, int length, long offset) {
         record.wrap(buffer, index, length);
         TimerKey key = TimerKey.of(record);
+        JobPlaced job = decision.state().jobs().jobOf(record, slot, offset);
         isPlaced = false;
         if (!DeletedTopics.of(decision.state()).contains(record)) {
             delivery.due().attempt(record, delivery.queueNo(slot), offset, decision, () -> {
-                PlaceTimer.place(decision, new EncodedMessage(buffer, index, length, 0), key);
+                EncodedMessage placed = PlaceTimer.place(decision, new EncodedMessage(buffer, index, length, 0), key);
+                if (job != null) {
+                    decision.append(job.movedTo(PlaceTimer.slot(decision, key), placed.queueOffset(), job.dueMs()));
+                }
                 isPlaced = true;
             });
         }
         if (!isPlaced) {
             decision.append(new TimerCancelled(slot, offset, key.topic()));
+            if (job != null) {
+                decision.append(job.ended());
+            }
         }
     }
 

@@ -35,18 +35,10 @@ public record PlaceTimer(TimerKey key) implements AppendRule {
 
     /** @param isFirst whether it is the command's first timer; the state does not yet show the earlier ones */
     void append(EncodedMessage message, Decision decision, boolean isFirst) {
-        Timers timers = decision.state().timers();
-        long second = decision.nowMs() / TimerSlots.SECOND_MS;
-        EncodedMessage placed;
-        if (timers.pendingCount() == 0 && second > timers.hand()) {
-            // The wheel's cursor does not advance while no timer is pending, so it has to catch up first.
-            if (isFirst) {
-                moveHand(decision, second);
-            }
-            placed = place(decision, message, key, second, second * TimerSlots.SECOND_MS);
-        } else {
-            placed = place(decision, message, key);
+        if (isFirst && hand(decision) > decision.state().timers().hand()) {
+            moveHand(decision, hand(decision));
         }
+        EncodedMessage placed = place(decision, message, key);
         message.appended(placed.queueOffset(), placed.position());
         appended(message, decision);
     }
@@ -61,18 +53,28 @@ public record PlaceTimer(TimerKey key) implements AppendRule {
      * next.
      */
     static EncodedMessage place(Decision decision, EncodedMessage message, TimerKey key) {
-        Timers timers = decision.state().timers();
-        return place(decision, message, key, timers.hand(), timers.firedMs());
+        var placed = new EncodedMessage(
+                message.buffer(), message.index(), message.length(), key.tagHash(placedMs(decision, key)));
+        decision.append(placed, topic(decision).queueNo(slot(decision, key)));
+        return placed;
     }
 
-    private static EncodedMessage place(
-            Decision decision, EncodedMessage message, TimerKey key, long hand, long firedMs) {
-        long placedMs = Math.max(key.dueMs(), firedMs);
-        int slot = TimerSlots.place(hand, placedMs / TimerSlots.SECOND_MS);
-        EncodedMessage placed =
-                new EncodedMessage(message.buffer(), message.index(), message.length(), key.tagHash(placedMs));
-        decision.append(placed, topic(decision).queueNo(slot));
-        return placed;
+    /** Returns the slot in which the current command places a timer. */
+    static int slot(Decision decision, TimerKey key) {
+        return TimerSlots.place(hand(decision), placedMs(decision, key) / TimerSlots.SECOND_MS);
+    }
+
+    private static long placedMs(Decision decision, TimerKey key) {
+        long firedMs = Math.max(decision.state().timers().firedMs(), hand(decision) * TimerSlots.SECOND_MS);
+        return Math.max(key.dueMs(), firedMs);
+    }
+
+    /** The wheel's cursor does not advance while no timer is pending, so the next timer makes it catch up. */
+    private static long hand(Decision decision) {
+        Timers timers = decision.state().timers();
+        return timers.pendingCount() == 0
+                ? Math.max(timers.hand(), decision.nowMs() / TimerSlots.SECOND_MS)
+                : timers.hand();
     }
 
     /**

@@ -44,6 +44,7 @@ public final class RecallTimer extends OutcomeCommand<Integer> {
             removeDeduplicationEntry(decision);
             hasCancelled = true;
         }
+        search.jobs().forEach(job -> decision.append(job.ended()));
         if (!search.isComplete() || (!hasCancelled && searchAgain(decision))) {
             decision.continueLater(this);
         }

@@ -9,6 +9,7 @@ import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.record.JobPlaced;
 import io.ternmq.shard.record.TimerCancelled;
 import java.util.List;
 
@@ -19,6 +20,7 @@ public final class ReplaceTimer implements AppendRule {
     private final QueueIndex queues;
     private final TimerKey key;
     private List<TimerCancelled> cancellations = List.of();
+    private List<JobPlaced> jobs = List.of();
 
     public ReplaceTimer(LogReader reader, QueueIndex queues, TimerKey key) {
         this.reader = reader;
@@ -30,6 +32,7 @@ public final class ReplaceTimer implements AppendRule {
     public boolean admits(Command command, Decision decision) {
         var search = new TimerSearch(reader, queues, key);
         cancellations = search.next(decision, Integer.MAX_VALUE);
+        jobs = search.jobs();
         if (cancellations.isEmpty()) {
             command.reject(
                     ErrorCode.UNKNOWN_MESSAGE,
@@ -47,9 +50,13 @@ public final class ReplaceTimer implements AppendRule {
     public void appended(EncodedMessage message, Decision decision) {
         cancellations.forEach(decision::append);
         MessageRecord copy = message.wrap(new MessageRecord());
-        MovedTimers.record(
-                decision,
-                key,
-                copy.topic().equals(Names.TIMER_TOPIC) ? TimerKey.of(copy).dueMs() : MovedTimers.DELIVERED);
+        TimerKey moved = copy.topic().equals(Names.TIMER_TOPIC) ? TimerKey.of(copy) : null;
+        MovedTimers.record(decision, key, moved == null ? MovedTimers.DELIVERED : moved.dueMs());
+        for (JobPlaced job : jobs) {
+            decision.append(
+                    moved == null
+                            ? job.ended()
+                            : job.movedTo(PlaceTimer.slot(decision, moved), message.queueOffset(), moved.dueMs()));
+        }
     }
 }

@@ -8,6 +8,7 @@ import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.record.JobPlaced;
 import io.ternmq.shard.record.TimerCancelled;
 import io.ternmq.shard.state.TimerSlots;
 import io.ternmq.shard.state.Timers;
@@ -34,6 +35,7 @@ final class TimerSearch {
     private boolean isComplete;
     private boolean hasUnreadable;
     private List<TimerCancelled> pending = new ArrayList<>();
+    private final List<JobPlaced> jobs = new ArrayList<>();
 
     TimerSearch(LogReader reader, QueueIndex queues, TimerKey key) {
         this.reader = reader;
@@ -45,10 +47,16 @@ final class TimerSearch {
     /** Scans about so many index entries, and returns the records that would cancel the pending timers among them. */
     List<TimerCancelled> next(Decision decision, int countMax) {
         pending = new ArrayList<>();
+        jobs.clear();
         try (ReadScratch scratch = new ReadScratch()) {
             isComplete = scan(decision, countMax, scratch);
         }
         return pending;
+    }
+
+    /** Returns the keyed jobs among the timers that the last call of {@link #next} has found. */
+    List<JobPlaced> jobs() {
+        return jobs;
     }
 
     boolean isComplete() {
@@ -118,6 +126,10 @@ final class TimerSearch {
                             TimerKey.of(record.wrap(buffer, index, length)).equals(key);
                     if (matches && !decision.state().timers().isCancelled(slot, offset)) {
                         pending.add(new TimerCancelled(slot, offset, key.topic()));
+                        JobPlaced job = decision.state().jobs().jobOf(record, slot, offset);
+                        if (job != null) {
+                            jobs.add(job);
+                        }
                     }
                     matchCount += matches ? 1 : 0;
                     return true;

@@ -37,7 +37,7 @@ abstract class PendingSend extends Request {
     }
 
     @Override
-    protected final String description() {
+    protected String description() {
         return "send to " + encoded.partition();
     }
 
@@ -77,11 +77,15 @@ abstract class PendingSend extends Request {
         }
     }
 
+    /** @throws BadFieldException if the response is malformed */
+    SendReceipt receipt(RemotingFrame response) {
+        return encoded.receipt(StoredOffset.of(response, 1).get(0), Optional.ofNullable(response.get("recallHandle")));
+    }
+
     private void accepted(RemotingFrame response) {
         SendReceipt receipt;
         try {
-            receipt = encoded.receipt(
-                    StoredOffset.of(response, 1).get(0), Optional.ofNullable(response.get("recallHandle")));
+            receipt = receipt(response);
         } catch (BadFieldException unreadable) {
             fail(new OutcomeUnknownException("cannot " + description() + ": malformed response", unreadable));
             return;

@@ -15,6 +15,7 @@ import io.ternmq.engine.SendListener;
 import io.ternmq.protocol.batch.BatchCompression;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.send.JobRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +89,7 @@ public final class SendClient {
     }
 
     private static boolean mayShareRequest(OutgoingMessage message) {
-        return !message.message().isDelayed() && message.message().priority() == 0;
+        return !message.message().isDelayed() && message.message().priority() == 0 && message.job() == null;
     }
 
     /** Sends a message with additional system properties. */
@@ -98,6 +99,11 @@ public final class SendClient {
             WireMessage encoded = encode(partition, message, reserved);
             ServerConnection connection = connection(partition);
             var result = new CompletableFuture<SendReceipt>();
+            JobRequest job = message.job();
+            if (job != null) {
+                submitAlone(connection, partition, new JobSend(context, encoded, job, result), result);
+                return result;
+            }
             // A copy goes alone, because RocketMQ gives all messages of a request one creation time.
             Runnable send = reserved.isEmpty() && mayShareRequest(message) && message.original() == null
                     ? () -> accumulator.add(connection, encoded, hasKey(message), false, completing(result))

@@ -43,6 +43,7 @@ public final class DelayedMessages {
                 markAdvanced(connection, seq);
             }
             markMoved(connection, seq, formerTime(id, fromMs), Math.max(fromMs, dueMs));
+            JobRows.keepKey(dialect, connection, seq, dueMs);
             String update = "UPDATE tern_waiting SET due = ? WHERE seq = ? AND id = ? AND half IS NULL";
             return dialect.update(connection, update, dueMs, seq, id) == 1;
         });

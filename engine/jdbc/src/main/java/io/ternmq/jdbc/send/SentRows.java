@@ -58,7 +58,7 @@ public final class SentRows {
                 dialect.deleteUnlocked(
                         connection,
                         "tern_sent",
-                        List.of("high", "low"),
+                        Dialect.SENT_KEY,
                         "high = " + row.key().get(0) + " AND low = " + row.key().get(1) + " AND until <= $now");
             } else {
                 live.put(row.key(), row.first());

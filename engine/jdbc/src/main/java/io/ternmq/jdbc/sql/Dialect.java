@@ -23,6 +23,8 @@ public interface Dialect extends Statements {
 
     List<String> ONCE_KEY = List.of("grp", "part", "pos");
 
+    List<String> SENT_KEY = List.of("high", "low");
+
     /** Returns the schema script family: {@code postgresql} or {@code mysql}. */
     String family();
 

@@ -22,6 +22,8 @@ final class MySqlKeyedDelete {
     static int run(Connection connection, ReadRouting routing, String table, List<String> key, String condition)
             throws SQLException {
         String columns = String.join(", ", key);
+        // The keys are not locked between the two statements, and an expired id or job key can be renewed meanwhile.
+        String recheck = key.equals(Dialect.SENT_KEY) ? " WHERE " + condition : "";
         String after = "";
         int deleted = 0;
         try (Statement statement = connection.createStatement()) {
@@ -30,7 +32,7 @@ final class MySqlKeyedDelete {
                         + " ORDER BY " + columns + " LIMIT " + PAGE_ROWS + " FOR UPDATE SKIP LOCKED";
                 List<long[]> page = routing.onPrimary(connection, open -> keys(statement, select, key.size()));
                 if (!page.isEmpty()) {
-                    deleted += statement.executeUpdate(delete(table, key, page));
+                    deleted += statement.executeUpdate(delete(table, key, page) + recheck);
                 }
                 if (page.size() < PAGE_ROWS) {
                     return deleted;
@@ -59,14 +61,16 @@ final class MySqlKeyedDelete {
         for (long[] values : page) {
             StringJoiner row = new StringJoiner(", ", "SELECT ", "");
             for (int i = 0; i < values.length; i++) {
-                row.add(values[i] + " AS " + key.get(i));
+                row.add(values[i] + " AS key_" + key.get(i));
             }
             rows.add(row.toString());
         }
         return "DELETE t FROM (" + rows + ") k STRAIGHT_JOIN " + table + " t FORCE INDEX (PRIMARY) ON "
                 + String.join(
                         " AND ",
-                        key.stream().map(name -> "t." + name + " = k." + name).toList());
+                        key.stream()
+                                .map(name -> "t." + name + " = k.key_" + name)
+                                .toList());
     }
 
     /**

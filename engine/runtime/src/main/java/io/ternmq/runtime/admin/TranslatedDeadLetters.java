@@ -93,6 +93,9 @@ record TranslatedDeadLetters(AdminCalls calls, Converters converters, String gro
     private MessageAdmin.Edit changes(ReceivedMessage dead, UnaryOperator<Message> edit) {
         Message before = editable(dead);
         Message after = edit.apply(before);
+        if (after.job().isPresent()) {
+            throw new IllegalArgumentException("message: a keyed job (expected: no job key in an edit)");
+        }
         if (after.isDelayed() || after.id().isPresent()) {
             throw new InvalidRequestException(
                     "edit: a delay or an id (expected: neither; a dead letter is sent at once, under its own id)");

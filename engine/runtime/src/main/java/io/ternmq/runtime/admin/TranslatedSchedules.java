@@ -38,6 +38,9 @@ public final class TranslatedSchedules implements Schedules {
     @Override
     public ScheduleStatus put(Schedule schedule) {
         Message message = schedule.message();
+        if (message.job().isPresent()) {
+            throw new IllegalArgumentException("message: a keyed job (expected: no job key in a schedule)");
+        }
         if (message.isDelayed()) {
             throw new InvalidRequestException(
                     "message: delayed (expected: no delay, because the schedule sets the send time)");

@@ -111,7 +111,8 @@ public final class EscapingEngine implements Engine {
                         out.body(),
                         out.reserved(),
                         out.routeSize(),
-                        out.original());
+                        out.original(),
+                        out.job());
     }
 
     @Override
@@ -368,6 +369,11 @@ public final class EscapingEngine implements Engine {
     @Override
     public CompletableFuture<RecallResult> recall(String topic, String handle, Object resource) {
         return engine.recall(escape(topic), handle, resource);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> mayHaveJobs(String topic) {
+        return engine.mayHaveJobs(escape(topic));
     }
 
     @Override

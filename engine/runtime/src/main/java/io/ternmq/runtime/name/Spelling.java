@@ -64,7 +64,12 @@ public record Spelling(Map<String, String> written) {
     }
 
     SendReceipt shown(SendReceipt receipt) {
-        return new SendReceipt(receipt.id(), shown(receipt.partition()), receipt.offset(), receipt.recallHandle());
+        return new SendReceipt(
+                receipt.id(),
+                shown(receipt.partition()),
+                receipt.offset(),
+                receipt.recallHandle(),
+                receipt.jobResult());
     }
 
     /** Returns the message with its topic name as the application sees it. */

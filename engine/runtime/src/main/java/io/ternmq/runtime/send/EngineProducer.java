@@ -1,8 +1,11 @@
 package io.ternmq.runtime.send;
 
+import io.ternmq.InvalidRequestException;
+import io.ternmq.JobResult;
 import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.Producer;
+import io.ternmq.QueueSelector;
 import io.ternmq.RecallResult;
 import io.ternmq.ReservedSend;
 import io.ternmq.SendReceipt;
@@ -57,6 +60,10 @@ public final class EngineProducer implements Producer {
 
     @Override
     public ReservedSend reserve(Message message) {
+        if (message.job().isPresent() && !message.isDelayed()) { // after the commit, the error would come too late
+            throw new InvalidRequestException(
+                    messagePreparer.request(message.job().get()).missingDelay());
+        }
         String id = message.id().orElseGet(messagePreparer::nextId);
         Message fixed = message.delay()
                 .map(delay -> message.deliverAt(engine.clock().instant().plus(delay)))
@@ -65,7 +72,9 @@ public final class EngineProducer implements Producer {
                 .flatMap(time -> outbox != null && resource != null
                         ? outbox.recallHandle(id, time)
                         : engine.recallHandle(fixed.topic(), id, time));
-        SendReceipt receipt = new SendReceipt(id, new Partition(fixed.topic(), "", -1), -1, handle);
+        SendReceipt receipt = message.job().isPresent()
+                ? OutgoingMessage.jobReceipt(id, fixed.topic(), null)
+                : new SendReceipt(id, new Partition(fixed.topic(), "", -1), -1, handle);
         return new ReservedSend() {
             @Override
             public SendReceipt receipt() {
@@ -119,8 +128,9 @@ public final class EngineProducer implements Producer {
         Message first = batch.get(0).message();
         List<Partition> partitions = Awaiting.get(engine.writable(first.topic()), plan.timeout());
         Partition[] targets = new Partition[batch.size()];
-        for (ListPart part : ListPart.split(batch, plan.selector())) {
-            Partition partition = plan.selector().select(part.selecting(), partitions);
+        QueueSelector selector = (batch.get(0).job() == null ? plan : plan.forJob()).selector();
+        for (ListPart part : ListPart.split(batch, selector)) {
+            Partition partition = selector.select(part.selecting(), partitions);
             part.indexes().forEach(index -> targets[index] = partition);
         }
         for (int i = 0; i < targets.length; i++) {
@@ -176,7 +186,7 @@ public final class EngineProducer implements Producer {
     private SendAttempts<SendReceipt> attempts(OutgoingMessage out, SendPlan ownPlan) {
         return new SendAttempts<>(
                 sendGate,
-                ownPlan,
+                out.job() == null ? ownPlan : ownPlan.forJob(),
                 out.message(),
                 (partition, routeSize, listener) -> engine.submit(
                         partition,
@@ -189,7 +199,7 @@ public final class EngineProducer implements Producer {
      * partition again by then, and knows only the default choice.
      */
     private OutgoingMessage deferred(OutgoingMessage out, int routeSize) {
-        return plan.hasDefaultSelector() ? out.routedAmong(routeSize) : out;
+        return plan.hasDefaultSelector() || out.job() != null ? out.routedAmong(routeSize) : out;
     }
 
     @Override
@@ -199,7 +209,7 @@ public final class EngineProducer implements Producer {
             SendReceipt unused = sendInTransaction(out, resource);
             return;
         }
-        if (plan.selector().isBound(out.message())
+        if ((out.job() != null || plan.selector().isBound(out.message()))
                 && !OutgoingMessage.routingKey(out.message()).isEmpty()) {
             // Only a response can tell that the key has moved to another partition.
             interceptors.observe(
@@ -251,6 +261,19 @@ public final class EngineProducer implements Producer {
             return outbox.recall(topic, handle, resource);
         }
         return Awaiting.get(resource != null ? engine.recall(topic, handle, resource) : engine.recall(topic, handle));
+    }
+
+    @Override
+    public JobResult cancel(String topic, String jobKey) {
+        OutgoingMessage request = messagePreparer.cancellation(topic, jobKey);
+        boolean isDeferred = outbox != null && resource != null;
+        if (!isDeferred && !Awaiting.get(engine.mayHaveJobs(topic))) {
+            return JobResult.NOT_PENDING;
+        }
+        SendReceipt receipt = resource != null
+                ? store(List.of(request), resource).get(0)
+                : attempts(request).startAndWait(plan.timeout().plus(GRACE));
+        return receipt.jobResult().orElseThrow();
     }
 
     private List<OutgoingMessage> batch(List<Message> messages) {
@@ -314,6 +337,9 @@ public final class EngineProducer implements Producer {
     }
 
     private SendAttempts<StoredMessage> requestAttempts(OutgoingMessage out, Duration timeout) {
+        if (out.job() != null) {
+            throw new IllegalArgumentException("job key: set by an interceptor (expected: none in a request)");
+        }
         return new SendAttempts<>(
                         sendGate,
                         plan.withAttempts(1),

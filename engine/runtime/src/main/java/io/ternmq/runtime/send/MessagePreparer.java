@@ -1,9 +1,11 @@
 package io.ternmq.runtime.send;
 
+import io.ternmq.KeyedJob;
 import io.ternmq.Message;
 import io.ternmq.SendInterceptor;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.send.JobRequest;
 import io.ternmq.runtime.message.ContextPropagation;
 import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.message.EpochMillis;
@@ -54,8 +56,9 @@ public final class MessagePreparer {
                 seen++;
             }
             String id = ready.id().orElse(reservedId);
-            return new OutgoingMessage(
+            var out = new OutgoingMessage(
                     id != null ? id : ids.next(), ready, converters.write(ready.body()), expiryOf(ready));
+            return ready.job().isEmpty() ? out : out.asJob(request(ready.job().get()));
         } catch (RuntimeException e) { // from an interceptor or a converter
             new SendInterceptorChain(plan.interceptors().subList(0, seen)).afterSend(ready, null, e);
             throw e;
@@ -74,5 +77,19 @@ public final class MessagePreparer {
                 .map(EpochMillis::ms)
                 .orElseGet(() -> dueMs + message.expireAfter().orElseThrow().toMillis());
         return Map.of(PropertyNames.EXPIRES_AT_MS, Long.toString(expiresAtMs));
+    }
+
+    JobRequest request(KeyedJob job) {
+        return new JobRequest(
+                job.replaces() ? JobRequest.Action.REPLACE : JobRequest.Action.SKIP,
+                job.key(),
+                job.atMost().map(Duration::toMillis).orElse(0L),
+                ids.next());
+    }
+
+    /** @throws IllegalArgumentException if no job can have this key */
+    OutgoingMessage cancellation(String topic, String jobKey) {
+        Message unused = Message.to(topic).replacing(jobKey);
+        return OutgoingMessage.cancellation(topic, new JobRequest(JobRequest.Action.CANCEL, jobKey, 0, ids.next()));
     }
 }

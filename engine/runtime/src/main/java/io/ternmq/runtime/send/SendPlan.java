@@ -3,6 +3,7 @@ package io.ternmq.runtime.send;
 import io.ternmq.QueueSelector;
 import io.ternmq.QueueSelectors;
 import io.ternmq.SendInterceptor;
+import io.ternmq.protocol.send.JobRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +42,17 @@ public record SendPlan(
     public static SendPlan of(List<SendInterceptor> interceptors) {
         return new SendPlan(
                 TIMEOUT, ATTEMPTS, QueueSelectors.byKeyOrInTurn(), List.copyOf(interceptors), Optional.empty());
+    }
+
+    /** A keyed job follows its key, and is retried only while the engine is sure to remember the first outcome. */
+    SendPlan forJob() {
+        Duration longest = Duration.ofMillis(JobRequest.OUTCOME_KEPT_MS / 2);
+        return new SendPlan(
+                timeout.compareTo(longest) < 0 ? timeout : longest,
+                attempts,
+                QueueSelectors.byKeyOrInTurn(),
+                interceptors,
+                lane);
     }
 
     public SendPlan withTimeout(Duration newTimeout) {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +94,7 @@ public final class SendResource {
     }
 
     public List<Operation> operations() {
+        var jobs = new KeyedJobResource(messaging, this::message);
         return List.of(
                 Operation.post(
                                 HttpCall.BASE + "/topics/{topic}/messages",
@@ -110,7 +112,9 @@ public final class SendResource {
                         .with(PARTITION, BY_KEY)
                         .accepts(MessagesBody.class)
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.list(Receipt.class), this::sendAll));
+                        .responds(ResponseSchema.list(Receipt.class), this::sendAll),
+                jobs.sendOperation(),
+                jobs.cancelOperation());
     }
 
     /** Returns whether a body of this media type describes a message rather than being the message body. */
@@ -120,6 +124,20 @@ public final class SendResource {
     }
 
     private void send(HttpCall call) {
+        send(call, call.path("topic"), List.of(message(call)), false);
+    }
+
+    /** Adds the parameters and the body that {@link #message} reads. */
+    static Operation.Builder withMessage(Operation.Builder operation, Parameter<?>... own) {
+        Stream<Parameter<?>> ofMessage =
+                Stream.of(ID, KEY, TAG, DELAY, AT, ORDERING_KEY, SINGLE_KEY, PRIORITY, BINARY_KEY);
+        return operation
+                .with(Stream.concat(Stream.of(own), ofMessage).toArray(Parameter<?>[]::new))
+                .accepts(MessageBody.class)
+                .orRawBody();
+    }
+
+    Outgoing message(HttpCall call) {
         boolean isEnvelope =
                 isEnvelope(Objects.requireNonNullElse(call.request().getHeader("Content-Type"), ""));
         MessageBody envelope = isEnvelope ? call.body(MessageBody.class) : MessageBody.EMPTY;
@@ -138,10 +156,7 @@ public final class SendResource {
                         either(call, PRIORITY, envelope.priority()),
                         binary(call, envelope.binary()))
                 .message(clock.time());
-        if (!isEnvelope) {
-            message = new Outgoing(call.bodyBytes(), message.properties(), 0, message.bornMs());
-        }
-        send(call, call.path("topic"), List.of(message), false);
+        return isEnvelope ? message : new Outgoing(call.bodyBytes(), message.properties(), 0, message.bornMs());
     }
 
     private static @Nullable BinaryFieldsJson binary(HttpCall call, @Nullable BinaryFieldsJson inBody) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Adapts a remoting send request to the broker's {@link ProduceRequest}. Reused; one instance per event loop. */
 final class RemotingProduceRequest implements ProduceRequest {
-    private static final int SYS_FLAGS_KEPT = SysFlag.COMPRESSED | SysFlag.MULTI_TAGS | SysFlag.COMPRESSION_MASK;
+    static final int SYS_FLAGS_KEPT = SysFlag.COMPRESSED | SysFlag.MULTI_TAGS | SysFlag.COMPRESSION_MASK;
     /**
      * Maximum messages per batch. The response header has a 32-digit id for each message, and clients accept headers
      * of at most 1 MB.

@@ -22,6 +22,8 @@ import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.JobOutcome;
+import io.ternmq.protocol.send.JobRequest;
 import io.ternmq.runtime.message.MessageIds;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,6 +64,27 @@ final class DatabaseSends {
                     ErrorCode.ILLEGAL, "delay: in a batch (expected: one request for each delayed message)");
         }
         return store(send, messages, REDIRECTS_MAX);
+    }
+
+    CompletableFuture<JobOutcome> changeJob(Send send, JobRequest job) {
+        String topic = send.topic();
+        JdbcNames.requireNotInternal(topic);
+        if (job.isCancel()) {
+            return engine.mayHaveJobs(topic)
+                    .thenCompose(exists -> exists
+                            ? changeJob(send, OutgoingMessage.cancellation(topic, job))
+                            : CompletableFuture.completedFuture(JobOutcome.NOT_PENDING));
+        }
+        OutgoingMessage message = convert(topic, send.messages().get(0)).asJob(job);
+        return catalog.getOrCreateWithinLimit(topic).thenCompose(created -> changeJob(send, message));
+    }
+
+    private CompletableFuture<JobOutcome> changeJob(Send send, OutgoingMessage job) {
+        return engine.writable(send.topic())
+                .thenCompose(partitions ->
+                        engine.send(choose(send, job.message(), partitions), job.routedAmong(partitions.size())))
+                .thenApply(receipt ->
+                        JobOutcome.valueOf(receipt.jobResult().orElseThrow().name()));
     }
 
     private CompletableFuture<Sent> store(Send send, List<OutgoingMessage> messages, int redirects) {

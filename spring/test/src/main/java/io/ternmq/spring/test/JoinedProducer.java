@@ -2,6 +2,7 @@ package io.ternmq.spring.test;
 
 import io.ternmq.BodyConversionException;
 import io.ternmq.BodyConverter;
+import io.ternmq.JobResult;
 import io.ternmq.Message;
 import io.ternmq.Producer;
 import io.ternmq.RecallResult;
@@ -57,6 +58,13 @@ record JoinedProducer(TernMQ memory, Object resource, List<BodyConverter> conver
         TransactionOutcome.requireTransaction(resource);
         afterCommit(() -> memory.recall(topic, handle));
         return RecallResult.CANCELLED;
+    }
+
+    @Override
+    public JobResult cancel(String topic, String jobKey) {
+        TransactionOutcome.requireTransaction(resource);
+        afterCommit(() -> memory.cancel(topic, jobKey));
+        return JobResult.DEFERRED;
     }
 
     private void afterCommit(Runnable action) {

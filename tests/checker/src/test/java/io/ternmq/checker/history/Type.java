@@ -64,7 +64,7 @@ public enum Type {
     POSTING,
     /** Sends a message and inserts a row into the table that the key names, in one database transaction. The value is the delay in microseconds. */
     JOINED_SEND,
-    /** Cancels a delayed message. It fails if the message was delivered already. */
+    /** Cancels a delayed message. It fails if the message was delivered already. The key is its job key, if any. */
     CANCEL,
     /**
      * The value is the lease in microseconds, or 0 if the client renews it. The key lists the group's traits, and the

@@ -20,7 +20,7 @@ final class PendingRules {
                         .filter(seen -> isEarly(history, send, seen))
                         .map(seen -> Violation.of("a delayed message arrived early", send, seen)));
         Stream<Violation> cancelled = history.stream(Type.CANCEL)
-                .filter(cancel -> cancel.isOk() && !mayHaveCopies(history, cancel))
+                .filter(cancel -> cancel.isOk() && (!cancel.key().isEmpty() || !mayHaveCopies(history, cancel)))
                 .flatMap(cancel -> appearances(history, cancel)
                         .limit(1)
                         .map(seen -> Violation.of(

@@ -2,6 +2,7 @@ package io.ternmq.checker.workload;
 
 import static java.util.stream.Collectors.toCollection;
 
+import io.ternmq.Message;
 import io.ternmq.TernMQBuilder;
 import io.ternmq.checker.client.AdminClient;
 import io.ternmq.checker.client.Client;
@@ -179,6 +180,9 @@ public final class Application {
         await(Phase.CREATED);
         startCommon(Protocol.JAVA, java);
         settings.workloads().forEach(this::startInBoth);
+        if (has(Workload.DELAYS) && has(Workload.CANCELLATIONS)) {
+            startKeyedJobs();
+        }
         if (database != null) {
             Member member =
                     member(Topics.group(DatabaseWorkload.BOOKED, Topics.PLAIN, Trait.FROM_EARLIEST, Trait.IDEMPOTENT));
@@ -208,6 +212,19 @@ public final class Application {
 
     private void await(Phase phase) {
         boolean unused = Time.await(Duration.ofDays(1), () -> phase.hasBegun(settings.directory()));
+    }
+
+    /** In a run with an upgrade, the application's library or the servers have no keyed jobs at first. */
+    private void startKeyedJobs() {
+        if (Stream.of(Message.class.getMethods())
+                .anyMatch(method -> method.getName().equals("replacing"))) {
+            Runnable start = () -> {
+                var jobs = new JobWorkload(java);
+                jobs.awaitSupport();
+                repeat("keyed-jobs", java, 200, jobs::step);
+            };
+            new Thread(start, "keyed-jobs").start();
+        }
     }
 
     private void afterUpgrade(Runnable start) {

@@ -18,7 +18,7 @@ public enum Workload {
 
     ORDERED,
     DELAYS,
-    /** Of delayed messages. */
+    /** Of delayed messages, by their handles and as keyed jobs. */
     CANCELLATIONS,
     /** With dead letters, which an operator resends. */
     RETRIES,

@@ -73,6 +73,7 @@ record RemotingProbe(String offsetId) implements RequestProbe {
                 fields.put("sysFlag", Integer.toString(PullRequest.FLAG_SUBSCRIPTION));
             default -> {}
         }
+        fields.put("job", "CANCEL 0 1 " + TARGET);
         return fields;
     }
 }

@@ -109,7 +109,9 @@ class RightsTableTest {
         for (var path : server.admin("GET", "/openapi.json", "").get("paths").properties()) {
             for (var operation : path.getValue().properties()) {
                 String method = operation.getKey().toUpperCase(Locale.ROOT);
-                String query = path.getKey().endsWith("/take") ? "?topic=payroll" : "";
+                String query = path.getKey().endsWith("/take")
+                        ? "?topic=payroll"
+                        : path.getKey().contains("/keyed-jobs") ? "?job=payroll" : "";
                 String body = path.getKey().endsWith("/reset")
                         ? "{\"topic\": \"payroll\", \"to\": \"latest\"}"
                         : method.equals("POST") && path.getKey().endsWith("/messages") ? "{\"body\": \"forged\"}" : "";

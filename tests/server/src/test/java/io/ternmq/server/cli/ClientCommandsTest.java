@@ -53,6 +53,7 @@ class ClientCommandsTest {
     @Test
     void keepsBinaryFields() {
         DatabaseCommandsTest.keepsBinaryFields(tern, server.address());
+        DatabaseCommandsTest.replacesAndCancelsAKeyedJob(tern);
         tern.misuse("pub binary --body x --binary-key 0xf");
         assertThat(tern.err()).contains("--binary-key: '0xf' (expected: two hexadecimal digits");
         tern.misuse("pub binary --body x --null-body");

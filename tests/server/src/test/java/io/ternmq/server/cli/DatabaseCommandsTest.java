@@ -55,6 +55,7 @@ class DatabaseCommandsTest {
         sendsWithAPriorityAndAnId(tern);
         sendsWithAnExpiry(tern);
         keepsBinaryFields(tern, url);
+        replacesAndCancelsAKeyedJob(tern);
         reportsTheQueueCountAfterAShrink(tern);
         tern.succeed("topic delete orders");
         tern.fail("topic delete orders");
@@ -220,5 +221,18 @@ class DatabaseCommandsTest {
         assertThat(tern.out()).contains("CREATE TABLE IF NOT EXISTS shop_part");
         assertThat(tern.run("schema", "oracle")).isEqualTo(ExitStatus.USAGE);
         assertThat(tern.err()).contains("expected: schema and one of [mysql, postgresql]");
+    }
+
+    static void replacesAndCancelsAKeyedJob(ServerCommands tern) {
+        tern.succeed("pub keyed --body 1 --replacing doc-42 --delay 1h");
+        assertThat(tern.out()).isEqualTo("added job doc-42\n");
+        tern.succeed("pub keyed --body 2 --replacing doc-42 --delay 1h --at-most 2h --id two --json");
+        assertThat(tern.json().text("result", "")).isEqualTo("replaced");
+        tern.succeed("pub keyed --body 3 --unless-pending doc-42 --delay 1h");
+        assertThat(tern.out()).isEqualTo("skipped job doc-42\n");
+        tern.succeed("timer cancel keyed --job doc-42");
+        tern.fail("timer cancel keyed --job doc-42");
+        assertThat(tern.out()).isEqualTo("no job doc-42 is pending\n");
+        tern.succeed("topic delete keyed");
     }
 }

@@ -157,6 +157,19 @@ final class MultiplyingNeighbours {
                                 .status()
                         < 300;
             }),
+            one("keyed jobs", Set.of(MEMORY_TRANSACTIONS, LimitKind.KEYED_JOBS), (host, name) -> {
+                RemotingSocket client = withTopic(host, name, 1).remoting();
+                // Even a cancellation that finds no job leaves its outcome.
+                return i -> pipelined(
+                        client,
+                        1_000,
+                        each -> Requests.remoting(
+                                client,
+                                RequestCode.TERN_JOB,
+                                "",
+                                "topic " + name + " job "
+                                        + String.join("\\u0020", "CANCEL", "0", i + "-" + each, "key")));
+            }),
             new Neighbour(Neighbour.Kind.MULTIPLIES, "timers", Set.of(), 50, (host, name) -> {
                 RemotingSocket client = withTopic(host, name, 1).remoting();
                 return i -> pipelined(

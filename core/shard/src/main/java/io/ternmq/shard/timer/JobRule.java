@@ -1,0 +1,170 @@
+package io.ternmq.shard.timer;
+
+import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.protocol.limit.FairShare;
+import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.JobOutcome;
+import io.ternmq.protocol.send.JobRequest;
+import io.ternmq.protocol.upgrade.Feature;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.AppendRule;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.OutcomeCommand;
+import io.ternmq.shard.copy.MessageCopier;
+import io.ternmq.shard.record.JobDecided;
+import io.ternmq.shard.record.JobEnded;
+import io.ternmq.shard.record.JobPlaced;
+import io.ternmq.shard.record.MessageId;
+import io.ternmq.shard.record.TimerCancelled;
+import io.ternmq.shard.state.JobTable;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides one request for a keyed job. The cancellation of the pending timer, the new timer, the change of the index and
+ * the outcome for retries are one entry of the log. One instance per command.
+ */
+public final class JobRule implements AppendRule {
+    private static final int ENTRIES_MAX = LimitKind.followHeap(1_024, 10_000, Integer.MAX_VALUE);
+
+    /** A request adds at most a job and an outcome. */
+    private static final int ADDED_MAX = 2;
+
+    private final String topic;
+    private final JobRequest request;
+    private final MessageId key;
+    private final JobRequest.@Nullable RetryId retryId;
+    private @Nullable JobPlaced pending;
+    private JobOutcome outcome = JobOutcome.NOT_PENDING;
+    private boolean isRetry;
+
+    /** @param messageId empty for a cancellation */
+    public JobRule(Topic topic, JobRequest request, String messageId) {
+        this.topic = topic.name();
+        this.request = request;
+        this.key = MessageId.of(this.topic, request.key());
+        this.retryId = request.retryId(messageId, topic.deduplicationMs());
+    }
+
+    /** Returns the command for a cancellation. It has no message, and may use the disk's reserve. */
+    public static Command cancel(Topic topic, JobRequest request, Outcome<JobOutcome> callback) {
+        var rule = new JobRule(topic, request, "");
+        return new OutcomeCommand<>(callback) {
+            @Override
+            public void decide(Decision decision) {
+                if (decision.admitsRecords(this, Decision.RECORDS_BYTES)
+                        && rule.admits(this, decision)
+                        && !rule.isRetry) {
+                    rule.appendOutcome(decision);
+                }
+            }
+
+            @Override
+            protected JobOutcome result() {
+                return rule.outcome;
+            }
+        };
+    }
+
+    /** Valid once the command is committed. */
+    public JobOutcome outcome() {
+        return outcome;
+    }
+
+    @Override
+    public boolean admits(Command command, Decision decision) {
+        decision.featureLevel().require(Feature.KEYED_JOBS, "a keyed job");
+        JobTable jobs = decision.state().jobs();
+        JobOutcome first =
+                retryId == null ? null : jobs.outcome(topic, MessageId.of(topic, retryId.text()), decision.nowMs());
+        JobPlaced job = jobs.job(topic, key);
+        pending = job != null && isPending(job, decision) ? job : null;
+        isRetry = first != null;
+        outcome = first != null ? first : request.outcome(pending != null);
+        boolean grows = outcome == JobOutcome.ADDED || (retryId != null && outcome != JobOutcome.CANCELLED);
+        if (grows && !isRetry) {
+            requireRoom(jobs, decision);
+        }
+        return true;
+    }
+
+    /** The cursor of a slot passes a corrupt timer without ending its job. */
+    private static boolean isPending(JobPlaced job, Decision decision) {
+        return job.dueMs() > decision.nowMs()
+                && job.offset() >= decision.state().timers().cursor(job.slot());
+    }
+
+    private void requireRoom(JobTable jobs, Decision decision) {
+        int owned = jobs.count(topic);
+        int free = ENTRIES_MAX - jobs.count();
+        if (free < ADDED_MAX || FairShare.isExceeded(owned, free)) {
+            decision.memory().limits().hit(LimitKind.KEYED_JOBS, topic);
+            throw new RejectedException(
+                    ErrorCode.BUSY,
+                    "keyed jobs: " + jobs.count() + " pending jobs and recent results, " + owned
+                            + " of them for this topic (expected: at most " + ENTRIES_MAX
+                            + ", with room for other topics; cancel jobs or increase the heap)");
+        }
+        decision.requireShare(
+                MemoryUse.TRANSACTIONS,
+                (long) JobTable.ENTRY_BYTES * ADDED_MAX,
+                topic,
+                (long) JobTable.ENTRY_BYTES * owned);
+    }
+
+    @Override
+    public void append(EncodedMessage message, int queueNo, Decision decision) {
+        if (isRetry) {
+            return;
+        }
+        if (outcome.storesMessage()) {
+            MessageRecord record = message.wrap(new MessageRecord());
+            TimerKey wanted = TimerKey.of(record);
+            long sinceMs = pending == null ? decision.nowMs() : pending.sinceMs();
+            TimerKey timer = wanted.due(request.dueMs(wanted.dueMs(), sinceMs, decision.nowMs()));
+            EncodedMessage stored = timer.equals(wanted) ? message : withDueTime(record, timer.dueMs());
+            new PlaceTimer(timer).append(stored, queueNo, decision);
+            decision.append(new JobPlaced(
+                    topic, key, PlaceTimer.slot(decision, timer), stored.queueOffset(), timer.dueMs(), sinceMs));
+        }
+        appended(message, decision);
+    }
+
+    private static EncodedMessage withDueTime(MessageRecord timer, long dueMs) {
+        Map<String, String> properties = MessageCopier.properties(timer);
+        properties.put(PropertyNames.TIMER_OUT_MS, Long.toString(dueMs));
+        return new MessageCopier().copy(timer, new MessageCopier.Changes(Names.TIMER_TOPIC, 0, 0, properties));
+    }
+
+    @Override
+    public void appended(EncodedMessage message, Decision decision) {
+        appendOutcome(decision);
+    }
+
+    private void appendOutcome(Decision decision) {
+        if (pending != null && outcome.removesPending()) {
+            decision.append(new TimerCancelled(pending.slot(), pending.offset(), topic));
+        }
+        if (outcome == JobOutcome.CANCELLED) {
+            decision.append(new JobEnded(topic, key));
+        }
+        if (retryId != null) {
+            decision.append(new JobDecided(
+                    topic, MessageId.of(topic, retryId.text()), outcome, decision.nowMs() + retryId.keptMs()));
+        }
+    }
+
+    /** The outcome promises that a replaced job is never delivered, so it has to wait for the commit. */
+    @Override
+    public boolean allowsEarlyAck() {
+        return false;
+    }
+}

@@ -1,0 +1,113 @@
+package io.ternmq.http.messaging;
+
+import io.ternmq.admin.MessageKeys;
+import io.ternmq.admin.NameEscaping;
+import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.Operation;
+import io.ternmq.http.call.Parameter;
+import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.RequiredRole;
+import io.ternmq.node.messaging.ChangeJob;
+import io.ternmq.node.messaging.Outgoing;
+import io.ternmq.node.messaging.Profile;
+import io.ternmq.node.messaging.Send;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.send.JobOutcome;
+import io.ternmq.protocol.send.JobRequest;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Function;
+
+/** REST resource for keyed jobs. They have routes of their own, so that an older server cannot ignore the key. */
+final class KeyedJobResource {
+    private static final String PATH = HttpCall.BASE + "/topics/{topic}/keyed-jobs";
+
+    private static final Parameter<String> JOB =
+            Parameter.text("job", "The job key.").required();
+    private static final Parameter<Boolean> UNLESS_PENDING =
+            Parameter.flag("unless-pending", "Keeps a pending job with the key, and skips this message.");
+    private static final Parameter<Duration> AT_MOST = Parameter.duration(
+            "at-most",
+            Duration.ofMillis(Profile.DELAY_MS_MAX),
+            "The longest wait, counted from the send that found no job pending.");
+    private static final Parameter<String> REQUEST_ID = Parameter.text(
+            "request-id",
+            "A retry with the same request id within a minute changes nothing, and gets the first result.");
+
+    private final HttpMessaging messaging;
+    private final ShardNames shards;
+    private final Function<HttpCall, Outgoing> messages;
+
+    record KeyedJobResult(String topic, String job, JobOutcome result) {}
+
+    KeyedJobResource(HttpMessaging messaging, Function<HttpCall, Outgoing> messages) {
+        this.messaging = messaging;
+        this.shards = new ShardNames(messaging);
+        this.messages = messages;
+    }
+
+    Operation sendOperation() {
+        Operation.Builder post =
+                Operation.post(PATH, "Sends a delayed message that replaces the pending one with the same job key.");
+        return SendResource.withMessage(post, JOB, UNLESS_PENDING, AT_MOST, REQUEST_ID)
+                .requires(RequiredRole.LOGIN)
+                .responds(KeyedJobResult.class, this::send);
+    }
+
+    Operation cancelOperation() {
+        return Operation.post(PATH + "/cancel", "Cancels the pending message with a job key.")
+                .with(JOB, REQUEST_ID)
+                .requires(RequiredRole.LOGIN)
+                .responds(
+                        KeyedJobResult.class,
+                        call -> change(call, request(call, JobRequest.Action.CANCEL, 0), List.of()));
+    }
+
+    private void send(HttpCall call) {
+        long waitMsMax = call.get(AT_MOST, Duration.ZERO).toMillis();
+        if (call.has(AT_MOST) && waitMsMax == 0) {
+            throw ProblemException.invalid(AT_MOST.name(), "0", "at least 1ms");
+        }
+        JobRequest job = request(
+                call, call.get(UNLESS_PENDING, false) ? JobRequest.Action.SKIP : JobRequest.Action.REPLACE, waitMsMax);
+        Outgoing message = messages.apply(call);
+        Map<String, String> properties = new LinkedHashMap<>(message.properties());
+        if (message.routingKey() == null) {
+            properties.put(PropertyNames.KEYS, MessageKeys.join(List.of(job.key())));
+        }
+        if (!job.requestId().isEmpty()) { // a deduplication window compares message ids, so a retry needs the same one
+            properties.putIfAbsent(
+                    PropertyNames.UNIQUE_KEY,
+                    UUID.nameUUIDFromBytes(job.format().getBytes(StandardCharsets.UTF_8))
+                            .toString());
+        }
+        change(call, job, List.of(new Outgoing(message.body(), properties, 0, message.bornMs())));
+    }
+
+    private static JobRequest request(HttpCall call, JobRequest.Action action, long waitMsMax) {
+        if (call.has(HttpCall.BROKER)) {
+            throw ProblemException.invalid(
+                    HttpCall.BROKER.name(), call.get(HttpCall.BROKER, ""), "none, as the job key selects the shard");
+        }
+        return new JobRequest(
+                action,
+                call.get(JOB, ""),
+                waitMsMax,
+                call.get(REQUEST_ID, UUID.randomUUID().toString()));
+    }
+
+    private void change(HttpCall call, JobRequest job, List<Outgoing> message) {
+        String topic = call.path("topic");
+        messaging.changeJob(
+                call.client(),
+                new ChangeJob(Send.of(Profile.HTTP, NameEscaping.escape(topic), message), job),
+                call.then(
+                        outcome -> call.json(200, new KeyedJobResult(topic, job.key(), outcome)),
+                        shards::problem,
+                        shards::unknownSend));
+    }
+}

@@ -1,0 +1,231 @@
+package io.ternmq.contract;
+
+import static io.ternmq.JobResult.ADDED;
+import static io.ternmq.JobResult.CANCELLED;
+import static io.ternmq.JobResult.NOT_PENDING;
+import static io.ternmq.JobResult.REPLACED;
+import static io.ternmq.JobResult.SKIPPED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.JobResult;
+import io.ternmq.Message;
+import io.ternmq.MessageSelection;
+import io.ternmq.Partition;
+import io.ternmq.Producer;
+import io.ternmq.ReceivedMessage;
+import io.ternmq.Receiver;
+import io.ternmq.SendReceipt;
+import io.ternmq.TernMQ;
+import io.ternmq.contract.Target.Setup;
+import io.ternmq.engine.Engine;
+import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.jdbc.server.DatabaseKind;
+import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.protocol.send.JobRequest;
+import io.ternmq.runtime.EngineMQ;
+import io.ternmq.server.settings.ServerSetting;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What keyed jobs promise on every engine, beyond the sequences of {@link JobProgram}. */
+@Tag("slow")
+class KeyedJobsTest {
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final AtomicInteger TOPICS = new AtomicInteger();
+
+    /** Several shards need a fixed port. */
+    @RegisterExtension
+    static final RemoteServer SERVER = new RemoteServer(
+            Map.of(ServerSetting.SHARDS, "3", ServerSetting.BROKER_PORT, "14520", ServerSetting.GRPC_ENABLED, "false"));
+
+    @RegisterExtension
+    static final RemoteServer NOT_FINALIZED =
+            new RemoteServer(Map.of(ServerSetting.FEATURE_LEVEL, "4", ServerSetting.GRPC_ENABLED, "false"));
+
+    private static final Map<Setup, TernMQ> QUEUES = new EnumMap<>(Setup.class);
+
+    private final String topic = "jobs" + TOPICS.incrementAndGet();
+    private final Message later = Message.to(topic).delay(HOUR);
+
+    static Stream<Setup> engines() {
+        return Stream.concat(Stream.of(Setup.MEMORY, Setup.SHARDED), databases());
+    }
+
+    static Stream<Setup> databases() {
+        return Stream.of(Setup.POSTGRESQL, Setup.MARIADB, Setup.MYSQL);
+    }
+
+    private static String url(Setup database) {
+        return DatabaseServer.shared(DatabaseKind.valueOf(database.name())).defaultUrl();
+    }
+
+    private static TernMQ queue(Setup setup) {
+        return QUEUES.computeIfAbsent(setup, first -> switch (setup) {
+            case MEMORY -> TernMQ.open("mem:");
+            case SHARDED -> SERVER.queue().open();
+            default -> TernMQ.at(url(setup)).set("prefix", "jobs_").open();
+        });
+    }
+
+    @AfterAll
+    static void close() {
+        QUEUES.values().forEach(TernMQ::close);
+    }
+
+    private static JobResult send(Producer producer, Message job) {
+        return producer.send(job).jobResult().orElseThrow();
+    }
+
+    private List<String> pending(TernMQ mq) {
+        return mq.admin().delayed(topic).next(100).stream()
+                .map(entry -> entry.message().text())
+                .toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("engines")
+    void aRunningJobHasOnePendingSuccessor(Setup setup) {
+        TernMQ mq = PatientSends.of(queue(setup));
+        Message job = later.replacing("doc 42").tag("draft").property("region", "eu");
+        String large = "x".repeat(100_000);
+        String id = mq.send(job.body(large).deliverAt(Instant.EPOCH)).id();
+        try (Receiver receiver = mq.receiver("g" + topic, topic).open()) {
+            ReceivedMessage running =
+                    receiver.receive(1, HOUR, Program.PATIENCE).get(0).message();
+
+            assertThat(running.id()).isEqualTo(id);
+            assertThat(running.text()).isEqualTo(large);
+            assertThat(running.keys()).containsExactly("doc 42");
+            assertThat(running.tag()).contains("draft");
+            assertThat(running.properties()).isEqualTo(Map.of("region", "eu"));
+            assertThat(mq.cancel(topic, "doc 42")).isEqualTo(NOT_PENDING);
+            assertThat(send(mq, job.unlessPending("doc 42").body("2"))).isEqualTo(ADDED);
+            assertThat(send(mq, job.body("3"))).isEqualTo(REPLACED);
+            assertThat(send(mq, job.unlessPending("doc 42").body("4"))).isEqualTo(SKIPPED);
+            assertThat(pending(mq)).containsExactly("3");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("engines")
+    void aJobArrivesInThePartitionOfItsMessageKey(Setup setup) {
+        TernMQ mq = PatientSends.of(queue(setup));
+        mq.admin().putTopic(topic, 2);
+        Partition expected = mq.send(Message.to(topic).key("customer")).partition();
+        for (int i = 0; i < 9; i++) {
+            mq.send(later.key("customer").replacing("job" + i).delay(Duration.ofMillis(1)));
+        }
+        Program.eventually(() -> assertThat(mq.admin().messages(topic).browse(MessageSelection.ALL))
+                .map(ReceivedMessage::partition)
+                .hasSize(10)
+                .containsOnly(expected));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SHARDED", "POSTGRESQL", "MARIADB", "MYSQL"})
+    void aRetryGetsTheFirstResultAndUndoesNothing(Setup setup) {
+        TernMQ mq = PatientSends.of(queue(setup));
+        Engine engine = EngineMQ.engineOf(queue(setup));
+        Partition partition = engine.writable(topic).join().get(0);
+        OutgoingMessage first = new OutgoingMessage("first", later, new byte[0])
+                .asJob(new JobRequest(JobRequest.Action.REPLACE, "doc", 0, "1"));
+        OutgoingMessage cancel =
+                OutgoingMessage.cancellation(topic, new JobRequest(JobRequest.Action.CANCEL, "doc", 0, "2"));
+
+        for (JobResult ofNewer : List.of(ADDED, SKIPPED)) {
+            assertThat(engine.send(partition, first).join().jobResult()).contains(ADDED);
+            assertThat(engine.send(partition, cancel).join().jobResult()).contains(CANCELLED);
+            assertThat(send(mq, later.unlessPending("doc").body("newer"))).isEqualTo(ofNewer);
+        }
+        assertThat(pending(mq)).containsExactly("newer");
+    }
+
+    @ParameterizedTest
+    @MethodSource("engines")
+    void onlyADeduplicationWindowComparesMessageIds(Setup setup) {
+        TernMQ mq = PatientSends.of(queue(setup));
+        mq.admin().putTopic(topic, 1, Map.of("deduplication.window", "1h"));
+        Message job = later.id("same").replacing("doc");
+
+        assertThat(List.of("1", "2")).map(body -> send(mq, job.body(body))).containsExactly(ADDED, ADDED);
+        assertThat(pending(mq)).containsExactly("1");
+        assertThat(List.of("1", "2"))
+                .map(body -> send(mq, job.toTopic(topic + "plain").body(body)))
+                .containsExactly(ADDED, REPLACED);
+    }
+
+    @ParameterizedTest
+    @MethodSource("engines")
+    void aMissingTopicHasNoJobsAndIsNotCreated(Setup setup) {
+        TernMQ mq = PatientSends.of(queue(setup));
+
+        assertThat(mq.cancel(topic, "doc")).isEqualTo(NOT_PENDING);
+        assertThat(mq.admin().topic(topic)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("databases")
+    void aTransactionHoldsOnlyItsOwnKey(Setup setup) throws SQLException {
+        TernMQ mq = PatientSends.of(queue(setup));
+        mq.send(later.replacing("held"));
+        try (Connection connection = DriverManager.getConnection(url(setup))) {
+            connection.setAutoCommit(false);
+            assertThat(mq.joining(connection).cancel(topic, "held")).isEqualTo(CANCELLED);
+            assertThat(mq.joining(connection).cancel(topic, "missing")).isEqualTo(NOT_PENDING);
+            Producer patient =
+                    mq.producer().timeout(Program.PATIENCE).attempts(20).open();
+            CompletableFuture<SendReceipt> waiting = patient.sendAsync(later.replacing("held"));
+
+            assertThat(send(mq, later.replacing("other"))).isEqualTo(ADDED);
+            assertThat(waiting).isNotDone();
+            connection.rollback();
+            assertThat(waiting.join().jobResult()).contains(REPLACED);
+        }
+    }
+
+    @Test
+    void aJobKeyIsNeverIgnored() {
+        TernMQ mq = queue(Setup.MEMORY);
+        Message undelayed = Message.to(topic).replacing("doc");
+
+        assertThatThrownBy(() -> mq.send(undelayed)).hasMessageStartingWith("delay: none for the job 'doc'");
+        assertThatThrownBy(() -> mq.reserve(undelayed)).isInstanceOf(InvalidRequestException.class);
+        assertThatThrownBy(() -> mq.send(List.of(undelayed))).isInstanceOf(InvalidRequestException.class);
+        assertThatThrownBy(() -> mq.send(List.of(later.replacing("doc")))).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> mq.request(undelayed, HOUR)).isInstanceOf(InvalidRequestException.class);
+        assertThatThrownBy(() -> later.atMost(HOUR)).isInstanceOf(IllegalStateException.class);
+        for (String key : List.of("", " ", "a\u0002", "x".repeat(256))) {
+            assertThatThrownBy(() -> mq.cancel(topic, key)).hasMessageStartingWith("job key: ");
+        }
+    }
+
+    @Test
+    void aServerRejectsJobsUntilItsUpgradeIsFinalized() {
+        try (TernMQ mq = PatientSends.of(NOT_FINALIZED.queue().open())) {
+            assertThatThrownBy(() -> mq.send(later.replacing("doc")))
+                    .hasMessageContaining("a keyed job needs feature level 5");
+            assertThatThrownBy(() -> mq.cancel(topic, "doc")).hasMessageContaining("tern upgrade finalize");
+
+            mq.admin().finalizeUpgrade();
+            assertThat(send(mq, later.replacing("doc"))).isEqualTo(ADDED);
+        }
+    }
+}
