@@ -1,6 +1,7 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.window.DeliveryWindow;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -26,13 +27,13 @@ final class AudienceRules {
     private static final int READ_MAX = 256;
 
     private final TopicLeases topic;
-    private final ReadyMessages ready;
+    private final DeliveryWindow<MessageLease> window;
     private int reservedCount;
     private int lanedCount;
 
-    AudienceRules(TopicLeases topic, ReadyMessages ready) {
+    AudienceRules(TopicLeases topic, DeliveryWindow<MessageLease> window) {
         this.topic = topic;
-        this.ready = ready;
+        this.window = window;
     }
 
     /** Returns whether the requesting consumer is one of those that may receive the message. */
@@ -74,7 +75,7 @@ final class AudienceRules {
             return Audience.BASE;
         }
         Audience audience = new Audience(isRetry ? originalTopic : null, lane);
-        return hasConsumers(audience) || ready.audienceCount() < LISTS_MAX ? audience : Audience.BASE;
+        return hasConsumers(audience) || window.audienceCount() < LISTS_MAX ? audience : Audience.BASE;
     }
 
     void assign(MessageLease messageLease, Audience audience) {
@@ -95,12 +96,11 @@ final class AudienceRules {
     /** Reads the ready messages whose eligible consumers are not known yet. Returns false if some remain unread. */
     boolean readAll(RoutingReader routingReader) {
         for (int count = 0; count < READ_MAX; count++) {
-            MessageLease messageLease = ready.poll(audience -> !audience.isRead());
+            MessageLease messageLease = window.next(each -> !each.audience().isRead());
             if (messageLease == null) {
                 return true;
             }
             Audience unused = read(messageLease, routingReader);
-            ready.add(messageLease);
         }
         return false;
     }

@@ -1,6 +1,6 @@
 package io.ternmq.shard.lease;
 
-import io.ternmq.protocol.partition.ParkedKeys;
+import io.ternmq.protocol.window.ParkedKeys;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.record.InFlightMessage;
 import io.ternmq.shard.record.LeasesChanged;

@@ -366,7 +366,7 @@ public final class Leases {
                     ? new QueueSnapshot(0, false, List.of())
                     : new QueueSnapshot(
                             leases.trackedEndOffset(),
-                            leases.chains() != null,
+                            leases.window().isOrdered(),
                             leases.open()
                                     .filter(lease -> lease.offset() < leases.trackedEndOffset())
                                     .sorted(Comparator.comparingLong(MessageLease::offset))

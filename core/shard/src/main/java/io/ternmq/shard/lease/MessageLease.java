@@ -1,6 +1,7 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.window.WindowEntry;
 import io.ternmq.shard.delivery.Deadlines;
 import io.ternmq.shard.record.InFlightMessage;
 import java.util.ArrayList;
@@ -8,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The state of an in-flight message: delivered to a group and not yet acknowledged. Shard thread only. */
-final class MessageLease implements Deadlines.Timed {
+final class MessageLease extends WindowEntry<MessageLease> implements Deadlines.Timed {
     /** The pop time of a lease restored after a restart; matches any handle. */
     static final long ANY_POP_TIME = 0;
 
@@ -20,9 +21,9 @@ final class MessageLease implements Deadlines.Timed {
         HELD,
         /** The consumer set a new deadline, to keep processing or to schedule a retry. */
         DELAYED,
-        /** Available for delivery. */
+        /** Available for delivery, once the window allows it. */
         READY,
-        /** Waiting for an earlier message with the same ordering key. */
+        /** Waiting for a message with the same ordering key in another queue. */
         BLOCKED,
         /**
          * Acknowledged, but an earlier message with the same ordering key is not. This message will be closed or
@@ -51,11 +52,10 @@ final class MessageLease implements Deadlines.Timed {
     /** Whether the last attempt ended because its lease expired. A released delivery is no attempt. */
     private boolean hasExpired;
 
-    private boolean inReadyList;
     private boolean persisted;
     private boolean deadlinePersisted;
     private boolean dirty = true;
-    private long orderingKey;
+
     private Audience audience = Audience.UNREAD;
     private @Nullable LaneMembership holder;
     private @Nullable HostAddress holderAddress;
@@ -77,7 +77,8 @@ final class MessageLease implements Deadlines.Timed {
         return queue;
     }
 
-    long offset() {
+    @Override
+    public long offset() {
         return offset;
     }
 
@@ -161,6 +162,7 @@ final class MessageLease implements Deadlines.Timed {
     void onNacked() {
         hasExpired = false;
         isWithConsumer = false;
+        reportStatus();
     }
 
     boolean hasExpired() {
@@ -203,8 +205,7 @@ final class MessageLease implements Deadlines.Timed {
     void moveTo(State newState, Deadlines deadlines) {
         deadlines.cancel(timerId);
         timerId = Deadlines.NONE;
-        state = newState;
-        unblock();
+        setState(newState);
     }
 
     /** Reverts a delivery that never reached the consumer, so that it does not count as an attempt. */
@@ -229,19 +230,15 @@ final class MessageLease implements Deadlines.Timed {
     }
 
     void setAudience(Audience newAudience) {
+        Status before = status();
+        queue.window().update(this, Status.HIDDEN); // takes it off the old audience's list
         audience = newAudience;
+        queue.window().update(this, before);
     }
 
-    Audience audience() {
+    @Override
+    public Audience audience() {
         return audience;
-    }
-
-    void setOrderingKey(long key) {
-        orderingKey = key;
-    }
-
-    long orderingKey() {
-        return orderingKey;
     }
 
     /** Returns whether the message could be delivered if it were the first of its ordering key. */
@@ -264,6 +261,22 @@ final class MessageLease implements Deadlines.Timed {
         other.hasWaitedForKey = true;
         blocked = blocked == null ? new ArrayList<>(1) : blocked;
         blocked.add(other);
+    }
+
+    @Override
+    protected boolean isUndelivered() {
+        return isVisible() && attempts == 0;
+    }
+
+    private void setState(State newState) {
+        state = newState;
+        reportStatus();
+        unblock();
+    }
+
+    void reportStatus() {
+        Status unleased = state == State.READY ? Status.WAITING : Status.HIDDEN;
+        queue.window().update(this, isWithConsumer() ? Status.LEASED : unleased);
     }
 
     private void unblock() {
@@ -301,18 +314,6 @@ final class MessageLease implements Deadlines.Timed {
      */
     boolean needsImmediatePersist() {
         return state == State.HELD && (persisted || attempts > 1 || hasExpired);
-    }
-
-    /**
-     * Returns whether the lease is in the list of deliverable messages. A lease may stay listed after its state has
-     * changed, but is never listed twice.
-     */
-    boolean isInReadyList() {
-        return inReadyList;
-    }
-
-    void inReadyList(boolean listed) {
-        inReadyList = listed;
     }
 
     /** Returns whether the log lists the message as in flight. */
@@ -380,8 +381,7 @@ final class MessageLease implements Deadlines.Timed {
 
     private void enter(State newState, long newDeadlineMs, Deadlines deadlines) {
         deadlines.cancel(timerId);
-        state = newState;
-        unblock();
+        setState(newState);
         deadlineMs = newDeadlineMs;
         timerId = deadlines.schedule(this, newDeadlineMs);
         dirty = true;

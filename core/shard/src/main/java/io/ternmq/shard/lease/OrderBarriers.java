@@ -90,11 +90,15 @@ final class OrderBarriers {
             if (next >= end || Holes.skip(queues, queueNo, next) >= end) {
                 continue;
             }
-            KeyChains chains = queue == null || queue.nextOffset() < end ? null : queue.chains();
-            if (queue == null || chains == null || keys.size() > Unfinished.KEYS_MAX) {
+            if (queue == null
+                    || queue.nextOffset() < end
+                    || !queue.window().isOrdered()
+                    || keys.size() > Unfinished.KEYS_MAX) {
                 return Unfinished.ANY_KEY;
             }
-            chains.addKeysBefore(end, keys);
+            queue.window().firsts().stream()
+                    .filter(first -> first.offset() < end)
+                    .forEach(first -> keys.add(first.orderingKey()));
             queue.parked().all().stream().filter(key -> key.fromOffset() < end).forEach(key -> keys.add(key.key()));
         }
         return Unfinished.of(keys);

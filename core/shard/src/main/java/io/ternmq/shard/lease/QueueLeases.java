@@ -1,10 +1,11 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.log.index.QueueIndex;
-import io.ternmq.protocol.partition.ParkedKey;
-import io.ternmq.protocol.partition.ParkedKeys;
 import io.ternmq.protocol.receive.LeaseExpiry;
 import io.ternmq.protocol.receive.LeaseHandle;
+import io.ternmq.protocol.window.DeliveryWindow;
+import io.ternmq.protocol.window.ParkedKey;
+import io.ternmq.protocol.window.ParkedKeys;
 import io.ternmq.shard.claim.AcknowledgedOffsets;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.record.InFlightMessage;
@@ -15,8 +16,9 @@ import io.ternmq.shard.retry.SendBackCopier;
 import io.ternmq.shard.state.LeasedQueue;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,16 +31,21 @@ final class QueueLeases implements LeasedQueue {
     /** The in-flight limit per queue; delivery of new messages pauses when it is reached. */
     static final int IN_FLIGHT_MAX = 8_192;
 
+    private static final int FAILURES_MAX = 16;
+
     private final TopicLeases topic;
     private final int queueId;
     private final int queueNo;
     private final InFlightLeases open = new InFlightLeases();
-    private final ReadyMessages ready = new ReadyMessages();
-    private final ParkedKeys parked = new ParkedKeys();
+    private final DeliveryWindow<MessageLease> window = new DeliveryWindow<>();
+    private final ParkedKeys parked = window.parked();
     private final AudienceRules audiences;
     private final QueueSelection selection;
     private final LeaseJournal journal;
-    private @Nullable KeyChains chains;
+
+    /** The latest reported failures by offset, oldest first, to show with the blocked keys. */
+    private final Map<Long, String> failures = new LinkedHashMap<>();
+
     private long floorOffset;
     private long nextOffset;
 
@@ -60,8 +67,8 @@ final class QueueLeases implements LeasedQueue {
         this.queueNo = queueNo;
         this.floorOffset = floorOffset;
         this.nextOffset = floorOffset;
-        this.audiences = new AudienceRules(topic, ready);
-        this.selection = new QueueSelection(this, ready, audiences, new QueueParking(this, parked));
+        this.audiences = new AudienceRules(topic, window);
+        this.selection = new QueueSelection(this, audiences, new QueueParking(this));
         this.journal = new LeaseJournal(this, floorOffset);
     }
 
@@ -260,7 +267,7 @@ final class QueueLeases implements LeasedQueue {
     }
 
     boolean allowsRanges() {
-        return chains == null && nextOffset >= restoredEndOffset;
+        return !window.isOrdered() && nextOffset >= restoredEndOffset;
     }
 
     List<MessageLease> split(LeaseRange range) {
@@ -300,7 +307,7 @@ final class QueueLeases implements LeasedQueue {
 
     /** Acknowledges a message. In ordered mode, it is closed only after all earlier messages of its key. */
     void acknowledge(MessageLease messageLease) {
-        if (chains == null || chains.isFirst(messageLease)) {
+        if (messageLease.isFirstOfKey()) {
             close(messageLease);
         } else {
             messageLease.moveTo(MessageLease.State.ACKNOWLEDGED, topic.deadlines());
@@ -360,7 +367,7 @@ final class QueueLeases implements LeasedQueue {
             advanceFloor();
         }
         markDirty();
-        return chains == null ? null : chains.remove(messageLease);
+        return window.remove(messageLease);
     }
 
     void expired(MessageLease messageLease) {
@@ -425,7 +432,7 @@ final class QueueLeases implements LeasedQueue {
      */
     void retryLater(MessageLease messageLease, long delayMs) {
         messageLease.onNacked();
-        boolean staysInQueue = chains != null || keepsPriority() || messageLease.isRestored();
+        boolean staysInQueue = window.isOrdered() || keepsPriority() || messageLease.isRestored();
         if (delayMs >= FailedMessages.LONG_DELAY_MS && !staysInQueue) {
             topic.failed(messageLease);
         }
@@ -465,18 +472,12 @@ final class QueueLeases implements LeasedQueue {
         topic.failed(messageLease);
     }
 
-    /**
-     * Makes a message deliverable. If an earlier message with the same ordering key is in flight, marks the message as
-     * blocked instead.
-     */
+    /** Makes a message available. */
     void makeReady(MessageLease messageLease) {
-        if (chains != null && !chains.isFirst(messageLease)) {
-            messageLease.moveTo(MessageLease.State.BLOCKED, topic.deadlines());
-            return;
-        }
         messageLease.moveTo(MessageLease.State.READY, topic.deadlines());
-        ready.add(messageLease);
-        topic.signal();
+        if (messageLease.isFirstOfKey()) {
+            topic.signal();
+        }
     }
 
     /**
@@ -494,60 +495,60 @@ final class QueueLeases implements LeasedQueue {
                     .toList()
                     .forEach(this::close);
         }
-        for (String reservingTopic : ready.reservingTopics()) {
-            if (!isTopic.test(reservingTopic)) {
-                ready.removeWhile(audience -> reservingTopic.equals(audience.topic()), messageLease -> {
-                    exhaust(messageLease);
-                    return true;
-                });
-            }
+        Predicate<MessageLease> isOrphan = each ->
+                each.audience().topic() != null && !isTopic.test(each.audience().topic());
+        for (MessageLease orphan = window.next(isOrphan); orphan != null; orphan = window.next(isOrphan)) {
+            exhaust(orphan);
         }
-        ready.purge();
     }
 
     // ---------------------------------------------------------------- order
 
-    /** Returns the in-flight messages by ordering key; null until the first ordered request. */
-    @Nullable
-    KeyChains chains() {
-        return chains;
+    DeliveryWindow<MessageLease> window() {
+        return window;
     }
 
-    KeyChains beginOrder(RoutingReader routingReader) {
-        KeyChains ordered = new KeyChains();
-        chains = ordered;
+    /** Brings the window's rules up to date. It stays ordered after the first ordered request. */
+    void applyRules(boolean ordered, RoutingReader routingReader) {
+        if (!window.setRules(ordered || window.isOrdered())) {
+            return;
+        }
         topic.onProgress(queueId, floorOffset);
-        open.all().stream()
-                .sorted(Comparator.comparingLong(MessageLease::offset))
-                .forEach(messageLease -> {
-                    int unused = routingReader.readKeys(this, messageLease.offset(), 1);
-                    ordered.add(messageLease, routingReader.isKnown(0) ? routingReader.key(0) : 0);
-                    // A restart restores a lease for every offset that may have been delivered, whatever its key.
-                    if (parked.append(messageLease.orderingKey(), messageLease.offset())) {
-                        evict(messageLease);
-                    }
-                });
+        List<MessageLease> all = open.all();
+        all.sort(Comparator.comparingLong(MessageLease::offset));
+        all.forEach(window::remove);
+        for (MessageLease messageLease : all) {
+            int unused = routingReader.readKeys(this, messageLease.offset(), 1);
+            long key = routingReader.isKnown(0) ? routingReader.key(0) : 0;
+            // A restart restores a lease for every offset that may have been delivered, whatever its key.
+            if (parked.append(key, messageLease.offset())) {
+                evict(messageLease);
+            } else {
+                window.add(messageLease, key);
+                messageLease.reportStatus();
+            }
+        }
         parked.all().forEach(key -> parked.put(key.within(0, nextOffset)));
-        return ordered;
     }
 
     Stream<Leases.BlockingLease> blocking() {
-        KeyChains known = chains;
-        return known == null
-                ? Stream.empty()
-                : known.firsts().stream()
-                        .filter(first -> first.attempts() > 0 || first.isHeldSinceRestart())
-                        .map(first -> new Leases.BlockingLease(
-                                first.view(),
-                                queueNo,
-                                known.of(first).size() - 1 + parked.count(first.orderingKey()),
-                                known.failureOf(first)))
-                        .filter(each -> each.waitingCount() > 0);
+        return window.firsts().stream()
+                .filter(first -> first.attempts() > 0 || first.isHeldSinceRestart())
+                .map(first -> new Leases.BlockingLease(
+                        first.view(),
+                        queueNo,
+                        window.chainOf(first).size() - 1 + parked.count(first.orderingKey()),
+                        failures.get(first.offset())))
+                .filter(each -> each.waitingCount() > 0);
     }
 
     void noteFailure(MessageLease lease, String failure) {
-        if (chains != null && !failure.isBlank()) {
-            chains.noteFailure(lease, SendBackCopier.Options.oneLine(failure));
+        if (window.isOrdered() && !failure.isBlank()) {
+            failures.remove(lease.offset());
+            failures.put(lease.offset(), SendBackCopier.Options.oneLine(failure));
+            if (failures.size() > FAILURES_MAX) {
+                failures.remove(failures.keySet().iterator().next());
+            }
         }
     }
 
@@ -572,7 +573,7 @@ final class QueueLeases implements LeasedQueue {
         }
         journal.evicted(messageLease);
         audiences.assign(messageLease, Audience.UNREAD);
-        MessageLease unused = Objects.requireNonNull(chains).remove(messageLease);
+        window.remove(messageLease);
     }
 
     /** Starts tracking a message that was parked, unless an unordered consumer has leased it. */
@@ -580,7 +581,7 @@ final class QueueLeases implements LeasedQueue {
         if (open.get(offset) == null) {
             MessageLease messageLease = new MessageLease(this, offset);
             put(messageLease);
-            Objects.requireNonNull(chains).add(messageLease, key);
+            window.add(messageLease, key);
             makeReady(messageLease);
         }
     }
@@ -663,10 +664,9 @@ final class QueueLeases implements LeasedQueue {
         all.forEach(messageLease -> messageLease.moveTo(MessageLease.State.CLOSED, topic.deadlines()));
         topic.inFlight().closed(all.size());
         open.clear();
-        ready.clear();
+        all.forEach(window::remove);
         boolean unused = parked.dropBefore(ParkedKeys.NONE);
         audiences.clear();
-        chains = null;
     }
 
     private void advanceFloor() {

@@ -1,9 +1,7 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.log.index.Holes;
-import io.ternmq.protocol.partition.ParkedKey;
-import io.ternmq.protocol.partition.ParkedKeys;
-import java.util.List;
+import io.ternmq.protocol.window.ParkedKeys;
 
 /** Moves the messages of one queue between its leases and its {@link ParkedKeys}. Shard thread only. */
 final class QueueParking {
@@ -14,20 +12,19 @@ final class QueueParking {
     private final ParkedKeys parked;
     private boolean isWakeScheduled;
 
-    QueueParking(QueueLeases queue, ParkedKeys parked) {
+    QueueParking(QueueLeases queue) {
         this.queue = queue;
-        this.parked = parked;
+        this.parked = queue.parked();
     }
 
     /** Parks the keys that stall the queue, and returns whether there were any. Call when nothing is deliverable. */
     boolean parkIfStalled(long nowMs) {
-        KeyChains chains = queue.chains();
-        if (chains == null || queue.openCount() <= ParkedKeys.KEPT_COUNT || queue.hasCapacity()) {
+        if (!queue.window().isOrdered() || queue.openCount() <= ParkedKeys.KEPT_COUNT || queue.hasCapacity()) {
             return false;
         }
         int before = queue.openCount();
         if (parked.isStalled(nowMs, queue.nextOffset(), before)) {
-            chains.firsts().forEach(first -> park(chains.undeliveredTail(first, ParkedKeys.KEPT_COUNT)));
+            queue.window().parkTails().forEach(queue::evict);
         }
         if (!isWakeScheduled) {
             isWakeScheduled = true;
@@ -41,21 +38,8 @@ final class QueueParking {
         queue.topic().signal();
     }
 
-    /** @param tail newest first */
-    private void park(List<MessageLease> tail) {
-        if (tail.isEmpty()) {
-            return;
-        }
-        MessageLease last = tail.get(0);
-        long fromOffset = tail.get(tail.size() - 1).offset();
-        if (parked.park(new ParkedKey(last.orderingKey(), fromOffset, last.offset() + 1, tail.size()))) {
-            tail.forEach(queue::evict);
-        }
-    }
-
     /**
-     * Reads the next messages of a parked key that has none in flight. Such a key gets one message even beyond the
-     * in-flight limit, because the messages that fill the limit may be waiting for it.
+     * Reads the next messages of a parked key that has none in flight.
      *
      * @return false if a key is still without a message, so that more may be available
      */
@@ -63,25 +47,24 @@ final class QueueParking {
         if (parked.isEmpty()) {
             return true;
         }
-        KeyChains known = queue.chains();
-        KeyChains chains = known == null ? queue.beginOrder(search.routing()) : known;
+        queue.applyRules(false, search.routing());
         queue.dropParkedBefore(search.queues().minOffset(queue.queueNo()));
-        long fromOffset = parked.firstOffset(key -> chains.count(key) == 0);
+        long fromOffset = queue.window().refillOffset();
         if (fromOffset == ParkedKeys.NONE) {
             return true;
         }
-        if (!scan(fromOffset, chains, search)) {
+        if (!scan(fromOffset, search)) {
             return true;
         }
         queue.onParkedChanged(fromOffset);
-        return parked.firstOffset(key -> chains.count(key) == 0) == ParkedKeys.NONE;
+        return queue.window().refillOffset() == ParkedKeys.NONE;
     }
 
     /** Returns false if the log could not be read. */
-    private boolean scan(long fromOffset, KeyChains chains, Search search) {
+    private boolean scan(long fromOffset, Search search) {
         RoutingReader reader = search.routing();
-        int share = parked.share(queue.capacity());
-        ParkedKeys.Scan scan = parked.scan(fromOffset);
+
+        ParkedKeys.Scan scan = queue.window().refill(fromOffset, queue.capacity());
         long offset = fromOffset;
         for (int reads = 0; reads < READS_MAX && scan.needs(offset); reads++) {
             int count = reader.readKeys(queue, offset, RoutingReader.COUNT_MAX);
@@ -90,7 +73,7 @@ final class QueueParking {
             }
             for (int i = 0; i < count; i++, offset++) {
                 long key = reader.key(i);
-                if (reader.isKnown(i) && scan.unpark(key, offset, chains.count(key) < share)) {
+                if (reader.isKnown(i) && scan.unpark(key, offset)) {
                     queue.unpark(offset, key);
                 }
             }

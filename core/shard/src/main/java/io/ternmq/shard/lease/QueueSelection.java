@@ -2,6 +2,9 @@ package io.ternmq.shard.lease;
 
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.window.DeliveryWindow;
+import io.ternmq.protocol.window.WindowEntry;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntPredicate;
@@ -15,14 +18,14 @@ final class QueueSelection {
     private static final int ADMISSIONS_MAX = 16;
 
     private final QueueLeases queue;
-    private final ReadyMessages ready;
+    private final DeliveryWindow<MessageLease> window;
     private final AudienceRules audiences;
     private final QueueParking parking;
 
-    QueueSelection(QueueLeases queue, ReadyMessages ready, AudienceRules audiences, QueueParking parking) {
+    QueueSelection(QueueLeases queue, AudienceRules audiences, QueueParking parking) {
         this.parking = parking;
         this.queue = queue;
-        this.ready = ready;
+        this.window = queue.window();
         this.audiences = audiences;
     }
 
@@ -37,9 +40,10 @@ final class QueueSelection {
         if (usesLanes() && !audiences.readAll(search.routing())) {
             batch.markIncomplete();
         }
-        ready.removeWhile(
-                audience -> audiences.isFor(audience, search),
-                messageLease -> !batch.isFull() && chooseIfPresent(messageLease, batch, search));
+        MessageLease next = next(search);
+        while (next != null && !batch.isFull() && chooseIfPresent(next, batch, search)) {
+            next = next(search);
+        }
     }
 
     /** Returns false if the message exists but does not fit. */
@@ -54,6 +58,7 @@ final class QueueSelection {
             return false;
         }
         batch.add(messageLease, entry.size(0));
+        window.update(messageLease, WindowEntry.Status.LEASED);
         return true;
     }
 
@@ -86,7 +91,7 @@ final class QueueSelection {
 
     /** Returns false if no more messages can be added. */
     private boolean chooseNew(DeliveryBatch batch, IntPredicate tagFilter, IndexEntries entries) {
-        KeyChains chains = queue.chains();
+
         boolean inRange = batch.allowsRanges() && queue.allowsRanges();
         LeaseRange range = null;
         for (int i = 0; i < entries.count(); i++) {
@@ -106,10 +111,10 @@ final class QueueSelection {
             }
             MessageLease messageLease = queue.open(entries.offset(i));
             batch.add(messageLease, entries.size(i));
-            if (chains != null) {
+            if (window.isOrdered()) {
                 // This delivery is unordered. Use the offset as a unique ordering key, so that the message blocks no
                 // other.
-                chains.add(messageLease, messageLease.offset());
+                window.add(messageLease, messageLease.offset());
             }
         }
         return true;
@@ -148,15 +153,14 @@ final class QueueSelection {
      * @return false if the search stopped early, so more may be available
      */
     boolean chooseOrdered(DeliveryBatch batch, Search search) {
-        KeyChains known = queue.chains();
-        KeyChains chains = known == null ? queue.beginOrder(search.routing()) : known;
+        queue.applyRules(true, search.routing());
         boolean isRefilled = parking.refill(search);
         boolean isRead = !usesLanes() || audiences.readAll(search.routing());
         List<TopicLeases> sharingKeys = queue.topic().sharingKeys();
         int admissions = 0;
         int admissionsMax = ADMISSIONS_MAX + batch.lookAhead() / RoutingReader.COUNT_MAX;
         while (admissions <= admissionsMax) {
-            MessageLease first = firstOfItsKey(chains, sharingKeys, search);
+            MessageLease first = firstOfItsKey(sharingKeys, search);
             if (first == null) {
                 int admitted = admit(batch.lookAhead(), search);
                 // Selected messages still look undelivered, and must not be parked.
@@ -166,10 +170,10 @@ final class QueueSelection {
                 admissions += admitted;
                 continue;
             }
-            if (first.attempts() > 0 && chains.of(first).size() < RoutingReader.COUNT_MAX && batch.isEmpty()) {
+            if (first.attempts() > 0 && window.chainOf(first).size() < RoutingReader.COUNT_MAX && batch.isEmpty()) {
                 boolean unused = admit(search); // fills a redelivery with newer messages of its key
             }
-            if (chooseChain(chains.head(first, batch.roomForKey()), batch, search) == 0) {
+            if (chooseChain(window.run(first, batch.roomForKey()), batch, search) == 0) {
                 admissions++;
             }
             if (!batch.acceptsKey()) {
@@ -190,10 +194,10 @@ final class QueueSelection {
 
     /** Selects the messages of an ordered delivery whose response was lost, rather than those of another key. */
     void chooseAgain(List<MessageLease> released, DeliveryBatch batch, Search search) {
-        KeyChains chains = queue.chains();
-        if (chains != null && chains.isFirst(released.get(0))) {
+
+        if (window.isOrdered() && released.get(0).isFirstOfKey()) {
             int unused = chooseChain(
-                    chains.of(released.get(0)).stream()
+                    window.chainOf(released.get(0)).stream()
                             .takeWhile(Set.copyOf(released)::contains)
                             .toList(),
                     batch,
@@ -215,36 +219,23 @@ final class QueueSelection {
                     || !isFree
                     || search.isHeld(messageLease)
                     || !audiences.isFor(audiences.read(messageLease, search.routing()), search)) {
-                if (messageLease.state() == MessageLease.State.READY) {
-                    ready.add(messageLease);
-                }
                 break;
             }
             if (!chooseIfPresent(messageLease, batch, search)) {
                 batch.markOutOfBytes();
-                if (messageLease.state() == MessageLease.State.READY) {
-                    ready.add(messageLease);
-                }
                 break;
-            }
-            if (messageLease.state() == MessageLease.State.READY) {
-                // Closing a filtered-out predecessor has listed it as ready. It must not be selected a second time.
-                messageLease.moveTo(MessageLease.State.BLOCKED, queue.topic().deadlines());
             }
             count += messageLease.state() == MessageLease.State.CLOSED ? 0 : 1;
         }
         return count;
     }
 
-    private @Nullable MessageLease firstOfItsKey(KeyChains chains, List<TopicLeases> sharingKeys, Search search) {
-        for (MessageLease messageLease = poll(search); messageLease != null; messageLease = poll(search)) {
-            if (!chains.isFirst(messageLease)) {
-                messageLease.moveTo(MessageLease.State.BLOCKED, queue.topic().deadlines());
-            } else if (!search.hold(messageLease) && !waitsForKey(messageLease, sharingKeys, search)) {
-                return messageLease;
-            }
+    private @Nullable MessageLease firstOfItsKey(List<TopicLeases> sharingKeys, Search search) {
+        MessageLease next = next(search);
+        while (next != null && (search.hold(next) || waitsForKey(next, sharingKeys, search))) {
+            next = next(search);
         }
-        return null;
+        return next;
     }
 
     /**
@@ -254,9 +245,9 @@ final class QueueSelection {
     private static boolean waitsForKey(MessageLease messageLease, List<TopicLeases> sharingKeys, Search search) {
         for (TopicLeases topic : sharingKeys) {
             for (QueueLeases other : topic.queues()) {
-                KeyChains chains = other.chains();
-                MessageLease first =
-                        chains == null ? null : chains.of(messageLease).peekFirst();
+                Iterator<MessageLease> chain =
+                        other.window().chainOf(messageLease).iterator();
+                MessageLease first = chain.hasNext() ? chain.next() : null;
                 if (first != null
                         && (first.isWithConsumer()
                                 || (first.hasWaitedForKey()
@@ -270,8 +261,8 @@ final class QueueSelection {
         return false;
     }
 
-    private @Nullable MessageLease poll(Search search) {
-        return ready.poll(audience -> audiences.isFor(audience, search));
+    private @Nullable MessageLease next(Search search) {
+        return window.next(each -> audiences.isFor(each.audience(), search));
     }
 
     // ---------------------------------------------------------------- by lane
@@ -288,7 +279,7 @@ final class QueueSelection {
                 return true;
             }
             chooseReady(batch, search);
-            if (ready.hasReady(audience -> audiences.isFor(audience, search))) {
+            if (next(search) != null) {
                 return true; // the next message does not fit
             }
         }
@@ -341,10 +332,8 @@ final class QueueSelection {
 
     private void admit(MessageLease messageLease, Audience audience, long key) {
         audiences.assign(messageLease, audience);
-        KeyChains chains = queue.chains();
-        if (chains != null) {
-            chains.add(messageLease, key);
-        }
+
+        window.add(messageLease, key);
         queue.makeReady(messageLease);
         queue.markDirty();
     }
@@ -361,11 +350,11 @@ final class QueueSelection {
             return (queue.hasCapacity()
                             && queue.nextOffset() < queue.topic().index().endOffset(queue.queueNo())
                             && search.readable(queue, 1) > 0)
-                    || ready.hasReady(audience -> audiences.isFor(audience, search));
+                    || next(search) != null;
         }
         boolean isRead = audiences.readAll(search.routing());
         for (int admissions = 0; admissions < ADMISSIONS_MAX; admissions++) {
-            if (ready.hasReady(audience -> audiences.isFor(audience, search))) {
+            if (next(search) != null) {
                 return true;
             }
             if (!admit(search)) {

@@ -23,14 +23,14 @@
  * them, or their queue's changes are recorded, they are bits in a {@link io.ternmq.shard.lease.LeaseRange}.
  *
  * <p><b>Order.</b> For ordered consumers, only the first in-flight message of an ordering key may be delivered,
- * together with its direct successors ({@link io.ternmq.shard.lease.KeyChains}). A request gets one key, unless its
+ * together with its direct successors ({@link io.ternmq.protocol.window.DeliveryWindow}). A request gets one key, unless its
  * consumer handles several keys separately. The backlog of a key that fills the in-flight limit waits in the log
  * ({@link io.ternmq.shard.lease.QueueParking}).
  *
  * <p><b>Lanes.</b> Lanes route canary traffic. A message's {@link io.ternmq.shard.lease.Audience} says which
  * consumers may receive it. Without lanes, no message is read to determine this. While the topic has an active lane
  * ({@link io.ternmq.shard.lease.Lanes}), new messages are read ({@link io.ternmq.shard.lease.RoutingReader}) and listed by
- * audience ({@link io.ternmq.shard.lease.ReadyMessages}). A lane consumer receives its lane's messages. A base
+ * audience. A lane consumer receives its lane's messages. A base
  * consumer, which has no lane, receives messages without a lane and those of lanes without consumers. No data moves
  * when a lane opens or ends.
  *

@@ -1,6 +1,6 @@
 package io.ternmq.shard.record;
 
-import io.ternmq.protocol.partition.ParkedKey;
+import io.ternmq.protocol.window.ParkedKey;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
 import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
 import io.ternmq.jdbc.consume.StoredProgress;
 import io.ternmq.jdbc.topic.FailureRows;
-import io.ternmq.protocol.partition.ParkedKey;
+import io.ternmq.protocol.window.ParkedKey;
 import io.ternmq.runtime.message.EpochMillis;
 import java.time.Instant;
 import java.util.ArrayList;

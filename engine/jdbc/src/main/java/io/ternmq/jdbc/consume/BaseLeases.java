@@ -94,9 +94,9 @@ record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements Membe
                 // Most acks unblock nothing, and skip the scan of the windows.
                 mayFree = lateAck.untilMs() != LateAcks.ACKED
                         || handle.cursor().isFull()
-                        || (!message.sharesRun()
-                                && (message.hasSuccessor || handle.cursor().hasParked()));
+                        || handle.cursor().hasParked();
                 settlement.apply(handle.cursor(), message);
+                mayFree |= handle.cursor().hasDeliverable();
             } else if (isExpired(handle)) {
                 return CompletableFuture.failedFuture(MemberLeases.leaseLost(lease));
             } else {

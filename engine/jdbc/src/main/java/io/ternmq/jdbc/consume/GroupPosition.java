@@ -1,6 +1,6 @@
 package io.ternmq.jdbc.consume;
 
-import io.ternmq.protocol.partition.ParkedKey;
+import io.ternmq.protocol.window.ParkedKey;
 import java.util.List;
 
 /**

@@ -502,10 +502,9 @@ final class GroupTopic {
             each.cursor.dropBefore(part.begin(), nowMs);
             each.cursor.setWantedElsewhere(wantedElsewhere);
             long nextBefore = each.cursor.next();
-            KeySelection keys =
-                    receive.ordered() ? new KeySelection(receive.request().perKeyMax()) : null;
+            int perKeyMax = receive.ordered() ? receive.request().perKeyMax() : PartitionCursor.UNORDERED;
             for (PartitionCursor.Delivery delivery :
-                    each.cursor.receive(left, nowMs, invisible.toMillis(), receive.wanted(), keys)) {
+                    each.cursor.receive(left, nowMs, invisible.toMillis(), receive.wanted(), perKeyMax)) {
                 StoredMessage message = delivery.row().message(part, delivery.attempt(), group.id());
                 JdbcLeaseHandle handle = new JdbcLeaseHandle(
                         this,

@@ -4,7 +4,7 @@ import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.read.FetchRange;
 import io.ternmq.jdbc.read.LogValidator;
 import io.ternmq.jdbc.topic.JdbcPartition;
-import io.ternmq.protocol.partition.ParkedKeys;
+import io.ternmq.protocol.window.ParkedKeys;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;

@@ -3,14 +3,17 @@ package io.ternmq.jdbc.consume;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.sql.ClaimCheckpoint;
 import io.ternmq.protocol.partition.OrderGate;
-import io.ternmq.protocol.partition.ParkedKeys;
 import io.ternmq.protocol.partition.Unfinished;
+import io.ternmq.protocol.window.DeliveryWindow;
+import io.ternmq.protocol.window.ParkedKeys;
+import io.ternmq.protocol.window.WindowEntry.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -44,18 +47,22 @@ final class PartitionCursor {
      */
     private static final int BUSY_PER_SECOND = 20;
 
+    static final int UNORDERED = -1;
+
     private static final long SECOND_MS = 1_000;
     private static final int AHEAD_MAX = 16_384;
 
     /** A failover loses the latest commits, so the latest dead letters show whether it has lost any. */
     private static final int DEAD_LETTERED_MAX = 64;
 
+    private static final long ALL_ADDED = Long.MAX_VALUE;
+
     private final int group;
     private final int part;
     private final long epoch;
     private final TreeMap<Long, UnackedMessage> unacked = new TreeMap<>();
-    private final ParkedKeys parked = new ParkedKeys();
-    private final WindowParking parking = new WindowParking(unacked, parked);
+    private final DeliveryWindow<UnackedMessage> window = new DeliveryWindow<>();
+    private final ParkedKeys parked = window.parked();
     private final Deque<MessageRow> prefetched = new ArrayDeque<>();
     private final Deque<Long> deadLettered = new ArrayDeque<>(0);
 
@@ -77,12 +84,17 @@ final class PartitionCursor {
     private long lastPerSecond;
     private int expectedMin;
 
-    /** No unacknowledged message is due before this time. The bound saves a scan of those messages on each ack. */
+    /**
+     * The messages from this offset on are not in the window yet. They are added in order as they are loaded, because a
+     * message that is not loaded could have any key.
+     */
+    private long addedEnd;
+
+    /** No message changes its status before this time. The bound saves a scan of all messages on each receive. */
     private long dueMs = Long.MAX_VALUE;
 
     private boolean isChanged;
 
-    private boolean isOrdered;
     private boolean needsRouting;
     private boolean mayHoldUnfiltered;
     private OrderGate gate = OrderGate.OPEN;
@@ -113,7 +125,7 @@ final class PartitionCursor {
         this.epoch = claim.epoch();
         UnackedText text = UnackedText.read(claim.unacked(), claim.committed());
         UnackedText.Order order = text.order();
-        this.isOrdered = order != null;
+
         long storedLimit = order == null ? claim.limit() : order.limit();
         text.parked().forEach(key -> parked.put(key.within(begin, end)));
         // After a failover that lost commits, the stored offset may be beyond the end.
@@ -129,6 +141,7 @@ final class PartitionCursor {
         this.rateSinceNext = next;
         updateCommitted();
         this.isChanged = true;
+        setRules(order != null);
     }
 
     private void add(UnackedMessage message, long begin, long end) {
@@ -138,6 +151,42 @@ final class PartitionCursor {
             unacked.put(message.pos, message);
             dueMs = Math.min(dueMs, message.dueMs);
         }
+    }
+
+    private void setRules(boolean ordered) {
+        if (window.setRules(ordered)) {
+            unacked.values().forEach(window::remove);
+            addedEnd = 0;
+        }
+        addLoaded();
+    }
+
+    private void addLoaded() {
+        while (addedEnd != ALL_ADDED) {
+            Map.Entry<Long, UnackedMessage> first = unacked.ceilingEntry(addedEnd);
+            if (first == null) {
+                addedEnd = ALL_ADDED;
+            } else if (window.isOrdered() && first.getValue().orderingGroup == null) {
+                return;
+            } else {
+                UnackedMessage message = first.getValue();
+                long key = Unfinished.hash(message.orderingGroup);
+                // A new owner tracks every offset that may have been delivered, whatever its key.
+                if (parked.append(key, message.pos)) {
+                    remove(message);
+                } else {
+                    window.add(message, key);
+                }
+                addedEnd = message.pos + 1;
+                dueMs = 0;
+            }
+        }
+    }
+
+    private void remove(UnackedMessage message) {
+        unacked.remove(message.pos);
+        window.remove(message);
+        isChanged = true;
     }
 
     private void updateCommitted() {
@@ -162,6 +211,7 @@ final class PartitionCursor {
 
     /** @param newNumber the partition's number in its topic */
     void setGate(OrderGate newGate, int newNumber) {
+        dueMs = newGate.equals(gate) ? dueMs : 0;
         gate = newGate;
         number = newNumber;
     }
@@ -230,9 +280,10 @@ final class PartitionCursor {
             return;
         }
         isChanged |= parked.dropBefore(begin);
-        isChanged |= unacked.headMap(begin)
-                .values()
-                .removeIf(each -> each.route == UnackedMessage.Route.BASE && (each.isReleased || each.dueMs <= nowMs));
+        unacked.headMap(begin).values().stream()
+                .filter(each -> each.route == UnackedMessage.Route.BASE && (each.isReleased || each.dueMs <= nowMs))
+                .toList()
+                .forEach(this::remove);
         while (!prefetched.isEmpty() && prefetched.element().pos() < begin) {
             prefetchedBytes -= prefetched.remove().heapBytes();
         }
@@ -260,10 +311,10 @@ final class PartitionCursor {
      *
      * @param invisibleMs the lease duration
      * @param wanted the filter; messages that do not match count as acknowledged
-     * @param keys selects for an ordered receive; null for an unordered one
+     * @param perKeyMax for an ordered receive, the most messages of one ordering key, or 0 for any number of a single
+     *     key; otherwise {@link #UNORDERED}
      */
-    List<Delivery> receive(
-            int countMax, long nowMs, long invisibleMs, Predicate<MessageRow> wanted, @Nullable KeySelection keys) {
+    List<Delivery> receive(int countMax, long nowMs, long invisibleMs, Predicate<MessageRow> wanted, int perKeyMax) {
         // the next checkpoint must record the longest lease duration requested for the prefetched messages
         if (!prefetched.isEmpty()) {
             hiddenMs = Math.max(hiddenMs, invisibleMs);
@@ -271,10 +322,23 @@ final class PartitionCursor {
         if (mayHoldUnfiltered && dueMs <= nowMs) {
             dropUnwanted(nowMs, wanted);
         }
-        isOrdered = keys != null;
-        return keys != null
-                ? receiveOrdered(countMax, nowMs, invisibleMs, wanted, keys)
-                : receiveUnordered(countMax, nowMs, invisibleMs, wanted);
+        setRules(perKeyMax != UNORDERED);
+        updateStatuses(nowMs);
+        List<Delivery> deliveries = new ArrayList<>();
+        while (deliveries.size() < countMax && (perKeyMax != 0 || deliveries.isEmpty())) {
+            int left = countMax - deliveries.size();
+            UnackedMessage first = window.next(any -> true);
+            if (first == null && !admit(left, wanted, nowMs)) {
+                break;
+            }
+            // A receive of a single key first collects that key's prefetched messages.
+            if (first != null && !(perKeyMax == 0 && window.chainOf(first).size() < left && admit(1, wanted, nowMs))) {
+                deliverRun(first, perKeyMax > 0 ? Math.min(left, perKeyMax) : left, nowMs, invisibleMs, deliveries);
+            }
+        }
+        updateCommitted();
+        deliveries.sort(Comparator.comparingLong(each -> each.row().pos()));
+        return deliveries;
     }
 
     /**
@@ -283,15 +347,13 @@ final class PartitionCursor {
      */
     private void dropUnwanted(long nowMs, Predicate<MessageRow> wanted) {
         mayHoldUnfiltered = false;
-        for (Iterator<UnackedMessage> window = unacked.values().iterator(); window.hasNext(); ) {
-            UnackedMessage each = window.next();
+        for (UnackedMessage each : window()) {
             if (each.isUnfiltered && isDue(each, nowMs)) {
                 boolean isWanted = wanted.test(each.row);
                 each.isForOthers = !isWanted && wantedElsewhere.test(each.row);
                 each.isUnfiltered = each.isForOthers;
                 if (!isWanted && !each.isForOthers) {
-                    window.remove();
-                    isChanged = true;
+                    remove(each);
                 }
             }
             mayHoldUnfiltered |= each.isUnfiltered;
@@ -299,28 +361,29 @@ final class PartitionCursor {
         updateCommitted();
     }
 
-    private List<Delivery> receiveUnordered(int countMax, long nowMs, long invisibleMs, Predicate<MessageRow> wanted) {
-        List<Delivery> deliveries = new ArrayList<>();
-        if (dueMs <= nowMs) {
-            for (UnackedMessage each : unacked.values()) {
-                if (deliveries.size() < countMax && isFree(each, nowMs)) {
-                    deliveries.add(deliver(each, nowMs, invisibleMs));
-                }
-            }
-            findDue();
-        }
-        while (deliveries.size() < countMax && canAdvance()) {
+    /** Moves prefetched messages into the window, and returns whether there were any. */
+    private boolean admit(int countMax, Predicate<MessageRow> wanted, long nowMs) {
+        long before = next;
+        while (next - before < countMax && canAdvance() && (!window.isOrdered() || next < gate.limit(number))) {
             UnackedMessage fresh = advance(wanted);
-            if (fresh != null && isFree(fresh, nowMs)) {
-                deliveries.add(deliver(fresh, nowMs, invisibleMs));
+            if (fresh != null) {
+                updateStatus(fresh, nowMs);
             }
         }
-        updateCommitted();
-        return deliveries;
+        return next > before;
     }
 
-    private static boolean isFree(UnackedMessage message, long nowMs) {
-        return isDue(message, nowMs) && !message.isForOthers;
+    private void deliverRun(UnackedMessage first, int countMax, long nowMs, long invisibleMs, List<Delivery> into) {
+        for (UnackedMessage each : window.run(first, countMax)) {
+            if (each.status() != Status.WAITING) {
+                return;
+            }
+            into.add(deliver(each, nowMs, invisibleMs));
+        }
+    }
+
+    boolean hasDeliverable() {
+        return window.next(any -> true) != null;
     }
 
     private static boolean isDue(UnackedMessage message, long nowMs) {
@@ -331,41 +394,23 @@ final class PartitionCursor {
     }
 
     private boolean canAdvance() {
-        return next < limit && unacked.size() < UNACKED_MAX && !prefetched.isEmpty();
+        return next < limit && unacked.size() < UNACKED_MAX && !prefetched.isEmpty() && addedEnd == ALL_ADDED;
     }
 
-    private void findDue() {
-        dueMs = Long.MAX_VALUE;
-        for (UnackedMessage each : unacked.values()) {
-            dueMs = Math.min(dueMs, each.dueMs);
+    private void updateStatuses(long nowMs) {
+        if (dueMs <= nowMs) {
+            dueMs = Long.MAX_VALUE;
+            unacked.values().forEach(each -> updateStatus(each, nowMs));
         }
     }
 
-    private List<Delivery> receiveOrdered(
-            int countMax, long nowMs, long invisibleMs, Predicate<MessageRow> wanted, KeySelection keys) {
-        List<Delivery> deliveries = new ArrayList<>();
-        for (UnackedMessage each : unacked.values()) {
-            // a message that is not loaded yet could belong to any ordering group
-            if (deliveries.size() == countMax || keys.isComplete() || each.orderingGroup == null) {
-                return deliveries;
-            }
-            if (keys.offer(each, isFree(each, nowMs) && !isHeld(each))) {
-                deliveries.add(deliver(each, nowMs, invisibleMs));
-            }
-        }
-        while (deliveries.size() < countMax && !keys.isComplete() && canAdvance() && next < gate.limit(number)) {
-            UnackedMessage fresh = advance(wanted);
-            if (fresh == null) {
-                continue;
-            }
-            if (keys.offer(fresh, isFree(fresh, nowMs) && !isHeld(fresh))) {
-                deliveries.add(deliver(fresh, nowMs, invisibleMs));
-            } else {
-                dueMs = 0;
-            }
-        }
-        updateCommitted();
-        return deliveries;
+    private void updateStatus(UnackedMessage message, long nowMs) {
+        boolean isFree = message.pos < addedEnd
+                && isDue(message, nowMs)
+                && !message.isUnfiltered
+                && !(window.isOrdered() && isHeld(message));
+        window.update(message, isFree ? Status.WAITING : Status.HIDDEN);
+        dueMs = isFree ? dueMs : Math.min(dueMs, message.dueMs);
     }
 
     /** Consumes the next prefetched row; returns null if it is filtered out or parked. */
@@ -382,26 +427,27 @@ final class PartitionCursor {
         if (isUnwanted && !wantedElsewhere.test(row)) {
             return null;
         }
-        UnackedMessage fresh = new UnackedMessage(row.pos(), 0, 0);
-        load(fresh, row);
+        UnackedMessage fresh = track(row);
         if (isUnwanted) {
             fresh.isForOthers = true;
             markUnfiltered(fresh);
             release(fresh, 0, 0);
         }
-        unacked.put(fresh.pos, fresh);
         return fresh;
+    }
+
+    private UnackedMessage track(MessageRow row) {
+        UnackedMessage message = new UnackedMessage(row.pos(), 0, 0);
+        load(message, row);
+        unacked.put(message.pos, message);
+        window.add(message, Unfinished.hash(row.orderingGroup()));
+        return message;
     }
 
     void load(UnackedMessage message, MessageRow row) {
         boolean isFirstLoad = message.orderingGroup == null;
         message.load(row);
-        // A new owner tracks every offset that may have been delivered, whatever its key.
-        if (isFirstLoad && message.isForeign && parked.append(message.key, message.pos)) {
-            unacked.remove(message.pos);
-            isChanged = true;
-            return;
-        }
+        addLoaded();
         if (isFirstLoad && (!message.lane.isEmpty() || message.isForeign)) {
             markUnfiltered(message);
         }
@@ -413,9 +459,11 @@ final class PartitionCursor {
      * nothing and the window may not grow, and again at {@link #stallDeadlineMs}.
      */
     boolean parkIfStalled(long nowMs) {
-        boolean hasParked = parked.isStalled(nowMs, next, unacked.size()) && parking.park();
-        isChanged |= hasParked;
-        return hasParked;
+        int before = unacked.size();
+        if (parked.isStalled(nowMs, next, before) && addedEnd == ALL_ADDED) {
+            window.parkTails().forEach(this::remove);
+        }
+        return unacked.size() < before;
     }
 
     long stallDeadlineMs() {
@@ -428,7 +476,7 @@ final class PartitionCursor {
 
     /** Returns the offset of the rows that {@link #refill} needs, or {@link ParkedKeys#NONE}. */
     long refillOffset() {
-        return parking.refillOffset();
+        return addedEnd == ALL_ADDED ? window.refillOffset() : ParkedKeys.NONE;
     }
 
     /**
@@ -437,13 +485,14 @@ final class PartitionCursor {
      * @param rows consecutive, from the offset on; empty if its row was deleted
      */
     void refill(long from, List<MessageRow> rows, boolean hasMemory) {
-        for (MessageRow row : parking.unpark(from, rows, hasMemory ? UNACKED_MAX - unacked.size() : 0)) {
-            UnackedMessage message = new UnackedMessage(row.pos(), 0, 0);
-            load(message, row);
-            markUnfiltered(message);
-            unacked.put(message.pos, message);
-            dueMs = 0;
+        ParkedKeys.Scan scan = window.refill(from, hasMemory ? UNACKED_MAX - unacked.size() : 0);
+        for (MessageRow row : rows) {
+            if (scan.unpark(Unfinished.hash(row.orderingGroup()), row.pos()) && !unacked.containsKey(row.pos())) {
+                markUnfiltered(track(row));
+                dueMs = 0;
+            }
         }
+        scan.end(1 + (rows.isEmpty() ? from : rows.get(rows.size() - 1).pos()));
         isChanged = true;
         updateCommitted();
     }
@@ -469,6 +518,7 @@ final class PartitionCursor {
      * for the regular consumers.
      */
     void advanceForLanes(int routedMax) {
+        addLoaded();
         long routed = unacked.values().stream()
                 .filter(each -> each.route != UnackedMessage.Route.BASE)
                 .count();
@@ -488,7 +538,7 @@ final class PartitionCursor {
     }
 
     void onRouted() {
-        findDue();
+        dueMs = 0;
         offeredKeys.clear();
         for (UnackedMessage each : unacked.values()) {
             if (each.route == UnackedMessage.Route.OFFERED) {
@@ -503,6 +553,7 @@ final class PartitionCursor {
             throw new IllegalStateException("message " + message.pos + " was not loaded before its delivery");
         }
         boolean hasExpired = !message.isReleased && (message.attempts > 0 || message.mayBeDelivered);
+        window.update(message, Status.LEASED);
         message.attempts++;
         message.isReleased = false;
         message.dueMs = nowMs + invisibleMs;
@@ -521,9 +572,9 @@ final class PartitionCursor {
     }
 
     void ack(long pos) {
-        UnackedMessage message = unacked.remove(pos);
+        UnackedMessage message = unacked.get(pos);
         if (message != null) {
-            message.leaveRun();
+            remove(message);
         }
         updateCommitted();
         isChanged = true;
@@ -548,7 +599,7 @@ final class PartitionCursor {
     /** Ends the lease and makes the message available again at the given time. */
     void release(UnackedMessage message, long newDueMs, int attempts) {
         message.lease = 0;
-        message.leaveRun();
+        window.update(message, Status.HIDDEN);
         message.isReleased = true;
         message.dueMs = newDueMs;
         dueMs = Math.min(dueMs, newDueMs);
@@ -557,6 +608,7 @@ final class PartitionCursor {
     }
 
     void extend(UnackedMessage message, long newDueMs) {
+        window.update(message, Status.LEASED);
         message.dueMs = newDueMs;
         dueMs = Math.min(dueMs, newDueMs);
         isChanged = true;
@@ -593,9 +645,7 @@ final class PartitionCursor {
 
     /** Returns a lower bound on the next due time in the future, or {@link Long#MAX_VALUE} if there is none. */
     long nextDueMs(long nowMs) {
-        if (dueMs <= nowMs) {
-            findDue();
-        }
+        updateStatuses(nowMs);
         return dueMs > nowMs
                 ? dueMs
                 : unacked.values().stream()
@@ -617,6 +667,7 @@ final class PartitionCursor {
             message.isForeign = true;
             message.detachedMs = nowMs;
             message.row = null;
+            extend(message, message.dueMs);
         }
     }
 
@@ -706,7 +757,7 @@ final class PartitionCursor {
     }
 
     private PendingCheckpoint checkpoint(long newLimit) {
-        boolean hasOrder = hasParked() || (isOrdered && !unacked.isEmpty());
+        boolean hasOrder = hasParked() || (window.isOrdered() && !unacked.isEmpty());
         var text = new UnackedText(
                 next, hiddenMs, window(), hasOrder ? new UnackedText.Order(newLimit, parked.all()) : null);
         var claim = new ClaimCheckpoint(group, part, epoch, committed, text.mark(newLimit), text.write());

@@ -3,7 +3,7 @@ package io.ternmq.jdbc.consume;
 import io.ternmq.BusyException;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.jdbc.sql.Dialect;
-import io.ternmq.protocol.partition.ParkedKey;
+import io.ternmq.protocol.window.ParkedKey;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.jdbc.message.MessageRow;
-import io.ternmq.protocol.partition.Unfinished;
+import io.ternmq.protocol.window.WindowEntry;
 import org.jspecify.annotations.Nullable;
 
 /** An unacknowledged message, either in flight or awaiting delivery. Owned by its {@link PartitionCursor}. */
-final class UnackedMessage {
+final class UnackedMessage extends WindowEntry<UnackedMessage> {
 
     final long pos;
 
@@ -46,9 +46,6 @@ final class UnackedMessage {
     @Nullable
     String orderingGroup;
 
-    /** The hash of {@link #orderingGroup}, once that is known. */
-    long key;
-
     /** The canary lane that the message was sent in. Empty if there is none, or if the message is not loaded yet. */
     String lane = "";
 
@@ -62,11 +59,6 @@ final class UnackedMessage {
 
     /** Whether only the filter of another process matches the message. */
     boolean isForOthers;
-
-    /** Whether an ordered receive has seen a later message of its ordering group. */
-    boolean hasSuccessor;
-
-    private KeySelection.@Nullable Run run;
 
     /** Which consumers may receive a message. */
     enum Route {
@@ -85,28 +77,26 @@ final class UnackedMessage {
         this.dueMs = dueMs;
     }
 
-    void join(KeySelection.Run newRun) {
-        leaveRun();
-        run = newRun;
-        newRun.count++;
+    @Override
+    public long offset() {
+        return pos;
     }
 
-    void leaveRun() {
-        if (run != null) {
-            run.count--;
-            run = null;
-        }
+    /** The messages of other routes are hidden, because their lanes receive them through the database. */
+    @Override
+    public Route audience() {
+        return Route.BASE;
     }
 
-    /** Returns whether other leases keep the ordering group blocked after this one has ended. */
-    boolean sharesRun() {
-        return run != null && run.count > 1;
+    @Override
+    protected boolean isUndelivered() {
+        return attempts == 0 && !isForeign && route != Route.OFFERED;
     }
 
     void load(MessageRow loaded) {
         if (orderingGroup == null) {
             orderingGroup = loaded.orderingGroup();
-            key = Unfinished.hash(orderingGroup);
+
             lane = loaded.lane();
             route = lane.isEmpty() || route == Route.OFFERED ? route : Route.UNDECIDED;
         }

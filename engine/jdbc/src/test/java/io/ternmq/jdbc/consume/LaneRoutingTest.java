@@ -100,7 +100,7 @@ class LaneRoutingTest {
     }
 
     private void receiveInBase(Random random) {
-        List<PartitionCursor.Delivery> batch = cursor.receive(2, nowMs, LEASE_MS, row -> true, new KeySelection(0));
+        List<PartitionCursor.Delivery> batch = cursor.receive(2, nowMs, LEASE_MS, row -> true, 0);
         boolean fails = random.nextInt(4) == 0;
         for (PartitionCursor.Delivery each : batch) {
             if (fails) {

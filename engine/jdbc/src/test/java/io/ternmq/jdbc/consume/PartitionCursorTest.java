@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.consume;
 
+import static io.ternmq.jdbc.consume.PartitionCursor.UNORDERED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.jdbc.message.MessageRow;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -26,14 +28,14 @@ class PartitionCursorTest {
     @Test
     void handsOutWhatWasReadOnceItsMarkIsNoted() {
         PartitionCursor partitionCursor = begun(4);
-        assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, null))
+        assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED))
                 .isEmpty();
         assertThat(partitionCursor.isAtLimit()).isTrue();
 
         note(partitionCursor);
-        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, null)))
+        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED)))
                 .containsExactly(0L, 1L, 2L, 3L);
-        assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, null))
+        assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED))
                 .isEmpty();
     }
 
@@ -41,7 +43,7 @@ class PartitionCursorTest {
     void isDoneUpToTheFirstThatIsNot() {
         PartitionCursor partitionCursor = noted(4);
         List<PartitionCursor.Delivery> taken =
-                partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, null);
+                partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED);
         partitionCursor.ack(taken.get(1).row().pos());
         partitionCursor.ack(taken.get(2).row().pos());
         assertThat(partitionCursor.committed()).isZero();
@@ -53,11 +55,11 @@ class PartitionCursorTest {
     void redeliversMessagesWhoseLeasesExpired() {
         PartitionCursor partitionCursor = noted(1);
         PartitionCursor.Delivery first = partitionCursor
-                .receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, null)
+                .receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED)
                 .get(0);
         nowMs += LEASE_MS;
         PartitionCursor.Delivery second = partitionCursor
-                .receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, null)
+                .receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED)
                 .get(0);
         assertThat(second.attempt()).isEqualTo(2);
         assertThat(partitionCursor.held(0, first.lease())).as("who is late").isNull();
@@ -67,7 +69,7 @@ class PartitionCursorTest {
     @Test
     void countsFilteredMessagesAsConsumed() {
         PartitionCursor partitionCursor = noted(3);
-        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, row -> row.pos() == 2, null)))
+        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, row -> row.pos() == 2, UNORDERED)))
                 .containsExactly(2L);
         assertThat(partitionCursor.committed()).isEqualTo(2);
     }
@@ -75,30 +77,27 @@ class PartitionCursorTest {
     @Test
     void aFailureHoldsUpItsOrderingGroupOnly() {
         PartitionCursor partitionCursor = noted("a", "a", "b", "a", "b");
-        List<PartitionCursor.Delivery> ofA =
-                partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, new KeySelection(0));
+        List<PartitionCursor.Delivery> ofA = partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, 0);
         assertThat(positions(ofA)).containsExactly(0L, 1L, 3L);
-        assertThat(positions(
-                        partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, new KeySelection(0))))
+        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, 0)))
                 .containsExactly(2L, 4L);
 
         partitionCursor.release(partitionCursor.unacked(0), nowMs + 1_000, 1);
         partitionCursor.release(partitionCursor.unacked(1), 0, 0);
         partitionCursor.release(partitionCursor.unacked(3), 0, 0);
-        assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, new KeySelection(0)))
+        assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, 0))
                 .isEmpty();
         nowMs += 1_000;
-        assertThat(positions(
-                        partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, new KeySelection(0))))
+        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, 0)))
                 .containsExactly(0L, 1L, 3L);
     }
 
     @Test
     void takeoverAfterACrashWaitsForPossibleLeases() {
         PartitionCursor crashed = noted(6);
-        crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, null);
+        crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED);
         ClaimCheckpoint last = note(crashed); // 0 and 1 are in hand, nothing else was handed out by then
-        crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, null);
+        crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED);
 
         PartitionCursor next = new PartitionCursor(last, 0, 6, nowMs);
         assertThat(next.committed()).isZero();
@@ -115,7 +114,7 @@ class PartitionCursorTest {
             each.isForeign = false;
         }
 
-        assertThat(positions(next.receive(8, nowMs, LEASE_MS, row -> row.pos() == 1, null)))
+        assertThat(positions(next.receive(8, nowMs, LEASE_MS, row -> row.pos() == 1, UNORDERED)))
                 .containsExactly(1L);
         assertThat(next.committed()).isOne();
     }
@@ -123,10 +122,10 @@ class PartitionCursorTest {
     @Test
     void aRetryIsDueAlthoughALaterMessageOfItsOrderingGroupWaits() {
         PartitionCursor cursor = noted("a", "a");
-        cursor.receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, new KeySelection(0));
+        cursor.receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, 0);
         cursor.release(cursor.unacked(0), nowMs + 50, 1);
 
-        assertThat(cursor.receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, new KeySelection(0)))
+        assertThat(cursor.receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, 0))
                 .isEmpty();
         assertThat(cursor.nextDueMs(nowMs)).isEqualTo(nowMs + 50);
     }
@@ -134,10 +133,10 @@ class PartitionCursorTest {
     @Test
     void messagesThatArriveAfterACrashDoNotWaitForALease() {
         PartitionCursor crashed = begun(2);
-        assertThat(crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, null))
+        assertThat(crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED))
                 .isEmpty();
         ClaimCheckpoint last = note(crashed);
-        assertThat(crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, null))
+        assertThat(crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED))
                 .hasSize(2);
 
         PartitionCursor next = new PartitionCursor(last, 0, 100, nowMs);
@@ -149,7 +148,7 @@ class PartitionCursorTest {
     @Test
     void theMarkOfABusyPartitionRunsAheadUntilTheTrafficStops() {
         PartitionCursor partitionCursor = noted(200);
-        partitionCursor.receive(200, nowMs, LEASE_MS, PartitionCursorTest::all, null);
+        partitionCursor.receive(200, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED);
         nowMs += 1_000;
         assertThat(note(partitionCursor).limit()).isEqualTo(300);
         nowMs += 1_000;
@@ -180,7 +179,7 @@ class PartitionCursorTest {
                 storing = null;
             }
             for (PartitionCursor.Delivery each :
-                    partitionCursor.receive(random.nextInt(30), nowMs, LEASE_MS, PartitionCursorTest::all, null)) {
+                    partitionCursor.receive(random.nextInt(30), nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED)) {
                 assertThat(each.row().pos()).isLessThan(storedMark);
                 partitionCursor.ack(each.row().pos());
             }
@@ -191,7 +190,7 @@ class PartitionCursorTest {
     @Test
     void handoverResumesImmediately() {
         PartitionCursor giving = noted(6);
-        List<PartitionCursor.Delivery> taken = giving.receive(3, nowMs, LEASE_MS, PartitionCursorTest::all, null);
+        List<PartitionCursor.Delivery> taken = giving.receive(3, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED);
         giving.ack(taken.get(0).row().pos());
         giving.ack(taken.get(2).row().pos());
 
@@ -214,21 +213,30 @@ class PartitionCursorTest {
         while (!open.isEmpty()) {
             int perKeyMax = 1 + random.nextInt(4);
             Map<String, Integer> room = new HashMap<>();
-            List<Long> expected = new ArrayList<>();
+            List<Long> allowed = new ArrayList<>();
             int countMax = 1 + random.nextInt(12);
             for (long pos : open) {
                 int left = leased.contains(pos) ? 0 : room.getOrDefault(keys[(int) pos], perKeyMax);
                 room.put(keys[(int) pos], left - 1);
-                if (left > 0 && expected.size() < countMax) {
-                    expected.add(pos);
+                if (left > 0) {
+                    allowed.add(pos);
                 }
             }
 
-            assertThat(positions(cursor.receive(
-                            countMax, nowMs, LEASE_MS, PartitionCursorTest::all, new KeySelection(perKeyMax))))
-                    .isEqualTo(expected);
+            List<Long> received =
+                    positions(cursor.receive(countMax, nowMs, LEASE_MS, PartitionCursorTest::all, perKeyMax));
 
-            leased.addAll(expected);
+            assertThat(received).isSorted().isSubsetOf(allowed).hasSizeLessThanOrEqualTo(countMax);
+            allowed.stream()
+                    .collect(Collectors.groupingBy(pos -> keys[pos.intValue()]))
+                    .values()
+                    .forEach(ofKey -> {
+                        List<Long> run =
+                                received.stream().filter(ofKey::contains).toList();
+                        assertThat(run)
+                                .isEqualTo(ofKey.subList(0, Math.max(run.size(), received.size() < countMax ? 1 : 0)));
+                    });
+            leased.addAll(received);
             for (long pos : List.copyOf(leased)) {
                 int outcome = random.nextInt(3);
                 if (outcome == 0) {
@@ -256,7 +264,7 @@ class PartitionCursorTest {
         PartitionCursor partitionCursor = begun(0);
         partitionCursor.read(0, rows(7, "", ""));
         note(partitionCursor);
-        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, null)))
+        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED)))
                 .containsExactly(7L, 8L);
     }
 

@@ -6,7 +6,7 @@ import io.ternmq.fixtures.Seeds;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.sql.ClaimCheckpoint;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.protocol.partition.ParkedKeys;
+import io.ternmq.protocol.window.ParkedKeys;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -104,7 +104,7 @@ class WindowParkingTest {
         if (refillOffset != ParkedKeys.NONE) {
             cursor.refill(refillOffset, rows(refillOffset, 256), true);
         }
-        for (PartitionCursor.Delivery each : cursor.receive(512, nowMs, 1_000, row -> true, new KeySelection(64))) {
+        for (PartitionCursor.Delivery each : cursor.receive(512, nowMs, 1_000, row -> true, 64)) {
             if (succeeds.test(each.row().orderingGroup())) {
                 BitSet offsets = unhandled.get(each.row().orderingGroup());
                 int offset = (int) each.row().pos();

@@ -1,9 +1,9 @@
-package io.ternmq.protocol.partition;
+package io.ternmq.protocol.window;
 
 /**
  * The messages of one ordering key that wait in the log instead of in memory: all those in a range of offsets.
  *
- * @param key the key's {@linkplain Unfinished#hash hash}, which is stored and must therefore never change
+ * @param key the key's hash, which is stored and must therefore never change
  * @param endOffset exclusive
  * @param count how many they are. Only for reports: filters, retention and compaction make it an estimate
  */

@@ -1,4 +1,4 @@
-package io.ternmq.protocol.partition;
+package io.ternmq.protocol.window;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -62,7 +62,7 @@ public final class ParkedKeys {
     }
 
     /** Like {@link #firstOffset()}, for the matching keys. */
-    public long firstOffset(LongPredicate keys) {
+    long firstOffset(LongPredicate keys) {
         long first = NONE;
         for (ParkedKey parked : byKey.values()) {
             if (parked.fromOffset() < first && keys.test(parked.key())) {
@@ -97,7 +97,7 @@ public final class ParkedKeys {
      *
      * @return whether the caller must remove them from the window
      */
-    public boolean park(ParkedKey tail) {
+    boolean park(ParkedKey tail) {
         ParkedKey later = byKey.get(tail.key());
         if (later != null) {
             put(new ParkedKey(
@@ -145,20 +145,23 @@ public final class ParkedKeys {
     }
 
     /** Returns how many messages each parked key may have in the window. Half of the free room is for other keys. */
-    public int share(int freeCount) {
+    int share(int freeCount) {
         return Math.max(1, Math.min(REFILL_MAX, freeCount / 2 / Math.max(1, byKey.size())));
     }
 
     /** Starts a scan. No other method may change this object until it has ended. */
-    public Scan scan(long fromOffset) {
-        return new Scan(fromOffset);
+    Scan scan(long fromOffset, LongPredicate room) {
+        return new Scan(fromOffset, room);
     }
 
     /** One pass over consecutive messages. It serves every key that has no parked message before them. */
     public final class Scan {
         private final Set<Long> keys = new HashSet<>();
 
-        private Scan(long fromOffset) {
+        private final LongPredicate room;
+
+        private Scan(long fromOffset, LongPredicate room) {
+            this.room = room;
             for (ParkedKey parked : byKey.values()) {
                 if (parked.fromOffset() >= fromOffset) {
                     keys.add(parked.key());
@@ -167,11 +170,12 @@ public final class ParkedKeys {
         }
 
         /** Returns whether the caller must add the message to the window. Call for every message, in order. */
-        public boolean unpark(long key, long offset, boolean hasRoom) {
+        public boolean unpark(long key, long offset) {
             ParkedKey parked = byKey.get(key);
             if (parked == null || !parked.contains(key, offset) || !keys.contains(key)) {
                 return false;
             }
+            boolean hasRoom = room.test(key);
             if (hasRoom) {
                 put(new ParkedKey(key, offset + 1, parked.endOffset(), parked.count() - 1));
             } else {
