@@ -171,6 +171,13 @@ public enum LimitKind {
             Size.described("the group's attributes; none by default"),
             "Receives and fetches wait.",
             "raise the group's rate limit if its lag grows"),
+    GROUP_FAIR_KEYS(
+            Effect.PAUSES_CLIENT,
+            Unit.COUNT,
+            "fair keys of a group that have a backlog in one partition, or whose rate is remembered",
+            Size.described("1,024 with a backlog; 20,000 with a rate"),
+            "Further keys wait behind the others.",
+            "choose a header with fewer values, or add consumers"),
     GROUP_LANES(
             Effect.REJECTS_CLIENT,
             Unit.COUNT,

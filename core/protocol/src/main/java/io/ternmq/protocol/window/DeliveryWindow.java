@@ -1,5 +1,6 @@
 package io.ternmq.protocol.window;
 
+import io.ternmq.admin.common.FairPolicy;
 import io.ternmq.protocol.window.WindowEntry.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -9,6 +10,10 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -17,52 +22,204 @@ import org.jspecify.annotations.Nullable;
  * keeps the leases and their deadlines, and reports each message's {@link Status}.
  *
  * <p>In an ordered window, the messages of an ordering key form a chain, of which only the first may be delivered,
- * together with its direct successors. Not thread-safe.
+ * together with its direct successors. In a fair group, the keys take turns ({@link FairKeys}), the window
+ * {@linkplain ReadAhead reads ahead} to find them all, and a chain holds the messages of one fair key only. Not
+ * thread-safe.
  */
 public final class DeliveryWindow<M extends WindowEntry<M>> {
+
+    /** A fair group parks an ordering key with this many messages, so that it does not block its whole fair key. */
+    private static final int FAIR_CHAIN_MAX = 128;
 
     private final ReadyLists<M> ready = new ReadyLists<>();
     private final Map<Long, Deque<M>> chains = new HashMap<>();
     private final ParkedKeys parked = new ParkedKeys();
+    private final IntSupplier freeCount;
     private boolean isOrdered;
+    private @Nullable FairKeys fairKeys;
+
+    /** Null until the group is fair, or has parked fair keys. */
+    private @Nullable ReadAhead readAhead;
+
+    /** What happens to a new message. */
+    public enum Admission {
+        /** The caller adds it to the window. */
+        ADMITTED,
+        /** The caller passes over it. */
+        PARKED,
+        /** The caller stops before it. */
+        REFUSED
+    }
+
+    /** @param freeCount how many more messages the window may hold */
+    public DeliveryWindow(IntSupplier freeCount) {
+        this.freeCount = freeCount;
+    }
+
+    public boolean isFair() {
+        return fairKeys != null;
+    }
+
+    /** Returns whether {@link #keysOf} needs a message's headers. */
+    public boolean readsHeaders() {
+        return fairKeys != null || !parked.header().isEmpty();
+    }
 
     public boolean isOrdered() {
         return isOrdered;
     }
 
     /** Returns whether the rules have changed. If so, the caller must remove all messages, and add them again. */
-    public boolean setRules(boolean ordered) {
-        boolean wasOrdered = isOrdered;
-        isOrdered = ordered || !parked.isEmpty();
-        return isOrdered != wasOrdered;
+    public boolean setRules(boolean ordered, @Nullable FairKeys newFairKeys) {
+        String header = parked.header();
+        parked.setHeader(newFairKeys == null ? "" : newFairKeys.policy().header());
+        // Parked ordering keys need their chains. The first call finds those that a restart has restored.
+        boolean isFirst = readAhead == null && !parked.isEmpty();
+        boolean newIsOrdered = ordered
+                || ((isOrdered || isFirst) && parked.firstOffset(key -> !parked.isBacklogKey(key)) != ParkedKeys.NONE);
+        boolean isChanged = newIsOrdered != isOrdered || newFairKeys != fairKeys || !header.equals(parked.header());
+        isOrdered = newIsOrdered;
+        fairKeys = newFairKeys;
+        if (readAhead == null && readsHeaders()) {
+            readAhead = new ReadAhead(parked);
+            return true;
+        }
+        return isChanged;
+    }
+
+    public MessageKeys keysOf(@Nullable String orderingKey, Function<String, @Nullable String> headers) {
+        MessageKeys keys = MessageKeys.of(orderingKey, parked.header(), headers);
+        return fairKeys == null || parksFairKeys()
+                ? keys
+                : keys.withFairKey(
+                        FairPolicy.keyOf(headers.apply(fairKeys.policy().header())));
+    }
+
+    /** After a change of the header, this is false until the backlog that was parked before has drained. */
+    private boolean parksFairKeys() {
+        return fairKeys != null && fairKeys.policy().header().equals(parked.header());
+    }
+
+    /** Parks a message if it follows parked messages of its keys, and returns whether it does. */
+    public boolean parkIfFollowing(MessageKeys keys, long offset) {
+        return parked.append(keys.backlogKey(), offset) || parked.append(keys.chainKey(), offset);
+    }
+
+    /**
+     * Returns whether a fair group should {@linkplain #offer offer} new messages.
+     *
+     * @param isDry whether the window has nothing for the consumer that asks
+     */
+    public boolean wantsNew(long nowMs, boolean isDry) {
+        ReadAhead rules = Objects.requireNonNull(readAhead);
+        rules.observe(nowMs, isDry);
+        return rules.wantsNew(freeCount.getAsInt());
+    }
+
+    /** Decides on the partition's next message. Unless the group is fair, the caller checks that there is room. */
+    public Admission offer(MessageKeys keys, long offset) {
+
+        if (parkIfFollowing(keys, offset) || parkIfLongChain(keys, offset)) {
+            return Admission.PARKED;
+        }
+        FairKeys fair = fairKeys;
+        if (fair == null) {
+            return Admission.ADMITTED;
+        }
+        ReadAhead rules = Objects.requireNonNull(readAhead);
+        int free = freeCount.getAsInt();
+        boolean exceedsShare = parksFairKeys() && rules.exceedsShare(keys.backlogKey(), free);
+        if (exceedsShare && parked.parkFrom(keys.backlogKey(), offset)) {
+            return Admission.PARKED;
+        }
+        boolean isKeyAdmitted = fair.admits(keys.fairKey());
+        if (exceedsShare || !isKeyAdmitted) {
+            fair.onTooManyKeys();
+        }
+        return isKeyAdmitted && rules.admit(free) ? Admission.ADMITTED : Admission.REFUSED;
+    }
+
+    private boolean parkIfLongChain(MessageKeys keys, long offset) {
+        return isOrdered
+                && isFair()
+                && chain(keys.chainKey()).size() >= FAIR_CHAIN_MAX
+                && parked.parkFrom(keys.chainKey(), offset);
+    }
+
+    /** Returns the number of a fair group's available messages. */
+    public int waitingCount() {
+        return readAhead == null ? 0 : readAhead.waitingCount();
     }
 
     public ParkedKeys parked() {
         return parked;
     }
 
-    /** Adds a hidden message, which must be later than the others of its key. */
-    public void add(M message, long orderingKey) {
-        message.orderingKey = orderingKey;
+    /** Adds a message as hidden. It must be later than the others of its ordering key. */
+    public void add(M message, MessageKeys keys) {
+        update(message, Status.HIDDEN);
+        message.orderingKey = keys.orderingKey();
+        message.chainKey = keys.chainKey();
+        message.fairKey = fairKeys == null ? null : fairKeys.onAdded(keys.fairKey());
+        message.backlog =
+                readAhead == null || !readsHeaders() ? null : readAhead.onAdded(keys.backlogKey(), message.fairKey);
         if (isOrdered) {
-            message.chain = chains.computeIfAbsent(orderingKey, key -> new ArrayDeque<>(2));
+            message.chain = chains.computeIfAbsent(message.chainKey, key -> new ArrayDeque<>(2));
             message.chain.addLast(message);
         }
     }
 
     public void update(M message, Status status) {
+        int waitingChange = change(message.status == Status.WAITING, status == Status.WAITING);
+        int leasedChange = change(message.status == Status.LEASED, status == Status.LEASED);
+        int readyChange = change(message.list != null, status == Status.WAITING && message.isFirstOfKey());
         message.status = status;
-        boolean isReady = status == Status.WAITING && message.isFirstOfKey();
-        if (isReady && message.list == null) {
+        if (readyChange > 0) {
             ready.add(message);
-        } else if (!isReady && message.list != null) {
+        } else if (readyChange < 0) {
             ready.remove(message);
         }
+        if (readAhead != null && message.backlog != null) {
+            readAhead.onUpdated(message.backlog, waitingChange, readyChange);
+        }
+        FairKey key = message.fairKey;
+        if (key != null) {
+            key.waitingCount += waitingChange;
+            key.leasedCount += leasedChange;
+            if (leasedChange < 0) {
+                key.keys.onChanged(key);
+            }
+        }
+    }
+
+    private static int change(boolean before, boolean after) {
+        return (after ? 1 : 0) - (before ? 1 : 0);
+    }
+
+    /** Marks a message as leased, and charges its fair key with a turn. */
+    public void deliver(M message) {
+        FairKey key = message.fairKey;
+        if (key != null) {
+            key.keys.onDelivered(key, message.list != null);
+            if (message.list != null) {
+                message.list.servedAt = key.deliveredCount;
+            }
+            Objects.requireNonNull(readAhead).onDelivered();
+        }
+        update(message, Status.LEASED);
     }
 
     /** Removes a message. If it was the first of its ordering key, returns the next one of that key. */
     public @Nullable M remove(M message) {
         update(message, Status.HIDDEN);
+        if (readAhead != null && message.backlog != null) {
+            readAhead.onRemoved(message.backlog);
+            message.backlog = null;
+        }
+        if (message.fairKey != null) {
+            message.fairKey.keys.onRemoved(message.fairKey);
+            message.fairKey = null;
+        }
         Deque<M> chain = message.chain;
         if (chain == null) {
             return null;
@@ -72,7 +229,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         message.chain = null;
         M next = chain.peekFirst();
         if (next == null) {
-            chains.remove(message.orderingKey);
+            chains.remove(message.chainKey);
         } else if (wasFirst) {
             update(next, next.status);
         }
@@ -90,7 +247,8 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
 
     /** Returns the first message of a key, and the successors that may be delivered with it. */
     public List<M> run(M first, int countMax) {
-        if (first.chain == null) {
+        // One handler works through a run, so a longer one would only use up the permits of its fair key.
+        if (first.chain == null || (first.fairKey != null && first.fairKey.rule.isLimited())) {
             return List.of(first);
         }
         List<M> run = new ArrayList<>(Math.min(countMax, first.chain.size()));
@@ -106,12 +264,17 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
 
     /** Returns the messages that have the same ordering key as the given one, which may be of another window. */
     public Collection<M> chainOf(M message) {
-        return chain(message.orderingKey);
+        return chain(message.chainKey);
     }
 
     private Collection<M> chain(long key) {
         Deque<M> chain = chains.get(key);
         return chain == null ? List.of() : chain;
+    }
+
+    /** Returns how many later messages of its ordering key are known to wait for a message. */
+    public long countBehind(M first) {
+        return chainOf(first).size() - 1 + parked.count(first.chainKey);
     }
 
     /** Returns the first message of each ordering key. */
@@ -140,17 +303,68 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         return evicted;
     }
 
-    /** Returns the offset from which a parked key needs its next messages, or {@link ParkedKeys#NONE}. */
-    public long refillOffset() {
-        return parked.firstOffset(key -> !chains.containsKey(key));
+    /**
+     * Returns the offset from which a parked key needs its next messages, or {@link ParkedKeys#NONE}.
+     *
+     * @param isDry whether the window has nothing for the consumer that asks
+     */
+    public long refillOffset(long nowMs, boolean isDry) {
+        LongPredicate isChainEmpty = key -> !chains.containsKey(key);
+        if (readAhead == null || parked.header().isEmpty()) {
+            return parked.firstOffset(isChainEmpty);
+        }
+        readAhead.observe(nowMs, isDry || !isFair());
+        return readAhead.refillOffset(freeCount.getAsInt(), isChainEmpty);
     }
 
     /**
      * Starts a scan for parked messages. A key without messages in the window gets one even if the window is full,
      * because the messages that fill it may be waiting for that key.
      */
-    public ParkedKeys.Scan refill(long fromOffset, int freeCount) {
-        int share = parked.share(freeCount);
-        return parked.scan(fromOffset, key -> chain(key).size() < share);
+    public Refill refill(long fromOffset) {
+        return new Refill(fromOffset);
+    }
+
+    /** One pass over consecutive messages, which moves parked ones back into the window. */
+    public final class Refill {
+        private final int share = parked.share(freeCount.getAsInt());
+        private final ParkedKeys.Scan scan;
+
+        private Refill(long fromOffset) {
+            scan = parked.scan(fromOffset, this::hasRoom);
+            if (readAhead != null) {
+                readAhead.onScanStarted();
+            }
+        }
+
+        private boolean hasRoom(long key) {
+            return readAhead != null && parked.isBacklogKey(key)
+                    ? readAhead.isBelow(key, share, freeCount.getAsInt())
+                    : chain(key).size() < (isFair() ? Math.min(share, FAIR_CHAIN_MAX) : share);
+        }
+
+        /** Returns whether the caller must add the message to the window. Call for every message, in order. */
+        public boolean unpark(MessageKeys keys, long offset) {
+            // A message that leaves its fair key's backlog may still have to join that of its ordering key.
+            boolean isUnparked = (parked.isBacklogKey(keys.backlogKey())
+                            && scan.unpark(keys.backlogKey(), offset)
+                            && !parked.append(keys.chainKey(), offset)
+                            && !parkIfLongChain(keys, offset))
+                    || scan.unpark(keys.chainKey(), offset);
+            if (readAhead != null) {
+                readAhead.onScanned(keys, isUnparked);
+            }
+            return isUnparked;
+        }
+
+        /** Returns whether a key that still has room may have a message at the offset. */
+        public boolean needs(long offset) {
+            return scan.needs(offset);
+        }
+
+        /** @param endOffset the offset after the last scanned message */
+        public void end(long endOffset) {
+            scan.end(endOffset);
+        }
     }
 }

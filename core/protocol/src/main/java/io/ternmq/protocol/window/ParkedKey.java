@@ -1,7 +1,7 @@
 package io.ternmq.protocol.window;
 
 /**
- * The messages of one ordering key that wait in the log instead of in memory: all those in a range of offsets.
+ * The messages of one ordering key or fair key that wait in the log instead of in memory: all those in a range of offsets.
  *
  * @param key the key's hash, which is stored and must therefore never change
  * @param endOffset exclusive

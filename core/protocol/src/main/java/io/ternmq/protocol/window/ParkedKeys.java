@@ -17,12 +17,15 @@ import java.util.function.LongPredicate;
  *   window   a a b     c       b   c
  *   parked         └───── a ─────┘
  * </pre>
- * Parked messages are read again, so keys are parked only while the window {@linkplain #isStalled stalls}. Not
- * thread-safe.
+ * Parked messages are read again, so ordering keys are parked only while the window {@linkplain #isStalled stalls}. A
+ * fair group also parks the backlogs of its fair keys, as {@link ReadAhead} decides. Not thread-safe.
  */
 public final class ParkedKeys {
     /** With this many parked keys, further ones stay in the window. */
     public static final int KEYS_MAX = 256;
+
+    /** The same limit for a fair group. */
+    public static final int FAIR_KEYS_MAX = 1_024;
 
     /** How many messages of a key stay in the window when it is parked. */
     public static final int KEPT_COUNT = 8;
@@ -39,8 +42,44 @@ public final class ParkedKeys {
     private static final int REFILL_MAX = 1_024;
 
     private final Map<Long, ParkedKey> byKey = new HashMap<>();
+    private String header = "";
+
+    /** The cached {@link #firstOffset()}; negative if it is outdated. */
+    private long firstOffset = NONE;
+
     private long stallDeadlineMs;
     private long stallEndOffset;
+
+    /**
+     * Returns the header whose values are part of the {@linkplain MessageKeys hashes}, or empty. It must be stored with the
+     * parked keys, because their messages could not be found by another one.
+     */
+    public String header() {
+        return header;
+    }
+
+    /** Sets the header. Has no effect while keys are parked. */
+    public void setHeader(String newHeader) {
+        header = isEmpty() ? newHeader : header;
+    }
+
+    /** Returns whether a hash is that of a header's value, and not that of an ordering key. */
+    boolean isBacklogKey(long key) {
+        return !header.isEmpty() && (key & 1) == 1;
+    }
+
+    public int keyCount() {
+        return byKey.size();
+    }
+
+    /** Parks the first message of a fair group's key, and returns whether the limit has allowed that. */
+    boolean parkFrom(long key, long offset) {
+        if (byKey.size() >= FAIR_KEYS_MAX) {
+            return false;
+        }
+        put(new ParkedKey(key, offset, offset + 1, 1));
+        return true;
+    }
 
     public boolean isEmpty() {
         return byKey.isEmpty();
@@ -58,7 +97,8 @@ public final class ParkedKeys {
 
     /** Returns an offset before which nothing is parked, or {@link #NONE}. */
     public long firstOffset() {
-        return isEmpty() ? NONE : firstOffset(key -> true);
+        firstOffset = firstOffset < 0 ? firstOffset(key -> true) : firstOffset;
+        return firstOffset;
     }
 
     /** Like {@link #firstOffset()}, for the matching keys. */
@@ -115,7 +155,7 @@ public final class ParkedKeys {
     }
 
     /** Parks a message if it follows parked messages of its key, and returns whether it does. */
-    public boolean append(long key, long offset) {
+    boolean append(long key, long offset) {
         ParkedKey parked = isEmpty() ? null : byKey.get(key);
         if (parked == null || offset < parked.fromOffset()) {
             return false;
@@ -128,6 +168,7 @@ public final class ParkedKeys {
 
     /** Replaces what is parked of a key. */
     public void put(ParkedKey parked) {
+        firstOffset = -1;
         if (parked.isEmpty()) {
             byKey.remove(parked.key());
         } else {
@@ -149,13 +190,13 @@ public final class ParkedKeys {
         return Math.max(1, Math.min(REFILL_MAX, freeCount / 2 / Math.max(1, byKey.size())));
     }
 
-    /** Starts a scan. No other method may change this object until it has ended. */
+    /** Starts a scan. Until it has ended, only the message that it is about to see may be parked. */
     Scan scan(long fromOffset, LongPredicate room) {
         return new Scan(fromOffset, room);
     }
 
     /** One pass over consecutive messages. It serves every key that has no parked message before them. */
-    public final class Scan {
+    final class Scan {
         private final Set<Long> keys = new HashSet<>();
 
         private final LongPredicate room;
@@ -170,7 +211,7 @@ public final class ParkedKeys {
         }
 
         /** Returns whether the caller must add the message to the window. Call for every message, in order. */
-        public boolean unpark(long key, long offset) {
+        boolean unpark(long key, long offset) {
             ParkedKey parked = byKey.get(key);
             if (parked == null || !parked.contains(key, offset) || !keys.contains(key)) {
                 return false;
@@ -186,12 +227,12 @@ public final class ParkedKeys {
         }
 
         /** Returns whether a key that still has room may have a message at the offset. */
-        public boolean needs(long offset) {
+        boolean needs(long offset) {
             return keys.stream().map(byKey::get).anyMatch(each -> each != null && each.contains(each.key(), offset));
         }
 
         /** @param endOffset the offset after the last scanned message */
-        public void end(long endOffset) {
+        void end(long endOffset) {
             for (ParkedKey parked : all()) {
                 if (keys.contains(parked.key())) {
                     put(parked.within(endOffset, NONE));

@@ -1,31 +1,97 @@
 package io.ternmq.protocol.window;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A window's deliverable messages, in one FIFO list for each audience. The messages themselves hold the links. */
+/**
+ * A window's deliverable messages, in one list for each audience and fair key. The messages themselves hold the links.
+ * In a group that is not fair, the key is null.
+ */
 final class ReadyLists<M extends WindowEntry<M>> {
 
-    private final Map<Object, ReadyList<M>> byAudience = new LinkedHashMap<>();
+    private final Map<Object, Turns<M>> byAudience = new LinkedHashMap<>();
+    private long listCount;
 
-    static final class ReadyList<M> {
-        private final Object audience;
+    /** The lists of one audience. A list is in the queue unless its key has suspended it. */
+    private record Turns<M>(Object audience, Map<@Nullable FairKey, ReadyList<M>> byKey, TreeSet<ReadyList<M>> queue) {
+
+        /** Other windows change a key's turn and use up its limits, so a list is checked once it is the first. */
+        @Nullable
+        M next() {
+            while (!queue.isEmpty()) {
+                ReadyList<M> list = queue.first();
+                FairKey key = list.key;
+                if (key == null || (list.turn == key.turn && key.mayDeliver())) {
+                    return list.first;
+                }
+                queue.pollFirst();
+                if (key.mayDeliver()) {
+                    list.resume();
+                } else {
+                    key.suspended.add(list);
+                    key.keys.onChanged(key);
+                }
+            }
+            return null;
+        }
+    }
+
+    static final class ReadyList<M> implements Comparable<ReadyList<M>> {
+        private final Turns<M> turns;
+        private final @Nullable FairKey key;
+        private final long number;
+        private long turn;
         private @Nullable M first;
         private @Nullable M last;
 
-        private ReadyList(Object audience) {
-            this.audience = audience;
+        /** The key's count of deliveries when this list was last served, so that its partitions take turns too. */
+        long servedAt;
+
+        private ReadyList(Turns<M> turns, @Nullable FairKey key, long number) {
+            this.turns = turns;
+            this.key = key;
+            this.number = number;
+            this.servedAt = key == null ? 0 : key.deliveredCount;
+        }
+
+        void resume() {
+            turn = key == null ? 0 : key.turn;
+            turns.queue.add(this);
+        }
+
+        @Override
+        public int compareTo(ReadyList<M> other) {
+            return turn == other.turn ? Long.compare(number, other.number) : Long.compare(turn, other.turn);
         }
     }
 
     void add(M message) {
-        ReadyList<M> list = byAudience.computeIfAbsent(message.audience(), ReadyList::new);
+        Turns<M> turns = byAudience.computeIfAbsent(
+                message.audience(), audience -> new Turns<>(audience, new HashMap<>(2), new TreeSet<>()));
+        ReadyList<M> list = turns.byKey.get(message.fairKey);
+        if (list == null) {
+            list = new ReadyList<>(turns, message.fairKey, listCount++);
+            turns.byKey.put(message.fairKey, list);
+            list.resume();
+        }
+        // A redelivery must not wait behind the messages that were read ahead for its fair key.
+        M after = message.fairKey == null || message.isUndelivered() ? null : firstAfter(list, message.offset());
         message.list = list;
-        link(list, list.last, message);
-        link(list, message, null);
+        link(list, after == null ? list.last : after.previous, message);
+        link(list, message, after);
+    }
+
+    private @Nullable M firstAfter(ReadyList<M> list, long offset) {
+        M after = list.first;
+        while (after != null && after.offset() < offset) {
+            after = after.next;
+        }
+        return after;
     }
 
     void remove(M message) {
@@ -35,7 +101,13 @@ final class ReadyLists<M extends WindowEntry<M>> {
         message.previous = null;
         message.next = null;
         if (list.first == null) {
-            byAudience.remove(list.audience);
+            if (!list.turns.queue.remove(list) && list.key != null) {
+                list.key.suspended.remove(list);
+            }
+            list.turns.byKey.remove(list.key);
+            if (list.turns.byKey.isEmpty()) {
+                byAudience.remove(list.turns.audience);
+            }
         }
     }
 
@@ -55,9 +127,9 @@ final class ReadyLists<M extends WindowEntry<M>> {
     @Nullable
     M next(Predicate<M> isWanted) {
         M next = null;
-        for (ReadyList<M> list : byAudience.values()) {
-            M first = Objects.requireNonNull(list.first);
-            if (isWanted.test(first) && (next == null || first.offset() < next.offset())) {
+        for (Turns<M> turns : byAudience.values()) {
+            M first = turns.next();
+            if (first != null && isWanted.test(first) && first.precedes(next)) {
                 next = first;
             }
         }

@@ -1,6 +1,7 @@
 package io.ternmq.protocol.window;
 
 import java.util.Deque;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** An unacknowledged message in a {@link DeliveryWindow}. An engine's subclass adds the lease. */
@@ -16,6 +17,12 @@ public abstract class WindowEntry<M extends WindowEntry<M>> {
 
     Status status = Status.HIDDEN;
     long orderingKey;
+    long chainKey;
+
+    @Nullable
+    FairKey fairKey;
+
+    ReadAhead.@Nullable Backlog backlog;
 
     @Nullable
     Deque<M> chain;
@@ -41,6 +48,11 @@ public abstract class WindowEntry<M extends WindowEntry<M>> {
         return orderingKey;
     }
 
+    /** See {@link MessageKeys#chainKey}. */
+    public final long chainKey() {
+        return chainKey;
+    }
+
     public final Status status() {
         return status;
     }
@@ -48,5 +60,28 @@ public abstract class WindowEntry<M extends WindowEntry<M>> {
     /** Returns whether no earlier message of its ordering key is in the window. */
     public final boolean isFirstOfKey() {
         return chain == null || chain.peekFirst() == this;
+    }
+
+    /** Returns whether one of the hashes under which its predecessors can be listed or parked matches. */
+    public final boolean hasKey(LongPredicate hashes) {
+        return hashes.test(orderingKey) || (backlog != null && (hashes.test(chainKey) || hashes.test(backlog.key)));
+    }
+
+    /** Returns whether its fair key's limits allow a delivery now. */
+    public final boolean isWithinLimits() {
+        return fairKey == null || fairKey.mayDeliver();
+    }
+
+    /** Compares two results of {@link DeliveryWindow#next}, and returns whether this one is delivered first. */
+    public final boolean precedes(@Nullable M other) {
+        if (other == null) {
+            return true;
+        }
+        if (fairKey == null || other.fairKey == null || list == null || other.list == null) {
+            return offset() < other.offset();
+        }
+        return fairKey.turn == other.fairKey.turn
+                ? list.servedAt < other.list.servedAt
+                : fairKey.turn < other.fairKey.turn;
     }
 }

@@ -73,7 +73,7 @@ final class LeaseJournal {
     }
 
     void restore(QueueLeaseState persisted, ParkedLeaseState decoded) {
-        parkedEntries = ParkedLeaseState.entries(decoded.nextOffset(), decoded.parked());
+        parkedEntries = ParkedLeaseState.entries(decoded.nextOffset(), decoded.parked(), decoded.header());
         firstParkedOffset = parkedEntries.isEmpty() ? ParkedKeys.NONE : persisted.nextOffset();
         recordedNextOffset = decoded.nextOffset();
         markOffset = persisted.markOffset();
@@ -157,8 +157,10 @@ final class LeaseJournal {
         long entryCount = openCount;
         long closedCount = closed.size();
         if (involvesParking()) {
-            entryCount += 1 + ParkedLeaseState.ENTRIES_PER_KEY * ParkedKeys.KEYS_MAX;
-            closedCount += entryCount + evicted.size();
+            entryCount += 1
+                    + queue.parked().header().length()
+                    + (long) ParkedLeaseState.ENTRIES_PER_KEY * queue.parked().keyCount();
+            closedCount += (long) openCount + parkedEntries.size() + evicted.size();
         }
         return Decision.RECORDS_BYTES + InFlightMessage.BYTES * entryCount + Long.BYTES * closedCount;
     }
@@ -209,8 +211,8 @@ final class LeaseJournal {
 
     private List<InFlightMessage> changedParkedEntries(Set<Long> obsolete) {
         Set<InFlightMessage> before = Set.copyOf(parkedEntries);
-        parkedEntries =
-                ParkedLeaseState.entries(queue.nextOffset(), queue.parked().all());
+        parkedEntries = ParkedLeaseState.entries(
+                queue.nextOffset(), queue.parked().all(), queue.parked().header());
         before.forEach(entry -> obsolete.add(entry.offset()));
         parkedEntries.forEach(entry -> obsolete.remove(entry.offset()));
         List<InFlightMessage> changed = new ArrayList<>(parkedEntries);

@@ -13,6 +13,7 @@ import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.window.KeyLag;
 import io.ternmq.shard.catalog.EpochPage;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
@@ -58,6 +59,7 @@ public final class Leases {
     private final ReceiveAttemptCache receiveAttemptCache = new ReceiveAttemptCache();
     private final ReaderAdmission readers;
     private final Lanes lanes;
+    private final FairGroups fairGroups;
     private final InFlightLimit inFlight;
     private final FailedMessages failedMessages;
     private final InFlightOverflow overflow;
@@ -92,10 +94,15 @@ public final class Leases {
         this.inFlight = new InFlightLimit(inFlightMax, limits);
         this.barriers = new OrderBarriers(this, log.queues(), progress);
         this.topics = new LeaseTopics(this, log, progress, claims, inFlight, barriers);
+        this.fairGroups = new FairGroups(state, topics, deadlines, routing, limits);
         this.readers = new ReaderAdmission(topics, claims);
         this.lanes = new Lanes(deadlines, this::laneEnded);
         this.waits = new LeasePolls(
-                topics, lanes, deadlines, new MessageSelector(log, topics, barriers, receiveAttemptCache), limits);
+                topics,
+                lanes,
+                deadlines,
+                new MessageSelector(log, topics, fairGroups, barriers, receiveAttemptCache),
+                limits);
         this.failedMessages = new FailedMessages(log, state);
         this.overflow = new InFlightOverflow(log, state, inFlight);
     }
@@ -284,11 +291,17 @@ public final class Leases {
                 d -> topics.ofGroup(group)
                         .flatMap(topic -> topic.queues().stream())
                         .flatMap(QueueLeases::open)
+                        .filter(lease -> !lease.queue().window().isFair() || !lease.isUndelivered())
                         .limit(LISTED_MAX)
                         .sorted(Comparator.comparingLong(MessageLease::popTimeMs))
                         .limit(countMax)
                         .map(MessageLease::view)
                         .toList());
+    }
+
+    /** Lists up to {@code countMax} fair keys of a group across all topics, largest lag first. */
+    public Command listFairKeys(String group, int countMax, Outcome<List<KeyLag>> outcome) {
+        return StateCommand.read(outcome, d -> fairGroups.largest(group, countMax, d.nowMs()));
     }
 
     /** A delivered message for which later ones with its ordering key wait. */
@@ -340,7 +353,7 @@ public final class Leases {
             if (leases != null && isParked(leases, offset)) {
                 throw new RejectedException(
                         ErrorCode.ILLEGAL,
-                        "offset: " + offset + " is parked with its ordering key (expected: a delivered message)");
+                        "offset: " + offset + " is parked with its key (expected: a delivered message)");
             }
             MessageProgress before = find(queue, offset);
             if (before.lease != null) {
@@ -425,6 +438,7 @@ public final class Leases {
         if (nowMs >= sweepMs) {
             sweepMs = nowMs + SWEEP_INTERVAL_MS;
             topics.sweep(state, nowMs);
+            fairGroups.sweep();
             receiveAttemptCache.evict(nowMs);
         }
         int count = deadlines.poll(nowMs) + waits.serve(executor);
@@ -488,7 +502,7 @@ public final class Leases {
     }
 
     public long heapBytes() {
-        return topics.heapBytes();
+        return topics.heapBytes() + fairGroups.heapBytes();
     }
 
     public long waitingBytes() {
@@ -524,6 +538,15 @@ public final class Leases {
     boolean isPrioritized(String topicName) {
         Topic topic = state.topics().get(topicName);
         return topic != null && topic.isPrioritized();
+    }
+
+    boolean hasFences(String topicName) {
+        Topic topic = state.topics().get(topicName);
+        return topic != null && topic.fences().epoch() > 0;
+    }
+
+    FairGroups fairGroups() {
+        return fairGroups;
     }
 
     Lanes lanes() {
@@ -604,7 +627,7 @@ public final class Leases {
         return offset >= queue.parked().firstOffset()
                 && routing.readKeys(queue, offset, 1) == 1
                 && routing.isKnown(0)
-                && queue.parked().all().stream().anyMatch(key -> key.contains(routing.key(0), offset));
+                && queue.parked().all().stream().anyMatch(key -> routing.key(0).isIn(key, offset));
     }
 
     private LeaseStatus acknowledge(LeaseHandle handle, Decision decision) {

@@ -230,10 +230,13 @@ final class MessageLease extends WindowEntry<MessageLease> implements Deadlines.
     }
 
     void setAudience(Audience newAudience) {
-        Status before = status();
+        if (status() != Status.WAITING) {
+            audience = newAudience;
+            return;
+        }
         queue.window().update(this, Status.HIDDEN); // takes it off the old audience's list
         audience = newAudience;
-        queue.window().update(this, before);
+        queue.window().update(this, Status.WAITING);
     }
 
     @Override
@@ -274,7 +277,7 @@ final class MessageLease extends WindowEntry<MessageLease> implements Deadlines.
         unblock();
     }
 
-    void reportStatus() {
+    private void reportStatus() {
         Status unleased = state == State.READY ? Status.WAITING : Status.HIDDEN;
         queue.window().update(this, isWithConsumer() ? Status.LEASED : unleased);
     }

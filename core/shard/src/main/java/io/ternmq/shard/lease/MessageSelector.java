@@ -29,13 +29,19 @@ final class MessageSelector {
     private static final int ENTRY_BATCH_SIZE = 256;
 
     private final LeaseTopics topics;
+    private final FairGroups fairGroups;
     private final OrderBarriers barriers;
     private final ReceiveAttemptCache receiveAttemptCache;
     private final Search.Sources sources;
     private int requestCounter;
 
     MessageSelector(
-            CommitLog log, LeaseTopics topics, OrderBarriers barriers, ReceiveAttemptCache receiveAttemptCache) {
+            CommitLog log,
+            LeaseTopics topics,
+            FairGroups fairGroups,
+            OrderBarriers barriers,
+            ReceiveAttemptCache receiveAttemptCache) {
+        this.fairGroups = fairGroups;
         this.barriers = barriers;
         this.receiveAttemptCache = receiveAttemptCache;
         this.topics = topics;
@@ -63,6 +69,7 @@ final class MessageSelector {
         List<MessageLease> released =
                 attempt == null ? List.of() : receiveAttemptCache.release(attempt, decision.nowMs());
         if (command.request().ordered() && !released.isEmpty()) {
+            fairGroups.refresh(topic.group(), decision.nowMs());
             released.get(0)
                     .queue()
                     .selection()
@@ -216,12 +223,16 @@ final class MessageSelector {
     }
 
     private static void choose(DeliveryBatch batch, Search search, TopicLeases topic, List<QueueLeases> queues) {
+        if (topic.fairKeys() != null) {
+            FairSelection.choose(batch, search, queues, false);
+            return;
+        }
         for (QueueLeases queue : queues) {
             queue.selection().chooseReady(batch, search);
         }
         boolean byLane = topic.usesLanes();
         for (QueueLeases queue : queues) {
-            boolean hasSeenAll = byLane
+            boolean hasSeenAll = byLane || queue.window().readsHeaders()
                     ? queue.selection().chooseByLane(batch, search)
                     : queue.selection().chooseNew(batch, search);
             if (!hasSeenAll) {
@@ -232,6 +243,10 @@ final class MessageSelector {
 
     /** Selects one ordering key, so that a failure blocks no other, unless the consumer separates the keys itself. */
     private static void chooseOrdered(DeliveryBatch batch, Search search, List<QueueLeases> queues) {
+        if (!queues.isEmpty() && queues.get(0).window().isFair()) {
+            FairSelection.choose(batch, search, queues, true);
+            return;
+        }
         for (QueueLeases queue : queues) {
             if (!batch.acceptsKey()) {
                 return;
@@ -259,6 +274,7 @@ final class MessageSelector {
         if (!isAny && !topic.hasQueue(request.queueId())) {
             return List.of();
         }
+        fairGroups.refresh(topicLeases.group(), decision.nowMs());
         int count = isAny ? topic.queueCount() : 1;
         int first = isAny ? firstOfAny : request.queueId();
         List<QueueLeases> queues = new ArrayList<>(count);
@@ -266,6 +282,8 @@ final class MessageSelector {
             int queueId = (first + i) % topic.queueCount();
             QueueLeases queue = topics.queue(topicLeases, topic, queueId, request.fromLatest(), decision);
             if (queue != null) {
+                // A fair group reads ahead even for a request that only asks whether there are messages.
+                queue.applyRules(request.ordered() && topicLeases.fairKeys() != null, sources.routing());
                 queues.add(queue);
                 if (request.member().isBase()) {
                     queue.onRequest(decision.nowMs());

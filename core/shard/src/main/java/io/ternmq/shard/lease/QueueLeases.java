@@ -4,8 +4,10 @@ import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.receive.LeaseExpiry;
 import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.window.DeliveryWindow;
+import io.ternmq.protocol.window.MessageKeys;
 import io.ternmq.protocol.window.ParkedKey;
 import io.ternmq.protocol.window.ParkedKeys;
+import io.ternmq.protocol.window.WindowEntry;
 import io.ternmq.shard.claim.AcknowledgedOffsets;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.record.InFlightMessage;
@@ -37,7 +39,7 @@ final class QueueLeases implements LeasedQueue {
     private final int queueId;
     private final int queueNo;
     private final InFlightLeases open = new InFlightLeases();
-    private final DeliveryWindow<MessageLease> window = new DeliveryWindow<>();
+    private final DeliveryWindow<MessageLease> window = new DeliveryWindow<>(this::freeCount);
     private final ParkedKeys parked = window.parked();
     private final AudienceRules audiences;
     private final QueueSelection selection;
@@ -196,6 +198,7 @@ final class QueueLeases implements LeasedQueue {
         ParkedLeaseState decoded = ParkedLeaseState.of(persisted);
         journal.restore(persisted, decoded);
         nextOffset = Math.max(nextOffset, Math.min(decoded.nextOffset(), lastOffset));
+        parked.setHeader(decoded.header());
         decoded.parked().forEach(key -> parked.put(key.within(floorOffset, nextOffset)));
         decoded.open().forEach(message -> reopen(message, true, nowMs));
         long reachedEnd = Math.max(topic.index().endOffset(queueNo), Math.min(restoredEndOffset, lastOffset));
@@ -248,6 +251,12 @@ final class QueueLeases implements LeasedQueue {
     /** Returns how many more messages may be in flight, provided that the queue {@link #hasCapacity}. */
     int capacity() {
         return (int) Math.min(IN_FLIGHT_MAX - open.size(), topic.inFlight().capacity());
+    }
+
+    /** A fair group reads ahead in all its queues, so each gets only a part of the group's limit. */
+    private int freeCount() {
+        int queueCount = window.isFair() ? Math.max(1, topic.queueCount()) : 1;
+        return (int) Math.min(capacity(), (topic.inFlight().capacity() + queueCount - 1) / queueCount);
     }
 
     /** Starts tracking a new message; skipped offsets before it count as acknowledged. */
@@ -344,7 +353,8 @@ final class QueueLeases implements LeasedQueue {
         }
         if (next != null && next.isVisible()) {
             makeReady(next);
-        } else if (next == null && parked.count(messageLease.orderingKey()) > 0) {
+        } else if (next == null
+                && (window.readsHeaders() ? !parked.isEmpty() : parked.count(messageLease.orderingKey()) > 0)) {
             topic.signal();
         }
     }
@@ -509,36 +519,54 @@ final class QueueLeases implements LeasedQueue {
     }
 
     /** Brings the window's rules up to date. It stays ordered after the first ordered request. */
-    void applyRules(boolean ordered, RoutingReader routingReader) {
-        if (!window.setRules(ordered || window.isOrdered())) {
+    void applyRules(boolean ordered, RoutingReader reader) {
+        if (!window.setRules(ordered || window.isOrdered(), topic.fairKeys())) {
             return;
         }
         topic.onProgress(queueId, floorOffset);
         List<MessageLease> all = open.all();
         all.sort(Comparator.comparingLong(MessageLease::offset));
+        List<WindowEntry.Status> statuses =
+                all.stream().map(MessageLease::status).toList();
         all.forEach(window::remove);
-        for (MessageLease messageLease : all) {
-            int unused = routingReader.readKeys(this, messageLease.offset(), 1);
-            long key = routingReader.isKnown(0) ? routingReader.key(0) : 0;
+        long readFrom = 0;
+        long readEnd = 0;
+        for (int i = 0; i < all.size(); i++) {
+            MessageLease lease = all.get(i);
+            if (lease.offset() >= readEnd) {
+                readFrom = lease.offset();
+                readEnd = readFrom + reader.readKeys(this, readFrom, countConsecutive(all, i));
+            }
+            int index = (int) (lease.offset() - readFrom);
+            MessageKeys keys = reader.isKnown(index) ? reader.key(index) : MessageKeys.of(0);
             // A restart restores a lease for every offset that may have been delivered, whatever its key.
-            if (parked.append(key, messageLease.offset())) {
-                evict(messageLease);
+            if (window.parkIfFollowing(keys, lease.offset())) {
+                evict(lease);
             } else {
-                window.add(messageLease, key);
-                messageLease.reportStatus();
+                window.add(lease, keys);
+                window.update(lease, statuses.get(i));
             }
         }
         parked.all().forEach(key -> parked.put(key.within(0, nextOffset)));
+    }
+
+    /** Returns how many of the sorted leases from the index on can be read at once. */
+    private int countConsecutive(List<MessageLease> leases, int from) {
+        long first = leases.get(from).offset();
+        int count = 1;
+        while (count < RoutingReader.COUNT_MAX
+                && from + count < leases.size()
+                && leases.get(from + count).offset() == first + count) {
+            count++;
+        }
+        return count;
     }
 
     Stream<Leases.BlockingLease> blocking() {
         return window.firsts().stream()
                 .filter(first -> first.attempts() > 0 || first.isHeldSinceRestart())
                 .map(first -> new Leases.BlockingLease(
-                        first.view(),
-                        queueNo,
-                        window.chainOf(first).size() - 1 + parked.count(first.orderingKey()),
-                        failures.get(first.offset())))
+                        first.view(), queueNo, window.countBehind(first), failures.get(first.offset())))
                 .filter(each -> each.waitingCount() > 0);
     }
 
@@ -556,13 +584,19 @@ final class QueueLeases implements LeasedQueue {
         return parked;
     }
 
-    /** Passes over a new message if its key is parked, and returns whether it is. */
-    boolean parkNew(long offset, long key) {
-        if (!parked.append(key, offset)) {
-            return false;
+    /** Decides whether a new message may be in flight, and passes over it if it is parked. */
+    DeliveryWindow.Admission offer(long offset, MessageKeys keys) {
+        int keyCount = parked.keyCount();
+        DeliveryWindow.Admission admission = window.offer(keys, offset);
+        if (parked.keyCount() > keyCount) {
+            journal.onParkedChanged();
         }
-        skipTo(offset + 1);
-        return true;
+        if (admission == DeliveryWindow.Admission.PARKED) {
+            skipTo(offset + 1);
+        } else if (!hasCapacity()) {
+            return DeliveryWindow.Admission.REFUSED;
+        }
+        return admission;
     }
 
     /** Drops the lease of a message that has been parked. */
@@ -577,7 +611,7 @@ final class QueueLeases implements LeasedQueue {
     }
 
     /** Starts tracking a message that was parked, unless an unordered consumer has leased it. */
-    void unpark(long offset, long key) {
+    void unpark(long offset, MessageKeys key) {
         if (open.get(offset) == null) {
             MessageLease messageLease = new MessageLease(this, offset);
             put(messageLease);

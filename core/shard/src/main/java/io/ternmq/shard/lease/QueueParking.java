@@ -1,6 +1,7 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.log.index.Holes;
+import io.ternmq.protocol.window.MessageKeys;
 import io.ternmq.protocol.window.ParkedKeys;
 
 /** Moves the messages of one queue between its leases and its {@link ParkedKeys}. Shard thread only. */
@@ -47,9 +48,9 @@ final class QueueParking {
         if (parked.isEmpty()) {
             return true;
         }
-        queue.applyRules(false, search.routing());
+
         queue.dropParkedBefore(search.queues().minOffset(queue.queueNo()));
-        long fromOffset = queue.window().refillOffset();
+        long fromOffset = refillOffset(search);
         if (fromOffset == ParkedKeys.NONE) {
             return true;
         }
@@ -57,14 +58,18 @@ final class QueueParking {
             return true;
         }
         queue.onParkedChanged(fromOffset);
-        return queue.window().refillOffset() == ParkedKeys.NONE;
+        return refillOffset(search) == ParkedKeys.NONE;
+    }
+
+    private long refillOffset(Search search) {
+        return queue.window().refillOffset(search.nowMs(), queue.selection().next(search) == null);
     }
 
     /** Returns false if the log could not be read. */
     private boolean scan(long fromOffset, Search search) {
         RoutingReader reader = search.routing();
 
-        ParkedKeys.Scan scan = queue.window().refill(fromOffset, queue.capacity());
+        var scan = queue.window().refill(fromOffset);
         long offset = fromOffset;
         for (int reads = 0; reads < READS_MAX && scan.needs(offset); reads++) {
             int count = reader.readKeys(queue, offset, RoutingReader.COUNT_MAX);
@@ -72,7 +77,7 @@ final class QueueParking {
                 break;
             }
             for (int i = 0; i < count; i++, offset++) {
-                long key = reader.key(i);
+                MessageKeys key = reader.key(i);
                 if (reader.isKnown(i) && scan.unpark(key, offset)) {
                     queue.unpark(offset, key);
                 }

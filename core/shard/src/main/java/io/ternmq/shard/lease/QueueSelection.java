@@ -3,7 +3,8 @@ package io.ternmq.shard.lease;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.window.DeliveryWindow;
-import io.ternmq.protocol.window.WindowEntry;
+import io.ternmq.protocol.window.MessageKeys;
+import io.ternmq.shard.delivery.Deadlines;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
@@ -17,10 +18,15 @@ final class QueueSelection {
     /** The maximum batches of new messages read per request to find a deliverable one. */
     private static final int ADMISSIONS_MAX = 16;
 
+    // What a fair group reads ahead in all queues of a topic, for one request or one tick.
+    private static final int AHEAD_READS_MAX = 128;
+    private static final int AHEAD_BYTES_MAX = 2 << 20;
+
     private final QueueLeases queue;
     private final DeliveryWindow<MessageLease> window;
     private final AudienceRules audiences;
     private final QueueParking parking;
+    private boolean isReadScheduled;
 
     QueueSelection(QueueLeases queue, AudienceRules audiences, QueueParking parking) {
         this.parking = parking;
@@ -47,7 +53,7 @@ final class QueueSelection {
     }
 
     /** Returns false if the message exists but does not fit. */
-    private boolean chooseIfPresent(MessageLease messageLease, DeliveryBatch batch, Search search) {
+    boolean chooseIfPresent(MessageLease messageLease, DeliveryBatch batch, Search search) {
         IndexEntries entry = search.sources().one();
         boolean exists = queue.topic().index().copyReached(queue.queueNo(), messageLease.offset(), entry);
         if (!exists || !search.tagFilter().test(entry.tagHash(0))) {
@@ -58,7 +64,7 @@ final class QueueSelection {
             return false;
         }
         batch.add(messageLease, entry.size(0));
-        window.update(messageLease, WindowEntry.Status.LEASED);
+        window.deliver(messageLease);
         return true;
     }
 
@@ -114,7 +120,7 @@ final class QueueSelection {
             if (window.isOrdered()) {
                 // This delivery is unordered. Use the offset as a unique ordering key, so that the message blocks no
                 // other.
-                window.add(messageLease, messageLease.offset());
+                window.add(messageLease, MessageKeys.of(messageLease.offset()));
             }
         }
         return true;
@@ -217,6 +223,7 @@ final class QueueSelection {
             boolean isFree = messageLease.isVisible() || messageLease.state() == MessageLease.State.ACKNOWLEDGED;
             if (batch.isFull()
                     || !isFree
+                    || !messageLease.isWithinLimits()
                     || search.isHeld(messageLease)
                     || !audiences.isFor(audiences.read(messageLease, search.routing()), search)) {
                 break;
@@ -261,8 +268,53 @@ final class QueueSelection {
         return false;
     }
 
-    private @Nullable MessageLease next(Search search) {
+    @Nullable
+    MessageLease next(Search search) {
         return window.next(each -> audiences.isFor(each.audience(), search));
+    }
+
+    // ---------------------------------------------------------------- fair delivery
+
+    /** Fills the window of a fair group. Returns false if it stopped early, so more may be available. */
+    boolean readAhead(Search search) {
+        boolean isRefilled = parking.refill(search);
+        boolean isAdmitted = admitAhead(search);
+        return (!usesLanes() || audiences.readAll(search.routing())) && isRefilled && isAdmitted;
+    }
+
+    private boolean admitAhead(Search search) {
+        int queueCount = queue.topic().queueCount();
+        long endBytes = search.routing().readBytes() + AHEAD_BYTES_MAX / queueCount;
+        for (int reads = 0;
+                reads <= AHEAD_READS_MAX / queueCount && search.routing().readBytes() <= endBytes;
+                reads++) {
+            if (!window.wantsNew(search.nowMs(), next(search) == null) || !admit(search)) {
+                return true;
+            }
+        }
+        if (!isReadScheduled) {
+            isReadScheduled = true;
+            long unused = queue.topic()
+                    .deadlines()
+                    .schedule(nowMs -> continueReading(search, nowMs), search.nowMs() + Deadlines.TICK_MS / 2);
+        }
+        return false;
+    }
+
+    /** Reads on between requests, which are rare if the handlers are slow. Only a request knows an order barrier. */
+    private void continueReading(Search last, long nowMs) {
+        isReadScheduled = false;
+        TopicLeases topic = queue.topic();
+        if (topic.queue(queue.queueId()) == queue && window.isFair() && !(window.isOrdered() && topic.hasFences())) {
+            boolean unused = admitAhead(new Search(last.topic(), "", tagHash -> true, "", last.sources(), null, nowMs));
+        }
+    }
+
+    /** Selects the messages of the ordering key whose turn it is, unless they must wait for another queue. */
+    void chooseKey(MessageLease first, DeliveryBatch batch, Search search) {
+        if (!search.hold(first) && !waitsForKey(first, queue.topic().sharingKeys(), search)) {
+            int unused = chooseChain(window.run(first, batch.roomForKey()), batch, search);
+        }
     }
 
     // ---------------------------------------------------------------- by lane
@@ -292,9 +344,10 @@ final class QueueSelection {
      */
     private boolean admit(Search search) {
         int countMax = search.readable(queue, RoutingReader.COUNT_MAX);
-        if (countMax == 0 || !queue.hasCapacity()) {
+        if (countMax == 0 || !(window.isFair() || queue.hasCapacity())) {
             return false;
         }
+        long before = queue.nextOffset();
         IndexEntries entries = search.entries();
         RoutingReader routingReader = search.routing();
         boolean byLane = usesLanes();
@@ -310,18 +363,19 @@ final class QueueSelection {
             boolean isFilteredOut = (!byLane || audiences.isFor(audience, search))
                     && !search.tagFilter().test(entries.tagHash(i));
             boolean exists = !entries.isHole(i) && routingReader.isKnown(i);
-            if (exists && queue.parkNew(entries.offset(i), routingReader.key(i))) {
+            if (!exists || (isFilteredOut && !window.parkIfFollowing(routingReader.key(i), entries.offset(i)))) {
+                queue.skipTo(entries.offset(i) + 1);
                 continue;
             }
-            if (!exists || isFilteredOut) {
-                queue.skipTo(entries.offset(i) + 1);
-            } else if (queue.hasCapacity()) {
-                admit(queue.open(entries.offset(i)), audience, routingReader.key(i));
-            } else {
+            DeliveryWindow.Admission admission = queue.offer(entries.offset(i), routingReader.key(i));
+            if (admission == DeliveryWindow.Admission.REFUSED) {
                 break;
             }
+            if (admission == DeliveryWindow.Admission.ADMITTED) {
+                admit(queue.open(entries.offset(i)), audience, routingReader.key(i));
+            }
         }
-        return count > 0;
+        return count > 0 && queue.nextOffset() > before;
     }
 
     private int read(RoutingReader routingReader, boolean byLane, long fromOffset, int count) {
@@ -330,7 +384,7 @@ final class QueueSelection {
                 : routingReader.readKeys(queue, fromOffset, count);
     }
 
-    private void admit(MessageLease messageLease, Audience audience, long key) {
+    private void admit(MessageLease messageLease, Audience audience, MessageKeys key) {
         audiences.assign(messageLease, audience);
 
         window.add(messageLease, key);
@@ -340,6 +394,9 @@ final class QueueSelection {
 
     /** Returns whether a message is deliverable to the requester, ignoring tags. */
     boolean hasDeliverable(Search search) {
+        if (window.isFair()) {
+            return !readAhead(search) || next(search) != null;
+        }
         return !parking.refill(search)
                 || hasUnparked(search)
                 || (parking.parkIfStalled(search.nowMs()) && hasUnparked(search));

@@ -10,8 +10,9 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OrderingKey;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.RecordSink;
-import io.ternmq.protocol.partition.Unfinished;
+import io.ternmq.protocol.window.MessageKeys;
 import java.util.Arrays;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,16 +28,18 @@ final class RoutingReader {
     private final CommitLog log;
     private final ReadScratch scratch = new ReadScratch();
     private final MessageRecord record = new MessageRecord();
-    private final long[] keys = new long[COUNT_MAX];
+    private final Function<String, @Nullable String> headers = name -> find(record, name);
+    private final MessageKeys[] keys = new MessageKeys[COUNT_MAX];
     private final String[] lanes = new String[COUNT_MAX];
     private final @Nullable String[] originalTopics = new @Nullable String[COUNT_MAX];
     private final boolean[] known = new boolean[COUNT_MAX];
+    private long readBytes;
 
     RoutingReader(CommitLog log) {
         this.log = log;
     }
 
-    /** Reads the ordering keys of messages from an offset. Returns the number of offsets covered. */
+    /** Reads the ordering keys and fair keys of messages from an offset. Returns the number of offsets covered. */
     int readKeys(QueueLeases queue, long fromOffset, int count) {
         return read(queue, fromOffset, count, false);
     }
@@ -52,7 +55,8 @@ final class RoutingReader {
             if (offset - fromOffset >= count) {
                 return false; // a gap in the queue led past the requested range
             }
-            keep((int) (offset - fromOffset), record.wrap(buffer, index, length), withLanes);
+            readBytes += length;
+            keep(queue, (int) (offset - fromOffset), record.wrap(buffer, index, length), withLanes);
             return true;
         };
         var limits = new ReadLimits(count, BYTES_MAX, count);
@@ -62,8 +66,8 @@ final class RoutingReader {
         return (int) Math.min(count, result.nextOffset() - fromOffset);
     }
 
-    private void keep(int i, MessageRecord message, boolean withLanes) {
-        keys[i] = keyOf(message);
+    private void keep(QueueLeases queue, int i, MessageRecord message, boolean withLanes) {
+        keys[i] = queue.window().keysOf(OrderingKey.of(message), headers);
         if (withLanes) {
             String lane = find(message, PropertyNames.LANE);
             lanes[i] = lane == null ? "" : lane;
@@ -77,7 +81,12 @@ final class RoutingReader {
         return known[i];
     }
 
-    long key(int i) {
+    /** Returns the size of all messages read so far. */
+    long readBytes() {
+        return readBytes;
+    }
+
+    MessageKeys key(int i) {
         return keys[i];
     }
 
@@ -90,10 +99,6 @@ final class RoutingReader {
     @Nullable
     String originalTopic(int i) {
         return originalTopics[i];
-    }
-
-    private static long keyOf(MessageRecord record) {
-        return Unfinished.hash(OrderingKey.of(record));
     }
 
     private static @Nullable String find(MessageRecord record, String name) {

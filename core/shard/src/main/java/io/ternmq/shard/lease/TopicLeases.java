@@ -1,6 +1,7 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.protocol.attribute.Priority;
+import io.ternmq.protocol.window.FairKeys;
 import io.ternmq.shard.delivery.Deadlines;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -179,6 +180,16 @@ final class TopicLeases {
         if (barrier != null) {
             barrier.onProgress(queueId, offset);
         }
+    }
+
+    /** Returns null unless the group is fair. */
+    @Nullable
+    FairKeys fairKeys() {
+        return leases.fairGroups().get(group);
+    }
+
+    boolean hasFences() {
+        return leases.hasFences(name);
     }
 
     boolean usesLanes() {

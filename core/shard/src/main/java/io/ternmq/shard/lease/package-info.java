@@ -27,6 +27,9 @@
  * consumer handles several keys separately. The backlog of a key that fills the in-flight limit waits in the log
  * ({@link io.ternmq.shard.lease.QueueParking}).
  *
+ * <p><b>Fair keys.</b> A fair group reads ahead in every queue, and its keys take turns across the queues
+ * ({@link io.ternmq.shard.lease.FairSelection}). Their limits are in {@link io.ternmq.shard.lease.FairGroups}.
+ *
  * <p><b>Lanes.</b> Lanes route canary traffic. A message's {@link io.ternmq.shard.lease.Audience} says which
  * consumers may receive it. Without lanes, no message is read to determine this. While the topic has an active lane
  * ({@link io.ternmq.shard.lease.Lanes}), new messages are read ({@link io.ternmq.shard.lease.RoutingReader}) and listed by

@@ -14,14 +14,16 @@ import java.util.List;
  * <pre>
  *   entry offset     content
  *   -1 - n           the in-flight message at offset n
- *   -2^62            in visibleMs: the actual next offset
- *   -2^62 + 1 ...    in visibleMs, five entries for each key: hash (high and low 32 bits), from, end, count
+ *   -2^62            in visibleMs: the actual next offset; in attempts: the length of the header's name
+ *   -2^62 + 1 ...    in visibleMs, one entry for each character of that name; then five entries for each key: hash
+ *                    (high and low 32 bits), from, end, count
  * </pre>
  *
  * @param nextOffset lower offsets are acknowledged, unless they are in flight or parked
  * @param open the in-flight messages. Entries that a version without parking has outdated keep their negative offsets
+ * @param header the header by which a fair group has parked its keys, or empty
  */
-public record ParkedLeaseState(long nextOffset, List<InFlightMessage> open, List<ParkedKey> parked) {
+public record ParkedLeaseState(long nextOffset, List<InFlightMessage> open, List<ParkedKey> parked, String header) {
     /** The offset of the entry that a state has only while keys are parked. */
     public static final long HEADER_OFFSET = -(1L << 62);
 
@@ -35,14 +37,18 @@ public record ParkedLeaseState(long nextOffset, List<InFlightMessage> open, List
         if (entries.isEmpty()
                 || entries.get(0).offset() != HEADER_OFFSET
                 || entries.get(entries.size() - 1).offset() >= stored.nextOffset()) {
-            return new ParkedLeaseState(stored.nextOffset(), entries, List.of());
+            return new ParkedLeaseState(stored.nextOffset(), entries, List.of(), "");
         }
         long[] values = entries.stream()
                 .takeWhile(entry -> entry.offset() < HEADER_OFFSET / 2)
                 .mapToLong(InFlightMessage::visibleMs)
                 .toArray();
         List<ParkedKey> parked = new ArrayList<>();
-        for (int i = 1; i < values.length; i += ENTRIES_PER_KEY) {
+        StringBuilder header = new StringBuilder();
+        for (int i = 1; i <= entries.get(0).attempts(); i++) {
+            header.append((char) values[i]);
+        }
+        for (int i = 1 + header.length(); i < values.length; i += ENTRIES_PER_KEY) {
             long key = (values[i] << Integer.SIZE) | values[i + 1];
             parked.add(new ParkedKey(key, values[i + 2], values[i + 3], values[i + 4]));
         }
@@ -51,16 +57,17 @@ public record ParkedLeaseState(long nextOffset, List<InFlightMessage> open, List
                 .map(entry -> new InFlightMessage(messageOffset(entry.offset()), entry.attempts(), entry.visibleMs()))
                 .sorted(Comparator.comparingLong(InFlightMessage::offset))
                 .toList();
-        return new ParkedLeaseState(values[0], open, parked);
+        return new ParkedLeaseState(values[0], open, parked, header.toString());
     }
 
     /** Returns the entries that describe the parked keys; none if there is none. */
-    public static List<InFlightMessage> entries(long nextOffset, List<ParkedKey> parked) {
+    public static List<InFlightMessage> entries(long nextOffset, List<ParkedKey> parked, String header) {
         if (parked.isEmpty()) {
             return List.of();
         }
         List<InFlightMessage> entries = new ArrayList<>();
-        add(entries, nextOffset);
+        entries.add(new InFlightMessage(HEADER_OFFSET, header.length(), nextOffset));
+        header.chars().forEach(character -> add(entries, character));
         for (ParkedKey each : parked) {
             add(entries, each.key() >>> Integer.SIZE, each.key() & LOW_BITS);
             add(entries, each.fromOffset(), each.endOffset(), each.count());

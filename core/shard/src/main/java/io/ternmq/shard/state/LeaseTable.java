@@ -78,7 +78,7 @@ public final class LeaseTable {
 
     /**
      * Among the queues of the matching groups, returns the state of the queue with the most in-flight messages, or
-     * null if no queue has any. Ignores queues with parked keys, which are consumed in order.
+     * null if no queue has any. Ignores queues with parked keys, whose stored entries are not all messages.
      */
     public @Nullable QueueLeaseState largest(Predicate<String> ofGroup) {
         QueueLeaseState largest = null;

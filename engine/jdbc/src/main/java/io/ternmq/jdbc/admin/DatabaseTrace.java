@@ -9,7 +9,7 @@ import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.protocol.partition.Unfinished;
+import io.ternmq.protocol.window.MessageKeys;
 import io.ternmq.protocol.window.ParkedKey;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -128,8 +128,11 @@ final class DatabaseTrace implements TraceRules.Storage {
         return !parked.isEmpty()
                 && context.rows()
                         .entry(lag.range(), offset)
-                        .map(entry -> Unfinished.hash(entry.row().orderingGroup()))
-                        .filter(key -> parked.stream().anyMatch(each -> each.contains(key, offset)))
+                        .map(entry -> MessageKeys.of(
+                                entry.row().orderingGroup(),
+                                lag.position().header(),
+                                entry.row().all()::get))
+                        .filter(key -> parked.stream().anyMatch(each -> key.isIn(each, offset)))
                         .isPresent();
     }
 

@@ -46,7 +46,8 @@ record GroupProgress(AdminSql sql, AdminParts parts, CatalogReader catalog, LogR
 
         long undelivered() {
             GroupPosition position = position();
-            return new GroupPosition(position.next(), List.of(), position.parked()).lag(range.begin(), range.end());
+            return new GroupPosition(position.next(), List.of(), position.parked(), position.header())
+                    .lag(range.begin(), range.end());
         }
 
         List<StoredProgress.Pending> pending() {

@@ -96,7 +96,7 @@ record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements Membe
                         || handle.cursor().isFull()
                         || handle.cursor().hasParked();
                 settlement.apply(handle.cursor(), message);
-                mayFree |= handle.cursor().hasDeliverable();
+                mayFree |= handle.cursor().nextDeliverable() != null;
             } else if (isExpired(handle)) {
                 return CompletableFuture.failedFuture(MemberLeases.leaseLost(lease));
             } else {

@@ -10,10 +10,11 @@ import java.util.List;
  * @param next the first offset that was not delivered
  * @param unacked the offsets below {@code next} whose messages are in flight or wait for a retry, in ascending order
  * @param parked further unacknowledged messages below {@code next}
+ * @param header the header by which a fair group has parked its keys, or empty
  */
-public record GroupPosition(long next, List<Long> unacked, List<ParkedKey> parked) {
+public record GroupPosition(long next, List<Long> unacked, List<ParkedKey> parked, String header) {
 
-    public static final GroupPosition START = new GroupPosition(0, List.of(), List.of());
+    public static final GroupPosition START = new GroupPosition(0, List.of(), List.of(), "");
 
     public GroupPosition {
         unacked = List.copyOf(unacked);
@@ -58,6 +59,6 @@ public record GroupPosition(long next, List<Long> unacked, List<ParkedKey> parke
     public GroupPosition beforeParked() {
         long end = parked.stream().mapToLong(ParkedKey::fromOffset).reduce(next, Math::min);
         return new GroupPosition(
-                end, unacked.stream().filter(offset -> offset < end).toList(), List.of());
+                end, unacked.stream().filter(offset -> offset < end).toList(), List.of(), "");
     }
 }

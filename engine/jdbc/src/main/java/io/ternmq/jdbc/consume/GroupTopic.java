@@ -52,6 +52,7 @@ final class GroupTopic {
     private final BaseLeases leases;
     private final MessageLookups lookups;
     private final OrderChecks order;
+    private final FairTopic fair;
     private final Map<Integer, OwnedPartition> owned = new LinkedHashMap<>();
     private final Deque<PendingReceive> pendingReceives = new ArrayDeque<>();
     private volatile Group group;
@@ -111,6 +112,7 @@ final class GroupTopic {
         this.lanes = new LaneRouter(this, context);
         this.leases = new BaseLeases(this, context);
         this.lookups = new MessageLookups(this, context);
+        this.fair = new FairTopic(this, context);
         this.order = new OrderChecks(this, context);
     }
 
@@ -248,6 +250,7 @@ final class GroupTopic {
     synchronized void lost(int part) {
         OwnedPartition partition = owned.remove(part);
         if (partition != null) {
+            partition.cursor.close();
             context.tail().remove(partition);
         }
     }
@@ -454,6 +457,7 @@ final class GroupTopic {
                 pendingReceives.removeIf(each -> each.result().isDone());
                 first = pendingReceives.peek();
                 if (first == null) {
+                    readAhead();
                     return;
                 }
                 messages = messages(first, first.byPriority() && !first.equals(overdue));
@@ -483,6 +487,12 @@ final class GroupTopic {
         if (receive.ordered()) {
             applyGate();
         }
+        if (!fair.refresh(owned.values(), nowMs)) {
+            return messages;
+        }
+        int perKeyMax = receive.ordered() ? receive.request().perKeyMax() : PartitionCursor.UNORDERED;
+        // Fair keys take turns across the partitions, so these first only fill their windows.
+        boolean takesTurns = fair.isFair() && !receive.byPriority();
         List<OwnedPartition> turns = new ArrayList<>(owned.values());
         if (receive.byPriority()) {
             if (isStrict && turns.stream().anyMatch(each -> each.isBehind(receive.number()) || each.isLoading(nowMs))) {
@@ -502,30 +512,19 @@ final class GroupTopic {
             each.cursor.dropBefore(part.begin(), nowMs);
             each.cursor.setWantedElsewhere(wantedElsewhere);
             long nextBefore = each.cursor.next();
-            int perKeyMax = receive.ordered() ? receive.request().perKeyMax() : PartitionCursor.UNORDERED;
-            for (PartitionCursor.Delivery delivery :
-                    each.cursor.receive(left, nowMs, invisible.toMillis(), receive.wanted(), perKeyMax)) {
-                StoredMessage message = delivery.row().message(part, delivery.attempt(), group.id());
-                JdbcLeaseHandle handle = new JdbcLeaseHandle(
-                        this,
-                        each.cursor,
-                        delivery.row().pos(),
-                        delivery.lease(),
-                        nowMs + invisible.toMillis(),
-                        delivery.attempt());
-                LeaseExpiry expiry = delivery.hasExpired()
-                        ? LeaseExpiry.of(
-                                true,
-                                delivery.attempt(),
-                                context.topics().current(group).attempts())
-                        : LeaseExpiry.NONE;
-                messages.add(new LeasedMessage(message, context.time().instant().plus(invisible), handle, expiry));
+
+            for (PartitionCursor.Delivery delivery : each.cursor.receive(
+                    takesTurns ? 0 : left, nowMs, invisible.toMillis(), receive.wanted(), perKeyMax)) {
+                messages.add(toLease(each, delivery, nowMs, invisible));
             }
-            if (receive.ordered() && left == receive.request().countMax() - messages.size()) {
+            if (fair.isFair()) {
+                onReadAhead(each, each.cursor.next() > nextBefore, nowMs);
+                lookups.start(each, each.cursor.missing(nowMs, LOOKED_UP_MAX, false));
+            } else if (receive.ordered() && left == receive.request().countMax() - messages.size()) {
                 lookPastBlockedKeys(each, nextBefore, nowMs);
             }
             if (each.cursor.hasParked()) {
-                lookups.start(each, each.cursor.missing(nowMs, LOOKED_UP_MAX, true));
+                lookups.start(each, each.cursor.missing(nowMs, LOOKED_UP_MAX, false));
                 lookups.refill(each);
             }
             if (each.cursor.takeRoutingRequest()) {
@@ -546,10 +545,79 @@ final class GroupTopic {
                 break;
             }
         }
+        if (takesTurns) {
+            takeTurns(turns, receive.request(), perKeyMax, nowMs, messages);
+        }
         if (!messages.isEmpty()) {
             lastReceiveMs = nowMs;
         }
         return messages;
+    }
+
+    private void takeTurns(
+            List<OwnedPartition> partitions,
+            LeaseRequest request,
+            int perKeyMax,
+            long nowMs,
+            List<LeasedMessage> messages) {
+        Duration invisible = request.invisible();
+        while (messages.size() < request.countMax() && (perKeyMax != 0 || messages.isEmpty())) {
+            OwnedPartition next = FairTopic.nextInTurn(partitions);
+            if (next == null) {
+                return;
+            }
+            next.cursor.deliverNext(
+                    request.countMax() - messages.size(),
+                    perKeyMax,
+                    nowMs,
+                    invisible.toMillis(),
+                    delivery -> messages.add(toLease(next, delivery, nowMs, invisible)));
+        }
+    }
+
+    private LeasedMessage toLease(
+            OwnedPartition each, PartitionCursor.Delivery delivery, long nowMs, Duration invisible) {
+        StoredMessage message = delivery.row().message(each.part(), delivery.attempt(), group.id());
+        JdbcLeaseHandle handle = new JdbcLeaseHandle(
+                this,
+                each.cursor,
+                delivery.row().pos(),
+                delivery.lease(),
+                nowMs + invisible.toMillis(),
+                delivery.attempt());
+        LeaseExpiry expiry = delivery.hasExpired()
+                ? LeaseExpiry.of(
+                        true,
+                        delivery.attempt(),
+                        context.topics().current(group).attempts())
+                : LeaseExpiry.NONE;
+        return new LeasedMessage(message, context.time().instant().plus(invisible), handle, expiry);
+    }
+
+    /** A fair group reads on between its receives, which are rare if the handlers are slow. */
+    private void readAhead() {
+        long nowMs = context.time().nowMs();
+        if (!fair.isFair() || !fair.refresh(owned.values(), nowMs) || !fair.isFair()) {
+            return;
+        }
+        if (owned.values().stream().anyMatch(each -> each.cursor.isOrdered())) {
+            applyGate();
+        }
+        for (OwnedPartition each : owned.values()) {
+            if (each.isDelivering()) {
+                onReadAhead(each, each.cursor.readAhead(nowMs), nowMs);
+            }
+        }
+    }
+
+    private void onReadAhead(OwnedPartition partition, boolean hasAdvanced, long nowMs) {
+        if (hasAdvanced && partition.hasMore) {
+            lastReceiveMs = nowMs;
+            context.tail().wake();
+        }
+        if (partition.cursor.isAtLimit()) {
+            context.checkpointRequest().run();
+        }
     }
 
     /** Called when a partition has nothing for an ordered receive. */
@@ -610,6 +678,7 @@ final class GroupTopic {
      */
     synchronized Map<PartitionCursor, List<UnackedMessage>> windowsForLanes() {
         Map<PartitionCursor, List<UnackedMessage>> windows = new HashMap<>();
+        boolean unused = fair.refresh(owned.values(), context.time().nowMs());
         if (lanes.hasOpenLanes()) {
             applyGate();
         }
@@ -619,7 +688,7 @@ final class GroupTopic {
                 continue;
             }
             if (lanes.hasOpenLanes() && context.time().holdsLease()) {
-                cursor.advanceForLanes(LaneRouting.ROUTED_MAX);
+                cursor.advanceForLanes(LaneRouting.ROUTED_MAX, context.time().nowMs());
                 lookups.start(each, cursor.unroutable(context.time().nowMs(), LOOKED_UP_MAX));
                 lookups.refill(each);
                 if (cursor.isAtLimit()) {

@@ -58,7 +58,7 @@ final class LaneRouting {
      */
     void route(PartitionCursor cursor, List<UnackedMessage> window) {
         Map<Long, Offer> offers = stored.getOrDefault(cursor.part(), new HashMap<>());
-        Set<String> earlierGroups = new HashSet<>();
+        Set<Object> earlierGroups = new HashSet<>();
         boolean isEarlierUnknown = false;
         int routed = 0;
         long waitingBytes = 0;
@@ -72,12 +72,13 @@ final class LaneRouting {
                 removed.add(offer);
                 continue;
             }
-            boolean isFirstOfGroup = earlierGroups.add(each.orderingGroup) && !isEarlierUnknown && !cursor.isHeld(each);
+            boolean isFirstOfGroup =
+                    earlierGroups.add(cursor.orderOf(each)) && !isEarlierUnknown && !cursor.isHeld(each);
             isEarlierUnknown |= each.orderingGroup == null;
             if (offer != null) {
                 follow(each, offer);
             } else if (!each.isForeign && each.dueMs <= nowMs) {
-                decide(cursor.part(), each, routed < ROUTED_MAX, isFirstOfGroup);
+                decide(cursor, each, routed < ROUTED_MAX, isFirstOfGroup);
             }
             MessageRow row = each.row;
             if (each.route != Route.BASE) {
@@ -107,7 +108,7 @@ final class LaneRouting {
         }
     }
 
-    private void decide(int part, UnackedMessage message, boolean hasCapacity, boolean isFirstOfGroup) {
+    private void decide(PartitionCursor cursor, UnackedMessage message, boolean hasCapacity, boolean isFirstOfGroup) {
         if (message.row != null) {
             message.filterLane = filterLane.apply(message.row);
         }
@@ -118,9 +119,9 @@ final class LaneRouting {
             return;
         }
         message.lease = 0;
-        message.route = isOrdered && !isFirstOfGroup ? Route.WAITING : Route.OFFERED;
+        message.route = (isOrdered && !isFirstOfGroup) || !cursor.tryOffer(message) ? Route.WAITING : Route.OFFERED;
         if (message.route == Route.OFFERED) {
-            added.add(new Offer(part, message.pos, lane, message.attempts, nowMs));
+            added.add(new Offer(cursor.part(), message.pos, lane, message.attempts, nowMs));
         }
     }
 }

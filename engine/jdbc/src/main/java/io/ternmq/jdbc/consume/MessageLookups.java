@@ -70,7 +70,9 @@ final class MessageLookups {
     /** Reads the next messages of a parked key that needs them, unless the partition has a lookup running. */
     void refill(OwnedPartition partition) {
         PartitionCursor cursor = partition.cursor;
-        long from = running.contains(cursor) ? ParkedKeys.NONE : cursor.refillOffset();
+        long from = running.contains(cursor)
+                ? ParkedKeys.NONE
+                : cursor.refillOffset(context.time().nowMs());
         if (from == ParkedKeys.NONE) {
             return;
         }
@@ -78,7 +80,7 @@ final class MessageLookups {
             List<MessageRow> rows =
                     context.log().read(connection, new FetchRange(part, from, OwnedPartition.READ_COUNT));
             return () -> {
-                cursor.refill(from, rows, partition.hasMemory());
+                cursor.refill(from, rows, partition.hasMemory(), context.time().nowMs());
                 topic.lanes().onChange(cursor.takeRoutingRequest());
             };
         });

@@ -5,6 +5,8 @@ import io.ternmq.jdbc.sql.ClaimCheckpoint;
 import io.ternmq.protocol.partition.OrderGate;
 import io.ternmq.protocol.partition.Unfinished;
 import io.ternmq.protocol.window.DeliveryWindow;
+import io.ternmq.protocol.window.FairKeys;
+import io.ternmq.protocol.window.MessageKeys;
 import io.ternmq.protocol.window.ParkedKeys;
 import io.ternmq.protocol.window.WindowEntry.Status;
 import java.util.ArrayDeque;
@@ -14,8 +16,10 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -55,13 +59,17 @@ final class PartitionCursor {
     /** A failover loses the latest commits, so the latest dead letters show whether it has lost any. */
     private static final int DEAD_LETTERED_MAX = 64;
 
+    /** A fair group reads about this much ahead, but allows for {@link #FAIR_COUNT_MIN} messages of any size. */
+    private static final long FAIR_BYTES_MAX = 8 << 20;
+
+    private static final int FAIR_COUNT_MIN = 64;
     private static final long ALL_ADDED = Long.MAX_VALUE;
 
     private final int group;
     private final int part;
     private final long epoch;
     private final TreeMap<Long, UnackedMessage> unacked = new TreeMap<>();
-    private final DeliveryWindow<UnackedMessage> window = new DeliveryWindow<>();
+    private final DeliveryWindow<UnackedMessage> window = new DeliveryWindow<>(this::freeCount);
     private final ParkedKeys parked = window.parked();
     private final Deque<MessageRow> prefetched = new ArrayDeque<>();
     private final Deque<Long> deadLettered = new ArrayDeque<>(0);
@@ -93,6 +101,10 @@ final class PartitionCursor {
     /** No message changes its status before this time. The bound saves a scan of all messages on each receive. */
     private long dueMs = Long.MAX_VALUE;
 
+    private @Nullable FairKeys fairKeys;
+    private long meanRowBytes = 1;
+    private boolean hasMemory = true;
+    private boolean allowsOffers = true;
     private boolean isChanged;
 
     private boolean needsRouting;
@@ -127,6 +139,7 @@ final class PartitionCursor {
         UnackedText.Order order = text.order();
 
         long storedLimit = order == null ? claim.limit() : order.limit();
+        parked.setHeader(text.header());
         text.parked().forEach(key -> parked.put(key.within(begin, end)));
         // After a failover that lost commits, the stored offset may be beyond the end.
         this.next = Math.max(begin, Math.min(Math.max(text.next(), Math.min(storedLimit, end)), end));
@@ -141,7 +154,7 @@ final class PartitionCursor {
         this.rateSinceNext = next;
         updateCommitted();
         this.isChanged = true;
-        setRules(order != null);
+        setRules(text.isOrdered());
     }
 
     private void add(UnackedMessage message, long begin, long end) {
@@ -154,7 +167,7 @@ final class PartitionCursor {
     }
 
     private void setRules(boolean ordered) {
-        if (window.setRules(ordered)) {
+        if (window.setRules(ordered, fairKeys)) {
             unacked.values().forEach(window::remove);
             addedEnd = 0;
         }
@@ -166,13 +179,15 @@ final class PartitionCursor {
             Map.Entry<Long, UnackedMessage> first = unacked.ceilingEntry(addedEnd);
             if (first == null) {
                 addedEnd = ALL_ADDED;
-            } else if (window.isOrdered() && first.getValue().orderingGroup == null) {
+            } else if (lacksKeys(first.getValue())) {
                 return;
             } else {
                 UnackedMessage message = first.getValue();
-                long key = Unfinished.hash(message.orderingGroup);
+                MessageKeys key = message.row == null
+                        ? MessageKeys.of(Unfinished.hash(message.orderingGroup))
+                        : keysOf(message.row);
                 // A new owner tracks every offset that may have been delivered, whatever its key.
-                if (parked.append(key, message.pos)) {
+                if (window.parkIfFollowing(key, message.pos)) {
                     remove(message);
                 } else {
                     window.add(message, key);
@@ -181,6 +196,33 @@ final class PartitionCursor {
                 dueMs = 0;
             }
         }
+    }
+
+    private boolean lacksKeys(UnackedMessage message) {
+        return window.readsHeaders() ? message.row == null : window.isOrdered() && message.orderingGroup == null;
+    }
+
+    private MessageKeys keysOf(MessageRow row) {
+        return window.keysOf(row.orderingGroup(), row.all()::get);
+    }
+
+    private int freeCount() {
+        long byBytes = Math.max(FAIR_COUNT_MIN, FAIR_BYTES_MAX / meanRowBytes) - window.waitingCount();
+        return hasMemory ? (int) Math.min(UNACKED_MAX - unacked.size(), window.isFair() ? byBytes : UNACKED_MAX) : 0;
+    }
+
+    /** Returns whether the keys of all unacknowledged messages are known, so that their leases are counted. */
+    boolean setFairKeys(@Nullable FairKeys keys, long nowMs) {
+        fairKeys = keys;
+        setRules(window.isOrdered());
+        updateStatuses(nowMs);
+        return addedEnd == ALL_ADDED;
+    }
+
+    /** Takes the messages out of the fair keys, which the other partitions go on using. */
+    void close() {
+        fairKeys = null;
+        setRules(window.isOrdered());
     }
 
     private void remove(UnackedMessage message) {
@@ -239,7 +281,10 @@ final class PartitionCursor {
      */
     boolean isHeld(UnackedMessage message) {
         return (message.mayBeDelivered && (offeredKeys.contains(message.orderingGroup) || offeredKeys.contains(null)))
-                || (!gate.isOpen() && gate.holds(number, message.pos, Unfinished.hash(message.orderingGroup)));
+                || (!gate.isOpen()
+                        && (gate.holds(number, message.pos, Unfinished.hash(message.orderingGroup))
+                                || (window.readsHeaders()
+                                        && message.hasKey(key -> gate.holds(number, message.pos, key)))));
     }
 
     /** Returns the next offset to prefetch, or -1 if enough is buffered. */
@@ -271,6 +316,7 @@ final class PartitionCursor {
             prefetched.add(row);
             prefetchedBytes += row.heapBytes();
         }
+        meanRowBytes = prefetchedBytes / prefetched.size();
         isChanged = true;
     }
 
@@ -319,21 +365,25 @@ final class PartitionCursor {
         if (!prefetched.isEmpty()) {
             hiddenMs = Math.max(hiddenMs, invisibleMs);
         }
-        if (mayHoldUnfiltered && dueMs <= nowMs) {
+        setRules(perKeyMax != UNORDERED);
+        if (mayHoldUnfiltered && (dueMs <= nowMs || nextDeliverable() != null)) {
             dropUnwanted(nowMs, wanted);
         }
-        setRules(perKeyMax != UNORDERED);
+
         updateStatuses(nowMs);
+        if (window.isFair()) {
+            boolean unused = admit(UNACKED_MAX, wanted, nowMs);
+        }
         List<Delivery> deliveries = new ArrayList<>();
         while (deliveries.size() < countMax && (perKeyMax != 0 || deliveries.isEmpty())) {
             int left = countMax - deliveries.size();
-            UnackedMessage first = window.next(any -> true);
+            UnackedMessage first = nextDeliverable();
             if (first == null && !admit(left, wanted, nowMs)) {
                 break;
             }
             // A receive of a single key first collects that key's prefetched messages.
             if (first != null && !(perKeyMax == 0 && window.chainOf(first).size() < left && admit(1, wanted, nowMs))) {
-                deliverRun(first, perKeyMax > 0 ? Math.min(left, perKeyMax) : left, nowMs, invisibleMs, deliveries);
+                deliverNext(left, perKeyMax, nowMs, invisibleMs, deliveries::add);
             }
         }
         updateCommitted();
@@ -354,6 +404,8 @@ final class PartitionCursor {
                 each.isUnfiltered = each.isForOthers;
                 if (!isWanted && !each.isForOthers) {
                     remove(each);
+                } else {
+                    updateStatus(each, nowMs);
                 }
             }
             mayHoldUnfiltered |= each.isUnfiltered;
@@ -365,25 +417,63 @@ final class PartitionCursor {
     private boolean admit(int countMax, Predicate<MessageRow> wanted, long nowMs) {
         long before = next;
         while (next - before < countMax && canAdvance() && (!window.isOrdered() || next < gate.limit(number))) {
-            UnackedMessage fresh = advance(wanted);
-            if (fresh != null) {
-                updateStatus(fresh, nowMs);
+            if ((window.isFair() && !window.wantsNew(nowMs, nextDeliverable() == null)) || !advance(wanted, nowMs)) {
+                break;
             }
         }
         return next > before;
     }
 
-    private void deliverRun(UnackedMessage first, int countMax, long nowMs, long invisibleMs, List<Delivery> into) {
-        for (UnackedMessage each : window.run(first, countMax)) {
+    /** Delivers the {@link #nextDeliverable} message, with its successors if the window is ordered. */
+    void deliverNext(int countMax, int perKeyMax, long nowMs, long invisibleMs, Consumer<Delivery> into) {
+        int runMax = perKeyMax > 0 ? Math.min(countMax, perKeyMax) : countMax;
+        for (UnackedMessage each : window.run(Objects.requireNonNull(nextDeliverable()), runMax)) {
             if (each.status() != Status.WAITING) {
                 return;
             }
-            into.add(deliver(each, nowMs, invisibleMs));
+            into.accept(deliver(each, nowMs, invisibleMs));
         }
     }
 
-    boolean hasDeliverable() {
-        return window.next(any -> true) != null;
+    @Nullable
+    UnackedMessage nextDeliverable() {
+        return window.next(any -> true);
+    }
+
+    boolean isOrdered() {
+        return window.isOrdered();
+    }
+
+    /** Reads ahead for a fair group between its receives, and returns whether it has advanced. */
+    boolean readAhead(long nowMs) {
+        long before = next;
+        if (!admit(UNACKED_MAX, row -> true, nowMs)) {
+            return false;
+        }
+        unacked.tailMap(before).values().forEach(this::markUnfiltered);
+        return true;
+    }
+
+    /** Returns a value that is equal for the messages that an ordered lane must receive in order. */
+    @Nullable
+    Object orderOf(UnackedMessage message) {
+        return window.isFair() ? (Object) message.chainKey() : message.orderingGroup;
+    }
+
+    void allowOffers(boolean isAllowed) {
+        allowsOffers = isAllowed;
+    }
+
+    /** Charges a message's fair key for an offer to a lane, and returns whether its limits have allowed that. */
+    boolean tryOffer(UnackedMessage message) {
+        if (!window.isFair() || message.route == UnackedMessage.Route.OFFERED) {
+            return true;
+        }
+        boolean isAllowed = allowsOffers && message.pos < addedEnd && message.isWithinLimits();
+        if (isAllowed) {
+            window.deliver(message);
+        }
+        return isAllowed;
     }
 
     private static boolean isDue(UnackedMessage message, long nowMs) {
@@ -407,40 +497,45 @@ final class PartitionCursor {
     private void updateStatus(UnackedMessage message, long nowMs) {
         boolean isFree = message.pos < addedEnd
                 && isDue(message, nowMs)
-                && !message.isUnfiltered
+                && !message.isForOthers
                 && !(window.isOrdered() && isHeld(message));
-        window.update(message, isFree ? Status.WAITING : Status.HIDDEN);
+        Status unavailable = message.isLeased(nowMs) ? Status.LEASED : Status.HIDDEN;
+        window.update(message, isFree ? Status.WAITING : unavailable);
         dueMs = isFree ? dueMs : Math.min(dueMs, message.dueMs);
     }
 
-    /** Consumes the next prefetched row; returns null if it is filtered out or parked. */
-    private @Nullable UnackedMessage advance(Predicate<MessageRow> wanted) {
-        MessageRow row = prefetched.remove();
-        prefetchedBytes -= row.heapBytes();
-        next = row.pos() + 1;
-        isChanged = true;
-        if (!parked.isEmpty() && parked.append(Unfinished.hash(row.orderingGroup()), row.pos())) {
-            return null;
-        }
+    /** Tracks, parks or skips the next prefetched row. Returns false if the window refuses it. */
+    private boolean advance(Predicate<MessageRow> wanted, long nowMs) {
+        MessageRow row = prefetched.element();
+        MessageKeys keys = keysOf(row);
         // a message of a canary lane is filtered later, because the lane has its own filter
         boolean isUnwanted = row.lane().isEmpty() && !wanted.test(row);
-        if (isUnwanted && !wantedElsewhere.test(row)) {
-            return null;
+        if (!isUnwanted || wantedElsewhere.test(row) || window.parkIfFollowing(keys, row.pos())) {
+            DeliveryWindow.Admission admission = window.offer(keys, row.pos());
+            if (admission == DeliveryWindow.Admission.REFUSED) {
+                return false;
+            }
+            if (admission == DeliveryWindow.Admission.ADMITTED) {
+                UnackedMessage fresh = track(row, keys, nowMs);
+                if (isUnwanted) {
+                    fresh.isForOthers = true;
+                    markUnfiltered(fresh);
+                    release(fresh, 0, 0);
+                }
+            }
         }
-        UnackedMessage fresh = track(row);
-        if (isUnwanted) {
-            fresh.isForOthers = true;
-            markUnfiltered(fresh);
-            release(fresh, 0, 0);
-        }
-        return fresh;
+        prefetchedBytes -= prefetched.remove().heapBytes();
+        next = row.pos() + 1;
+        isChanged = true;
+        return true;
     }
 
-    private UnackedMessage track(MessageRow row) {
+    private UnackedMessage track(MessageRow row, MessageKeys keys, long nowMs) {
         UnackedMessage message = new UnackedMessage(row.pos(), 0, 0);
         load(message, row);
         unacked.put(message.pos, message);
-        window.add(message, Unfinished.hash(row.orderingGroup()));
+        window.add(message, keys);
+        updateStatus(message, nowMs);
         return message;
     }
 
@@ -475,8 +570,8 @@ final class PartitionCursor {
     }
 
     /** Returns the offset of the rows that {@link #refill} needs, or {@link ParkedKeys#NONE}. */
-    long refillOffset() {
-        return addedEnd == ALL_ADDED ? window.refillOffset() : ParkedKeys.NONE;
+    long refillOffset(long nowMs) {
+        return addedEnd == ALL_ADDED ? window.refillOffset(nowMs, nextDeliverable() == null) : ParkedKeys.NONE;
     }
 
     /**
@@ -484,15 +579,20 @@ final class PartitionCursor {
      *
      * @param rows consecutive, from the offset on; empty if its row was deleted
      */
-    void refill(long from, List<MessageRow> rows, boolean hasMemory) {
-        ParkedKeys.Scan scan = window.refill(from, hasMemory ? UNACKED_MAX - unacked.size() : 0);
+    void refill(long from, List<MessageRow> rows, boolean mayGrow, long nowMs) {
+        if (addedEnd != ALL_ADDED) {
+            return;
+        }
+        hasMemory = mayGrow;
+        var scan = window.refill(from);
         for (MessageRow row : rows) {
-            if (scan.unpark(Unfinished.hash(row.orderingGroup()), row.pos()) && !unacked.containsKey(row.pos())) {
-                markUnfiltered(track(row));
-                dueMs = 0;
+            MessageKeys keys = keysOf(row);
+            if (scan.unpark(keys, row.pos()) && !unacked.containsKey(row.pos())) {
+                markUnfiltered(track(row, keys, nowMs));
             }
         }
         scan.end(1 + (rows.isEmpty() ? from : rows.get(rows.size() - 1).pos()));
+        hasMemory = true;
         isChanged = true;
         updateCommitted();
     }
@@ -517,14 +617,16 @@ final class PartitionCursor {
      * Moves prefetched messages into the in-flight window without delivering them, so that canary lanes need not wait
      * for the regular consumers.
      */
-    void advanceForLanes(int routedMax) {
+    void advanceForLanes(int routedMax, long nowMs) {
         addLoaded();
         long routed = unacked.values().stream()
                 .filter(each -> each.route != UnackedMessage.Route.BASE)
                 .count();
-        while (routed < routedMax && canAdvance()) {
-            dueMs = 0;
-            UnackedMessage fresh = advance(row -> true);
+        while (routed < routedMax
+                && canAdvance()
+                && (!window.isFair() || window.wantsNew(nowMs, true))
+                && advance(row -> true, nowMs)) {
+            UnackedMessage fresh = unacked.get(next - 1);
             if (fresh != null) {
                 markUnfiltered(fresh);
                 routed += fresh.lane.isEmpty() ? 0 : 1;
@@ -553,7 +655,8 @@ final class PartitionCursor {
             throw new IllegalStateException("message " + message.pos + " was not loaded before its delivery");
         }
         boolean hasExpired = !message.isReleased && (message.attempts > 0 || message.mayBeDelivered);
-        window.update(message, Status.LEASED);
+        window.deliver(message);
+        message.mayBeHeld = false;
         message.attempts++;
         message.isReleased = false;
         message.dueMs = nowMs + invisibleMs;
@@ -599,7 +702,8 @@ final class PartitionCursor {
     /** Ends the lease and makes the message available again at the given time. */
     void release(UnackedMessage message, long newDueMs, int attempts) {
         message.lease = 0;
-        window.update(message, Status.HIDDEN);
+        message.mayBeHeld = message.isForeign && newDueMs > 0;
+        window.update(message, message.mayBeHeld ? Status.LEASED : Status.HIDDEN);
         message.isReleased = true;
         message.dueMs = newDueMs;
         dueMs = Math.min(dueMs, newDueMs);
@@ -619,11 +723,12 @@ final class PartitionCursor {
      * partition's previous owner, or evicted from memory during a long retry delay.
      */
     List<UnackedMessage> missing(long nowMs, int countMax, boolean ordered) {
-        if (!ordered && dueMs > nowMs) {
+        if (!ordered && dueMs > nowMs && addedEnd == ALL_ADDED) {
             return List.of();
         }
         return unacked.values().stream()
                 .filter(each -> (ordered && each.orderingGroup == null)
+                        || (each.pos >= addedEnd && lacksKeys(each))
                         || (each.dueMs <= nowMs
                                 && (each.isForeign || (each.row == null && each.route == UnackedMessage.Route.BASE))))
                 .limit(countMax)
@@ -633,7 +738,9 @@ final class PartitionCursor {
     /** Returns the messages inherited from the previous owner that must be loaded before their canary lane is known. */
     List<UnackedMessage> unroutable(long nowMs, int countMax) {
         return unacked.values().stream()
-                .filter(each -> each.orderingGroup == null || (each.isForeign && each.dueMs <= nowMs))
+                .filter(each -> each.orderingGroup == null
+                        || (each.pos >= addedEnd && lacksKeys(each))
+                        || (each.isForeign && each.dueMs <= nowMs))
                 .limit(countMax)
                 .toList();
     }
@@ -759,7 +866,13 @@ final class PartitionCursor {
     private PendingCheckpoint checkpoint(long newLimit) {
         boolean hasOrder = hasParked() || (window.isOrdered() && !unacked.isEmpty());
         var text = new UnackedText(
-                next, hiddenMs, window(), hasOrder ? new UnackedText.Order(newLimit, parked.all()) : null);
+                next,
+                hiddenMs,
+                window(),
+                hasOrder
+                        ? new UnackedText.Order(
+                                newLimit, parked.all(), hasParked() ? parked.header() : "", window.isOrdered())
+                        : null);
         var claim = new ClaimCheckpoint(group, part, epoch, committed, text.mark(newLimit), text.write());
         return new PendingCheckpoint(this, claim, next, newLimit);
     }

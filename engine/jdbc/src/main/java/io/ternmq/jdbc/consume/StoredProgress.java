@@ -14,9 +14,11 @@ import java.util.List;
  * @param next the first offset that was not delivered
  * @param pending the unacknowledged messages below {@code next}, in ascending order
  * @param parked further unacknowledged messages below {@code next}
+ * @param header the header by which a fair group has parked its keys, or empty
  * @param isOrdered whether the pending messages are consumed in order
  */
-public record StoredProgress(long next, List<Pending> pending, List<ParkedKey> parked, boolean isOrdered) {
+public record StoredProgress(
+        long next, List<Pending> pending, List<ParkedKey> parked, String header, boolean isOrdered) {
     /**
      * An unacknowledged message.
      *
@@ -38,11 +40,12 @@ public record StoredProgress(long next, List<Pending> pending, List<ParkedKey> p
                         .map(each -> new Pending(each.pos, each.attempts, each.dueMs, each.isReleased))
                         .toList(),
                 text.parked(),
-                text.order() != null);
+                text.header(),
+                text.isOrdered());
     }
 
     public GroupPosition position() {
-        return new GroupPosition(next, pending.stream().map(Pending::offset).toList(), parked);
+        return new GroupPosition(next, pending.stream().map(Pending::offset).toList(), parked, header);
     }
 
     /**
@@ -74,7 +77,7 @@ public record StoredProgress(long next, List<Pending> pending, List<ParkedKey> p
         if (left.size() == text.open().size()) {
             if (!text.parked().isEmpty()) { // the range of a parked key cannot have a gap
                 throw new InvalidRequestException("offset: " + offset
-                        + " (expected: that of a delivered, unacknowledged message, since ordering keys are parked)");
+                        + " (expected: that of a delivered, unacknowledged message, since keys are parked)");
             }
             if (offset != next) {
                 throw new InvalidRequestException("offset: " + offset + " (expected: " + next

@@ -27,10 +27,15 @@ import org.jspecify.annotations.Nullable;
  *   FROM+0@HASH*0 END+0@COUNT*0      after that, for each parked key
  * </pre>
  *
+ * <p>A version without fair keys could not find the messages of a parked fair key. So while those are parked, these
+ * entries get negative offsets, which it ignores: a message's is lowered by 2^60, and a pair's by 2^62, with -1 as its
+ * number. Further pairs follow the first: whether the group is ordered and the length of the header's name, and then
+ * each character of that name.
+ *
  * @param next the first undelivered offset
  * @param hiddenMs how long messages that may have been delivered after the checkpoint stay invisible
  * @param open the messages, without their rows
- * @param order null unless the messages are consumed in order
+ * @param order null unless the messages are consumed in order, or keys are parked
  */
 record UnackedText(
         long next,
@@ -38,14 +43,28 @@ record UnackedText(
         List<UnackedMessage> open,
         @Nullable Order order) {
 
-    /** @param limit the delivery limit */
-    record Order(long limit, List<ParkedKey> parked) {}
+    /**
+     * @param limit the delivery limit
+     * @param header the header by which a fair group has parked its keys, or empty
+     */
+    record Order(long limit, List<ParkedKey> parked, String header, boolean isOrdered) {}
+
+    private static final long HIDDEN_MESSAGE = -(1L << 60);
+    private static final long HIDDEN_PAIR = -(1L << 62);
 
     /**
      * Consecutive messages share an entry if their due times differ by less than this. The entry stores the latest of
      * their due times.
      */
     private static final long TOGETHER_MS = 1_000;
+
+    String header() {
+        return order == null ? "" : order.header;
+    }
+
+    boolean isOrdered() {
+        return order != null && order.isOrdered;
+    }
 
     List<ParkedKey> parked() {
         return order == null ? List.of() : order.parked;
@@ -92,6 +111,10 @@ record UnackedText(
         append(text, first, count, dueMs, trackedEnd);
         if (order != null) {
             appendPair(text, next, order.limit);
+            if (!order.header.isEmpty()) {
+                appendPair(text, order.isOrdered ? 1 : 0, order.header.length());
+                order.header.chars().forEach(character -> appendPair(text, 0, character));
+            }
             for (ParkedKey each : order.parked) {
                 appendPair(text, each.fromOffset(), each.key());
                 appendPair(text, each.endOffset(), each.count());
@@ -100,15 +123,17 @@ record UnackedText(
         return text.toString();
     }
 
-    private static void appendPair(StringBuilder text, long first, long second) {
-        text.append(' ').append(first).append("+0@").append(second).append("*0");
+    private void appendPair(StringBuilder text, long first, long second) {
+        text.append(' ')
+                .append(header().isEmpty() ? first + "+0@" : (HIDDEN_PAIR + first) + "+-1@")
+                .append(second)
+                .append("*0");
     }
 
-    private static void append(
-            StringBuilder text, @Nullable UnackedMessage first, int count, long dueMs, long trackedEnd) {
+    private void append(StringBuilder text, @Nullable UnackedMessage first, int count, long dueMs, long trackedEnd) {
         if (first != null) {
             text.append(' ')
-                    .append(first.pos)
+                    .append(first.pos < trackedEnd || header().isEmpty() ? first.pos : HIDDEN_MESSAGE + first.pos)
                     .append('+')
                     .append(first.pos < trackedEnd ? count : -count)
                     .append('@')
@@ -126,6 +151,7 @@ record UnackedText(
         int slash = entries[0].indexOf('/');
         List<UnackedMessage> open = new ArrayList<>();
         List<Long> values = new ArrayList<>();
+        boolean hasHeader = false;
         for (int i = 1; i < entries.length; i++) {
             String entry = entries[i];
             int plus = entry.indexOf('+');
@@ -135,10 +161,13 @@ record UnackedText(
             int count = Integer.parseInt(entry.substring(plus + 1, at));
             long dueMs = Long.parseLong(entry.substring(at + 1, star));
             int attempts = Integer.parseInt(entry.substring(star + 1));
-            if (count == 0) {
-                values.add(pos);
+            if (count == 0 || pos < HIDDEN_MESSAGE) {
+                hasHeader |= pos < 0;
+                values.add(pos < 0 ? pos - HIDDEN_PAIR : pos);
                 values.add(dueMs);
+                continue;
             }
+            pos = pos < 0 ? pos - HIDDEN_MESSAGE : pos;
             for (int n = 0; n < Math.abs(count); n++) {
                 UnackedMessage message = new UnackedMessage(pos + n, attempts, dueMs);
                 message.isReleased = entry.charAt(star + 1) == '0' && entry.length() > star + 2;
@@ -148,14 +177,19 @@ record UnackedText(
         long hiddenMs = Long.parseLong(entries[0].substring(slash + 1));
         return values.isEmpty()
                 ? new UnackedText(Long.parseLong(entries[0].substring(0, slash)), hiddenMs, open, null)
-                : new UnackedText(values.get(0), hiddenMs, open, order(values));
+                : new UnackedText(values.get(0), hiddenMs, open, order(values, hasHeader));
     }
 
-    private static Order order(List<Long> values) {
+    private static Order order(List<Long> values, boolean hasHeader) {
+        StringBuilder header = new StringBuilder();
+        int first = hasHeader ? 4 : 2;
+        for (; hasHeader && header.length() < values.get(3); first += 2) {
+            header.append((char) values.get(first + 1).intValue());
+        }
         List<ParkedKey> parked = new ArrayList<>();
-        for (int i = 2; i < values.size(); i += 4) {
+        for (int i = first; i < values.size(); i += 4) {
             parked.add(new ParkedKey(values.get(i + 1), values.get(i), values.get(i + 2), values.get(i + 3)));
         }
-        return new Order(values.get(1), parked);
+        return new Order(values.get(1), parked, header.toString(), !hasHeader || values.get(2) == 1);
     }
 }

@@ -83,7 +83,7 @@ class LaneRoutingTest {
 
     private void route(Random random) {
         if (isOpen) {
-            cursor.advanceForLanes(LaneRouting.ROUTED_MAX);
+            cursor.advanceForLanes(LaneRouting.ROUTED_MAX, nowMs);
         }
         LaneRouting routing = new LaneRouting(
                 isOpen ? Map.of("blue", true) : Map.of(), row -> "", List.copyOf(offers.values()), nowMs);

@@ -1,11 +1,14 @@
 package io.ternmq.jdbc.consume;
 
+import static io.ternmq.jdbc.consume.PartitionCursor.UNORDERED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.admin.common.FairPolicy;
 import io.ternmq.fixtures.Seeds;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.sql.ClaimCheckpoint;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.window.FairKeys;
 import io.ternmq.protocol.window.ParkedKeys;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -23,6 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class WindowParkingTest {
     private final List<String> log = new ArrayList<>();
     private final Map<String, BitSet> unhandled = new HashMap<>();
+    private FairKeys fairKeys;
+    private int perKeyMax = 64;
     private long nowMs = 1_000_000;
     private ClaimCheckpoint stored = new ClaimCheckpoint(1, 1, 1, 0, 0, "");
     private PartitionCursor cursor = new PartitionCursor(stored, 0, 0, nowMs);
@@ -68,6 +73,55 @@ class WindowParkingTest {
         drain(key -> true);
     }
 
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void newOwnersAndHeadersOfAFairGroupNeitherLoseNorReorderMessages(long seed) {
+        Random random = new Random(seed);
+        perKeyMax = seed % 2 == 0 ? 4 : UNORDERED;
+        fairBy("user");
+        boolean hasParked = false;
+        for (int step = 0; step < 400; step++) {
+            send("hot" + random.nextInt(3), random.nextInt(100));
+            send("key" + random.nextInt(50), 1);
+            step(key -> true);
+            checkpoint();
+            hasParked |= cursor.hasParked();
+            if (random.nextInt(40) == 0) {
+                fairBy(random.nextBoolean() ? "tenant" : "user");
+            }
+            if (random.nextInt(40) == 0) {
+                cursor.close();
+                cursor = new PartitionCursor(
+                        random.nextInt(4) == 0 ? withoutFairKeys(stored) : stored, 0, log.size(), nowMs);
+            }
+        }
+        assertThat(hasParked).isTrue();
+        fairKeys = null;
+        drain(key -> true);
+    }
+
+    private void fairBy(String header) {
+        var policy = FairPolicy.of(Map.of(FairPolicy.HEADER, header, "fair.paused.hot0", "true"));
+        fairKeys = new FairKeys(policy, new FairKeys.Listener() {
+            @Override
+            public void onDeliverable() {}
+
+            @Override
+            public void wakeAt(long timeMs) {}
+
+            @Override
+            public void onTooManyKeys() {
+                throw new AssertionError();
+            }
+        });
+    }
+
+    /** Returns what a version without fair keys reads. It ignores messages before the partition's first offset. */
+    private static ClaimCheckpoint withoutFairKeys(ClaimCheckpoint claim) {
+        return new ClaimCheckpoint(
+                1, 1, 1, claim.committed(), claim.limit(), claim.unacked().replaceAll(" -\\S+", ""));
+    }
+
     /** Returns what a version without parking reads. */
     private static ClaimCheckpoint withoutParking(ClaimCheckpoint claim) {
         return new ClaimCheckpoint(
@@ -92,6 +146,7 @@ class WindowParkingTest {
 
     private void step(Predicate<String> succeeds) {
         nowMs += 200;
+        boolean unusedIsCounted = cursor.setFairKeys(fairKeys, nowMs);
         long from = cursor.prefetchOffset(512);
         if (from >= 0 && from < log.size()) {
             cursor.read(from, rows(from, 256));
@@ -100,15 +155,17 @@ class WindowParkingTest {
             cursor.load(each, rows(each.pos, 1).get(0));
             each.isForeign &= each.dueMs > nowMs;
         }
-        long refillOffset = cursor.refillOffset();
+        long refillOffset = cursor.refillOffset(nowMs);
         if (refillOffset != ParkedKeys.NONE) {
-            cursor.refill(refillOffset, rows(refillOffset, 256), true);
+            cursor.refill(refillOffset, rows(refillOffset, 256), true, nowMs);
         }
-        for (PartitionCursor.Delivery each : cursor.receive(512, nowMs, 1_000, row -> true, 64)) {
+        for (PartitionCursor.Delivery each : cursor.receive(512, nowMs, 1_000, row -> true, perKeyMax)) {
             if (succeeds.test(each.row().orderingGroup())) {
                 BitSet offsets = unhandled.get(each.row().orderingGroup());
                 int offset = (int) each.row().pos();
-                assertThat(offsets.previousSetBit(offset - 1)).isNegative();
+                assertThat(perKeyMax == UNORDERED || offsets.previousSetBit(offset - 1) < 0)
+                        .as("in order")
+                        .isTrue();
                 offsets.clear(offset);
                 cursor.ack(offset);
             }
@@ -127,7 +184,18 @@ class WindowParkingTest {
     private List<MessageRow> rows(long from, int countMax) {
         return LongStream.range(from, Math.min(log.size(), from + countMax))
                 .mapToObj(pos -> new MessageRow(
-                        pos, "id", 0, 0, Map.of(PropertyNames.SHARDING_KEY, log.get((int) pos)), new byte[0]))
+                        pos,
+                        "id",
+                        0,
+                        0,
+                        Map.of(
+                                PropertyNames.SHARDING_KEY,
+                                log.get((int) pos),
+                                "tenant",
+                                log.get((int) pos).substring(0, 3),
+                                "user",
+                                log.get((int) pos)),
+                        new byte[0]))
                 .toList();
     }
 }

@@ -1,0 +1,170 @@
+package io.ternmq.protocol.window;
+
+import io.ternmq.admin.common.FairPolicy;
+import io.ternmq.admin.common.KeyRule;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.stream.Stream;
+
+/**
+ * The turns and limits of a group's fair keys, which the group's {@linkplain DeliveryWindow windows} share.
+ *
+ * <p>Turns follow self-clocked fair queueing: a delivery moves its key one round ahead, divided by its weight. A new key
+ * joins one round after the current turn, so it waits for at most one round, and a stream of new keys starves no old
+ * one. A key is in memory only while it has messages in a window, or while its rate must be remembered. Not thread-safe.
+ */
+public final class FairKeys {
+
+    /** With this many keys that are kept only for their rate, no further key is admitted until some have expired. */
+    public static final int IDLE_MAX = 20_000;
+
+    private static final long ROUND = 100L * KeyRule.WEIGHT_MAX;
+
+    private final Listener listener;
+    private final Map<String, FairKey> byName = new HashMap<>();
+    private final PriorityQueue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::dueMs));
+    private FairPolicy policy;
+    private long nowMs;
+    private long wakeMs = Long.MAX_VALUE;
+    private long turn;
+    private int activeCount;
+
+    /** The engine's part. It must not call back into a window. */
+    public interface Listener {
+        /** Called when a limit or a pause no longer holds a message back. */
+        void onDeliverable();
+
+        /** Asks for a call of {@link #advanceTo} at this time. */
+        void wakeAt(long timeMs);
+
+        /** Called when {@link #IDLE_MAX} or {@link ParkedKeys#FAIR_KEYS_MAX} delays messages. */
+        void onTooManyKeys();
+    }
+
+    private record Timer(long dueMs, FairKey key) {}
+
+    public FairKeys(FairPolicy policy, Listener listener) {
+        this.policy = policy;
+        this.listener = listener;
+    }
+
+    public FairPolicy policy() {
+        return policy;
+    }
+
+    /** Applies a policy, unless it names another header and so needs a new instance. Returns whether it was applied. */
+    public boolean setPolicy(FairPolicy newPolicy) {
+        if (!newPolicy.header().equals(policy.header())) {
+            return false;
+        }
+        if (!newPolicy.equals(policy)) {
+            policy = newPolicy;
+            timers.clear();
+            for (FairKey key : List.copyOf(byName.values())) {
+                key.hasTimer = false;
+                key.setRule(policy.rule(key.name));
+                onChanged(key);
+            }
+        }
+        return true;
+    }
+
+    /** Sets the time. Call before messages are selected. */
+    public void advanceTo(long newNowMs) {
+        nowMs = newNowMs;
+        while (!timers.isEmpty() && timers.element().dueMs <= nowMs) {
+            FairKey key = timers.remove().key;
+            key.hasTimer = false;
+            onChanged(key);
+        }
+        wakeMs = wakeMs <= nowMs ? Long.MAX_VALUE : wakeMs;
+        requestWake();
+    }
+
+    long nowMs() {
+        return nowMs;
+    }
+
+    /** Returns the number of keys in memory. */
+    public int count() {
+        return byName.size();
+    }
+
+    /** Returns the messages that each key has in the windows. */
+    public Stream<KeyLag> lags() {
+        return byName.values().stream()
+                .filter(key -> key.messageCount > 0)
+                .map(key -> new KeyLag(key.name, key.messageCount, key.leasedCount));
+    }
+
+    boolean admits(String name) {
+        return byName.size() - activeCount < IDLE_MAX || byName.containsKey(name);
+    }
+
+    void onTooManyKeys() {
+        listener.onTooManyKeys();
+    }
+
+    FairKey onAdded(String name) {
+        FairKey key = byName.computeIfAbsent(name, any -> new FairKey(this, name, policy.rule(name)));
+        if (key.messageCount++ == 0) {
+            activeCount++;
+            key.turn = turn + ROUND / key.rule.weight() - 1; // before the keys that have just been served
+        }
+        return key;
+    }
+
+    void onRemoved(FairKey key) {
+        if (--key.messageCount == 0) {
+            activeCount--;
+            onChanged(key);
+        }
+    }
+
+    /** @param isItsTurn false for a message that only follows another one of its ordering key */
+    void onDelivered(FairKey key, boolean isItsTurn) {
+        turn = isItsTurn ? Math.max(turn, key.turn) : turn;
+        key.turn = Math.max(turn, key.turn) + ROUND / key.rule.weight();
+        key.onDelivered();
+    }
+
+    /** Resumes a key that may deliver again, forgets an idle one, or sets a timer for either. */
+    void onChanged(FairKey key) {
+        if (key.messageCount == 0) {
+            forgetIfExpired(key);
+        } else if (!key.suspended.isEmpty() && key.mayDeliver()) {
+            key.suspended.forEach(ReadyLists.ReadyList::resume);
+            key.suspended.clear();
+            listener.onDeliverable();
+        } else if (!key.suspended.isEmpty() && key.allowedMs() > nowMs) {
+            schedule(key, key.allowedMs());
+        }
+    }
+
+    private void forgetIfExpired(FairKey key) {
+        long expiryMs = key.allowedMs() + FairKey.BURST_MS;
+        if (expiryMs > nowMs) {
+            schedule(key, expiryMs);
+        } else if (byName.remove(key.name, key) && byName.size() - activeCount == IDLE_MAX - 1) {
+            listener.onDeliverable();
+        }
+    }
+
+    private void schedule(FairKey key, long dueMs) {
+        if (!key.hasTimer) {
+            key.hasTimer = true;
+            timers.add(new Timer(dueMs, key));
+            requestWake();
+        }
+    }
+
+    private void requestWake() {
+        if (!timers.isEmpty() && timers.element().dueMs < wakeMs) {
+            wakeMs = timers.element().dueMs;
+            listener.wakeAt(wakeMs);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.ternmq.shard.lease;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Selects a fair group's messages from several queues, so that each key has one turn in all. Shard thread only. */
+final class FairSelection {
+
+    private FairSelection() {}
+
+    static void choose(DeliveryBatch batch, Search search, List<QueueLeases> queues, boolean isOrdered) {
+        for (QueueLeases queue : queues) {
+            queue.applyRules(isOrdered, search.routing());
+            if (!queue.selection().readAhead(search)) {
+                batch.markIncomplete();
+            }
+        }
+        List<QueueLeases> active = queues.stream()
+                .filter(queue -> queue.selection().next(search) != null)
+                .toList();
+        while (isOrdered ? batch.acceptsKey() : !batch.isFull()) {
+            MessageLease next = next(active, search);
+            if (next == null) {
+                break;
+            }
+            QueueSelection selection = next.queue().selection();
+            if (isOrdered) {
+                selection.chooseKey(next, batch, search);
+            } else if (!selection.chooseIfPresent(next, batch, search)) {
+                break;
+            }
+        }
+        if (batch.isEmpty() && !active.isEmpty()) {
+            batch.markIncomplete(); // the candidates were filtered out or blocked, so others can be read now
+        }
+    }
+
+    private static @Nullable MessageLease next(List<QueueLeases> queues, Search search) {
+        MessageLease next = null;
+        for (QueueLeases queue : queues) {
+            MessageLease candidate = queue.selection().next(search);
+            next = candidate != null && candidate.precedes(next) ? candidate : next;
+        }
+        return next;
+    }
+}
