@@ -34,6 +34,17 @@ final class HttpContract {
             List.of("POST", "topics/known/messages?key=1", "{\"key\":\"2\"}", "key"),
             List.of("POST", "topics/known/messages?priority=-1", "{}", "priority"),
             List.of("POST", "topics/known/messages", "{\"priority\":-1}", "priority"),
+            List.of("POST", "topics/known/messages?expire-after=0s", "{}", "expireAfter"),
+            List.of(
+                    "POST",
+                    "topics/known/messages?expire-after=1s&expire-at=2030-01-01T00:00:00Z",
+                    "{}",
+                    "expireAfter"),
+            List.of(
+                    "POST",
+                    "topics/known/messages",
+                    "{\"properties\":{\"__TERN_EXPIRES\":\"soon\"}}",
+                    "__TERN_EXPIRES"),
             List.of("POST", "topics/known/messages?delay=soon", "{}", "delay"),
             List.of("POST", "topics/known/messages?delay=1h&deliver-at=2030-01-01T00:00:00Z", "{}", "delay"),
             List.of("POST", "topics/known/messages", "{\"properties\":{\"a\":null}}", "properties.a"),

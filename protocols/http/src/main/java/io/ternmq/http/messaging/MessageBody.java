@@ -7,6 +7,7 @@ import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RawJson;
 import io.ternmq.http.call.TimeText;
 import io.ternmq.node.messaging.Outgoing;
+import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,20 +26,25 @@ record MessageBody(
         @Nullable Map<String, String> properties,
         @Nullable String delay,
         @Nullable Instant deliverAt,
+        @Nullable String expireAfter,
+        @Nullable Instant expireAt,
         @Nullable String orderingKey,
         @Nullable String lane,
         @Nullable Integer priority,
         @Nullable BinaryFieldsJson binary) {
+    private static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(3_653);
+
     static final MessageBody EMPTY =
-            new MessageBody(null, null, null, null, null, null, null, null, null, null, null, null, null);
+            new MessageBody(null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
 
     /** Converts this to a message; rejects conflicting properties. */
     Outgoing message(long nowMs) {
         byte[] bytes = BodyText.bytes(body, encoding);
-        return new Outgoing(bytes, binary == null ? propertiesMap() : binary.addTo(propertiesMap(), bytes), 0, nowMs);
+        return new Outgoing(
+                bytes, binary == null ? propertiesMap(nowMs) : binary.addTo(propertiesMap(nowMs), bytes), 0, nowMs);
     }
 
-    private Map<String, String> propertiesMap() {
+    private Map<String, String> propertiesMap(long nowMs) {
         Map<String, String> all = new LinkedHashMap<>();
         if (properties != null) {
             all.putAll(properties);
@@ -64,7 +70,28 @@ record MessageBody(
         if (deliverAt != null) {
             all.put(PropertyNames.TIMER_DELIVER_MS, Long.toString(deliverAt.toEpochMilli()));
         }
+        putExpiry(all, nowMs);
         return all;
+    }
+
+    /** A time to live counts from the delivery time, which the properties must already have. */
+    private void putExpiry(Map<String, String> all, long nowMs) {
+        if (expireAt != null && expireAfter != null) {
+            throw ProblemException.invalid("expireAfter", expireAfter, "none, as an expiry time is given");
+        }
+        if (expireAt != null) {
+            all.put(PropertyNames.EXPIRES_AT_MS, Long.toString(Math.max(0, expireAt.toEpochMilli())));
+        } else if (expireAfter != null) {
+            String expected = "a duration of 1ms to " + TIME_TO_LIVE_MAX.toDays() + "d, such as 90s";
+            Duration timeToLive = TimeText.require("expireAfter", expireAfter, expected);
+            if (timeToLive.compareTo(Duration.ofMillis(1)) < 0 || timeToLive.compareTo(TIME_TO_LIVE_MAX) > 0) {
+                throw ProblemException.invalid("expireAfter", expireAfter, expected);
+            }
+            long dueMs = Math.max(
+                    nowMs + MessageProperties.number(all.get(PropertyNames.TIMER_DELAY_MS), 0),
+                    MessageProperties.number(all.get(PropertyNames.TIMER_DELIVER_MS), 0));
+            all.put(PropertyNames.EXPIRES_AT_MS, Long.toString(dueMs + timeToLive.toMillis()));
+        }
     }
 
     private static void put(Map<String, String> all, String name, @Nullable String value) {

@@ -43,6 +43,10 @@ public final class SendResource {
     private static final Parameter<String> TAG = Parameter.text("tag", "A tag that consumers can filter by.");
     private static final Parameter<String> DELAY = Parameter.text("delay", "The delivery delay, such as 90s.");
     private static final Parameter<Instant> AT = Parameter.time("deliver-at", "When the message is delivered.");
+    private static final Parameter<String> EXPIRE_AFTER = Parameter.text(
+            "expire-after", "The time to live, such as 90s, counted from the end of any delay; in place of expire-at.");
+    private static final Parameter<Instant> EXPIRE_AT = Parameter.time(
+            "expire-at", "From this time on, the message becomes a dead letter instead of being delivered.");
     private static final Parameter<String> ORDERING_KEY =
             Parameter.text("ordering-key", "Messages with the same ordering key are delivered in order.");
     private static final Parameter<Integer> PARTITION = Parameter.number(
@@ -101,7 +105,19 @@ public final class SendResource {
                                 "Sends a message. The request body is the message body, unless its type is "
                                         + "application/json, in which case it describes the message. Responds once the message is "
                                         + "stored.")
-                        .with(ID, KEY, TAG, DELAY, AT, ORDERING_KEY, PARTITION, SINGLE_KEY, PRIORITY, BINARY_KEY)
+                        .with(
+                                ID,
+                                KEY,
+                                TAG,
+                                DELAY,
+                                AT,
+                                ORDERING_KEY,
+                                PARTITION,
+                                SINGLE_KEY,
+                                PRIORITY,
+                                BINARY_KEY,
+                                EXPIRE_AFTER,
+                                EXPIRE_AT)
                         .accepts(MessageBody.class)
                         .orRawBody()
                         .requires(RequiredRole.LOGIN)
@@ -151,6 +167,8 @@ public final class SendResource {
                         envelope.properties(),
                         either(call, DELAY, envelope.delay()),
                         either(call, AT, envelope.deliverAt()),
+                        either(call, EXPIRE_AFTER, envelope.expireAfter()),
+                        either(call, EXPIRE_AT, envelope.expireAt()),
                         either(call, ORDERING_KEY, envelope.orderingKey()),
                         envelope.lane(),
                         either(call, PRIORITY, envelope.priority()),

@@ -1,16 +1,21 @@
 package io.ternmq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ternmq.Message;
+import io.ternmq.MessageSelection;
 import io.ternmq.TernMQ;
+import io.ternmq.UnsupportedException;
 import io.ternmq.server.ChildJvm;
 import io.ternmq.server.HttpApi;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -77,6 +82,28 @@ class UpgradeCommandTest {
             var tern = new ServerCommands(server.address());
             tern.succeed("upgrade status");
             assertThat(tern.out()).contains("feature level 5");
+        }
+    }
+
+    @Test
+    void aMessageWithAnExpiryIsRejectedUntilTheUpgradeIsFinalized() throws Exception {
+        try (var server = ServerFixture.start(folder, "grpc.enabled=false", "feature.level=4");
+                TernMQ mq = PatientClient.open("tern://" + server.address())) {
+            var api = new HttpApi(server.server().httpPorts().get(0), "");
+            String path = "topics/codes/messages?expire-after=1h";
+            Message code = Message.to("codes").expireAfter(Duration.ofHours(1));
+            assertThatThrownBy(() -> mq.send(code))
+                    .isInstanceOf(UnsupportedException.class)
+                    .hasMessageContaining("tern upgrade finalize");
+            assertThat(api.send("POST", path, "{}").body()).contains("tern upgrade finalize");
+
+            mq.admin().finalizeUpgrade();
+            mq.send(code);
+            api.json("POST", path, "{}");
+            assertThat(mq.admin().messages("codes").browse(MessageSelection.ALL))
+                    .hasSize(2)
+                    .allSatisfy(stored -> assertThat(stored.expiresAt().orElseThrow())
+                            .isAfter(stored.sentAt().plus(Duration.ofMinutes(50))));
         }
     }
 
