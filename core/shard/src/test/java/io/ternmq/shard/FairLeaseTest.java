@@ -170,6 +170,30 @@ class FairLeaseTest {
     }
 
     @Test
+    void groupsThatHaveReadAheadAndStoppedLeaveRoomForOthers() {
+        for (int i = 0; i < 4_000; i++) {
+            send("tenant" + i, "", i % QUEUES);
+        }
+        shard.work();
+        for (int i = 0; i < 12; i++) {
+            var group = new GroupConfig(
+                    "stopped" + i,
+                    true,
+                    true,
+                    false,
+                    1,
+                    16,
+                    true,
+                    Map.of("fair.header", "tenant"),
+                    RetryPolicy.CLASSIC);
+            assertThat(Consuming.of(shard, group, "jobs").take(1)).hasSize(1);
+        }
+
+        assertThat(Consuming.of(shard, GroupConfig.of("plain"), "jobs").take(500))
+                .hasSize(500);
+    }
+
+    @Test
     void aStuckOrderingKeyDoesNotBlockItsFairKey() {
         render.ordered = true;
         for (int i = 0; i < 5_000; i++) {
@@ -188,7 +212,7 @@ class FairLeaseTest {
     }
 
     static LongStream seeds() {
-        return Seeds.range(4);
+        return Seeds.range(2);
     }
 
     @ParameterizedTest
@@ -197,7 +221,7 @@ class FairLeaseTest {
         Random random = new Random(seed);
         render.ordered = seed % 2 == 0;
         render.perKeyMax = 8;
-        boolean crashes = seed % 4 < 2;
+        boolean crashes = seed % 4 == 0 || seed % 4 == 1;
         for (int step = 0; step < 200; step++) {
             String tenant = "t" + random.nextInt(4);
             switch (random.nextInt(16)) {

@@ -88,11 +88,14 @@ public final class Backlog {
 
     /**
      * The lease state of a queue. No message at or after {@code nextOffset} has been delivered. Of the messages before
-     * that offset, {@code openCount} are in flight and {@code parkedCount} wait with their ordering keys.
+     * that offset, {@code openCount} are in flight and {@code waitingCount} wait for their first delivery.
      */
-    private record Leased(long nextOffset, int openCount, long parkedCount) {
-        Leased(ParkedLeaseState state) {
-            this(state.nextOffset(), state.open().size(), state.parkedCount());
+    private record Leased(long nextOffset, int openCount, long waitingCount) {
+        static Leased of(ParkedLeaseState state) {
+            int readAhead = (int) state.open().stream()
+                    .filter(each -> each.attempts() == 0 && !each.isHeld())
+                    .count();
+            return new Leased(state.nextOffset(), state.open().size() - readAhead, state.parkedCount() + readAhead);
         }
     }
 
@@ -164,7 +167,7 @@ public final class Backlog {
         state.leases()
                 .forEach(queue -> all.put(
                         new QueueRef(queue.group(), queue.topic(), queue.queueId()),
-                        new Leased(ParkedLeaseState.of(queue))));
+                        Leased.of(ParkedLeaseState.of(queue))));
         return all;
     }
 
@@ -185,7 +188,7 @@ public final class Backlog {
             }
             Leased leased = leases.isEmpty() ? null : leases.get(new QueueRef(group, topic.name(), queueId));
             ready += end - Math.max(offset, leased == null ? 0 : Math.min(leased.nextOffset, end));
-            ready += leased == null ? 0 : leased.parkedCount;
+            ready += leased == null ? 0 : leased.waitingCount;
             inFlight += leased == null ? 0 : leased.openCount;
             long storedMs = storeTimeCache.of(queueNo, offset, shard.scratch());
             oldestMs = storedMs < 0 ? oldestMs : Math.min(oldestMs, storedMs);

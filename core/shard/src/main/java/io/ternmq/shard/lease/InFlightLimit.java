@@ -25,6 +25,8 @@ final class InFlightLimit {
     /** The estimated heap size of one in-flight message. */
     static final int MESSAGE_BYTES = 250;
 
+    private static final int READ_AHEAD_MIN = 32;
+
     private final Map<String, GroupQuota> groups = new HashMap<>();
     private final Limits limits;
     private volatile int countMax;
@@ -105,6 +107,15 @@ final class InFlightLimit {
          */
         long capacity() {
             return (Math.min(countMax, budgetCountMax) - count - groupCount + 1) / 2;
+        }
+
+        /**
+         * Returns how many more messages a fair group may plan for in each of its queues. All groups together read ahead
+         * into only half of the limit, because a group whose consumers stop keeps what it has read.
+         */
+        long readAheadCapacity(int queueCount) {
+            long spare = Math.min(countMax, budgetCountMax) / 2 - count;
+            return Math.min((capacity() + queueCount - 1) / queueCount, Math.max(READ_AHEAD_MIN, spare / queueCount));
         }
 
         /** Reports that one of the group's partitions has reached its own limit. */

@@ -253,10 +253,11 @@ final class QueueLeases implements LeasedQueue {
         return (int) Math.min(IN_FLIGHT_MAX - open.size(), topic.inFlight().capacity());
     }
 
-    /** A fair group reads ahead in all its queues, so each gets only a part of the group's limit. */
+    /** Returns the room that the window divides among its keys. */
     private int freeCount() {
-        int queueCount = window.isFair() ? Math.max(1, topic.queueCount()) : 1;
-        return (int) Math.min(capacity(), (topic.inFlight().capacity() + queueCount - 1) / queueCount);
+        return window.isFair()
+                ? (int) Math.min(capacity(), topic.inFlight().readAheadCapacity(Math.max(1, topic.queueCount())))
+                : capacity();
     }
 
     /** Starts tracking a new message; skipped offsets before it count as acknowledged. */

@@ -134,14 +134,15 @@ record DatabaseOffsetAdmin(AdminContext context) implements OffsetAdmin {
                 .sorted(Comparator.comparingLong(PartitionLag::waitingMs).reversed())
                 .toList();
         List<BlockedKeyView> blocked = new ArrayList<>();
-        int groupId = context.catalog().group(group).id();
+        var stored = context.catalog().group(group);
+        String fairHeader = stored.attributes().getOrDefault(FairPolicy.HEADER, "");
         int readCount = 0;
         for (PartitionLag lag : oldestFirst) {
             if (readCount < KEY_READS_MAX
                     && lag.claim() != null
                     && lag.claim().progress().isOrdered()) {
                 readCount += lag.pending().size();
-                blocked.addAll(blockedKeys(groupId, lag));
+                blocked.addAll(blockedKeys(stored.id(), fairHeader, lag));
             }
         }
         return blocked.stream()
@@ -150,7 +151,7 @@ record DatabaseOffsetAdmin(AdminContext context) implements OffsetAdmin {
                 .toList();
     }
 
-    private List<BlockedKeyView> blockedKeys(int groupId, PartitionLag lag) {
+    private List<BlockedKeyView> blockedKeys(int groupId, String fairHeader, PartitionLag lag) {
         if (lag.pending().isEmpty()) {
             return List.of();
         }
@@ -159,10 +160,14 @@ record DatabaseOffsetAdmin(AdminContext context) implements OffsetAdmin {
                 .call(connection -> new FailureRows(context.parts().dialect()).read(connection, groupId, range.id()));
         Function<StoredProgress.Pending, LogRows.Location> location = one -> new LogRows.Location(range, one.offset());
         Map<LogRows.Location, LogRows.HashedKey> keys = context.rows()
-                .orderingKeys(lag.pending().stream()
-                        .filter(one -> one.offset() >= range.begin())
-                        .map(location)
-                        .toList());
+                .orderingKeys(
+                        lag.pending().stream()
+                                .filter(one -> one.offset() >= range.begin())
+                                .map(location)
+                                .toList(),
+                        lag.position().parked().isEmpty()
+                                ? fairHeader
+                                : lag.position().header());
         Map<Long, Long> parked =
                 lag.position().parked().stream().collect(Collectors.toMap(ParkedKey::key, ParkedKey::count));
         List<BlockedKeyView> blocked = new ArrayList<>();

@@ -46,7 +46,11 @@ record GroupProgress(AdminSql sql, AdminParts parts, CatalogReader catalog, LogR
 
         long undelivered() {
             GroupPosition position = position();
-            return new GroupPosition(position.next(), List.of(), position.parked(), position.header())
+            List<Long> readAhead = pending().stream()
+                    .filter(each -> each.attempts() == 0 && each.untilMs() == 0)
+                    .map(StoredProgress.Pending::offset)
+                    .toList();
+            return new GroupPosition(position.next(), readAhead, position.parked(), position.header())
                     .lag(range.begin(), range.end());
         }
 

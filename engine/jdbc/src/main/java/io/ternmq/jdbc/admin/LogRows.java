@@ -5,7 +5,7 @@ import io.ternmq.admin.common.SearchRules;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.sql.Statements;
-import io.ternmq.protocol.partition.Unfinished;
+import io.ternmq.protocol.window.MessageKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -205,8 +205,8 @@ record LogRows(AdminSql sql) {
     }
 
     /** Returns the ordering key of each message that still exists; empty if it has none. */
-    Map<Location, HashedKey> orderingKeys(Collection<Location> locations) {
-        return fromProperties(locations, HashedKey::of);
+    Map<Location, HashedKey> orderingKeys(Collection<Location> locations, String fairHeader) {
+        return fromProperties(locations, row -> HashedKey.of(row, fairHeader));
     }
 
     /**
@@ -233,10 +233,10 @@ record LogRows(AdminSql sql) {
 
     /** An ordering key's hash and its text, which is truncated because a key may be as large as a message. */
     record HashedKey(long hash, String shown) {
-        private static HashedKey of(MessageRow row) {
+        private static HashedKey of(MessageRow row, String fairHeader) {
             String key = row.orderingGroup();
             return new HashedKey(
-                    Unfinished.hash(key),
+                    MessageKeys.of(key, fairHeader, row.all()::get).chainKey(),
                     key.length() > KEY_CHARS_SHOWN ? key.substring(0, KEY_CHARS_SHOWN) + "…" : key);
         }
     }
