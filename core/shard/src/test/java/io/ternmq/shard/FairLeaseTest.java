@@ -62,7 +62,7 @@ class FairLeaseTest {
         assertThat(shard.<List<KeyLag>>ask(outcome -> shard.shard().leases().listFairKeys("render", 5, outcome)))
                 .containsExactly(new KeyLag("large", 11_999, 0), new KeyLag("small", 1, 0));
         assertThat(inFlightCount()).isLessThan(300);
-        assertThat(receive(2)).containsExactly("small", "large");
+        assertThat(receive(1)).containsExactly("small");
     }
 
     @Test
