@@ -645,8 +645,13 @@ final class ShardLoop {
     private void notifyWatches() {
         IntArrayList queueNos = batch.appendedQueues();
         if (!queueNos.isEmpty() && !watches.isEmpty()) {
-            watches.removeIf(QueueWatch::isClosed);
-            watches.forEach(watch -> watch.committed(queueNos, log.committedPosition()));
+            for (QueueWatch watch : watches) {
+                if (watch.isClosed()) {
+                    watches.remove(watch);
+                } else {
+                    watch.committed(queueNos, log.committedPosition());
+                }
+            }
         }
         queueNos.clear();
     }

@@ -6,6 +6,7 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.shard.command.AwaitMessages;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +23,8 @@ record AwaitPartitions(String group, List<Fetch.Position> positions, long waitMs
                     .queueNo(position.queueId());
             offsets.merge(queueNo, position.offset(), Math::min);
         }
-        List<AwaitMessages.Unread> queues = offsets.entrySet().stream()
-                .map(queue -> new AwaitMessages.Unread(queue.getKey(), queue.getValue()))
-                .toList();
+        List<AwaitMessages.Unread> queues = new ArrayList<>(offsets.size());
+        offsets.forEach((queueNo, offset) -> queues.add(new AwaitMessages.Unread(queueNo, offset)));
         consume.awaitAny(client, queues, readsUncommitted, waitMs, callback);
     }
 }

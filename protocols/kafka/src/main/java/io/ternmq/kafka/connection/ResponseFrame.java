@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A response after its length, as the pieces that a socket writes. Each is built on demand, so that the first is sent
- * at once. Parts on the heap are copied, and the others are not. Not thread-safe.
+ * at once. Parts on the heap are copied, and the others only in a small response. Not thread-safe.
  */
 final class ResponseFrame implements AutoCloseable {
     /**
@@ -23,6 +23,9 @@ final class ResponseFrame implements AutoCloseable {
 
     /** The largest buffer that Netty caches per thread. A larger one would be allocated each time. */
     static final int COPY_BYTES_MAX = 32 * 1024;
+
+    /** Up to this size, copying records costs less than the composite buffer that avoids the copy. */
+    private static final int COPIED_RECORDS_BYTES_MAX = 2 * 1024;
 
     private final Iterator<ByteBuffer> parts;
     private final @Nullable FetchMemory memory;
@@ -68,7 +71,7 @@ final class ResponseFrame implements AutoCloseable {
         this.allocator = allocator;
         this.part = ByteBuffer.allocate(Integer.BYTES).putInt(0, bytes);
         this.remainingBytes = Integer.BYTES + bytes;
-        this.isOneCopy = !hasSlices && remainingBytes <= COPY_BYTES_MAX;
+        this.isOneCopy = remainingBytes <= (hasSlices ? COPIED_RECORDS_BYTES_MAX : COPY_BYTES_MAX);
         this.heldBytes = Math.max(remainingBytes, memory == null ? 0 : memory.capacityBytes());
     }
 

@@ -136,10 +136,13 @@ final class FetchSession {
     /** Returns all partitions, as a request without a session would name them. */
     List<WantedTopic> wanted() {
         List<WantedTopic> all = new ArrayList<>(topics.size());
-        topics.forEach((key, partitions) -> all.add(new WantedTopic(
-                key.name,
-                key.id,
-                partitions.values().stream().map(partition -> partition.wanted).toList())));
+        topics.forEach((key, partitions) -> {
+            List<WantedPartition> wanted = new ArrayList<>(partitions.size());
+            for (Partition partition : partitions.values()) {
+                wanted.add(partition.wanted);
+            }
+            all.add(new WantedTopic(key.name, key.id, wanted));
+        });
         return all;
     }
 

@@ -178,7 +178,11 @@ final class PendingFetch {
     }
 
     private List<Fetch.Position> positions() {
-        return sources.stream().map(Source::position).toList();
+        List<Fetch.Position> positions = new ArrayList<>(sources.size());
+        for (Source source : sources) {
+            positions.add(source.position);
+        }
+        return positions;
     }
 
     private Fetch fetch(List<Fetch.Position> positions, int bytesMax, long waitMs) {
