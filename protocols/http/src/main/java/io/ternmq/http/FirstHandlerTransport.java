@@ -2,10 +2,13 @@ package io.ternmq.http;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ServerChannel;
+import io.ternmq.protocol.net.NioListener;
 import io.ternmq.protocol.net.ProxyProtocol;
 import io.vertx.core.impl.transports.NioTransport;
 import io.vertx.core.net.TcpConfig;
@@ -59,6 +62,11 @@ final class FirstHandlerTransport extends NioTransport implements Transport {
     @Override
     public io.vertx.core.spi.transport.Transport implementation() {
         return this;
+    }
+
+    @Override
+    public ChannelFactory<? extends ServerChannel> serverChannelFactory(boolean isDomainSocket) {
+        return isDomainSocket ? super.serverChannelFactory(true) : NioListener::new;
     }
 
     @Override

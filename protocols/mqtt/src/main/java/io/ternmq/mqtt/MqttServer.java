@@ -16,7 +16,6 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ImmediateEventExecutor;
@@ -32,6 +31,7 @@ import io.ternmq.node.messaging.Messaging;
 import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.net.CannotListenException;
 import io.ternmq.protocol.net.EventLoops;
+import io.ternmq.protocol.net.NioListener;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.pubsub.PubSub;
@@ -166,8 +166,7 @@ public final class MqttServer implements AutoCloseable {
                         initialize(channel);
                     }
                 });
-        ChannelFactory<ServerChannel> sockets =
-                Epoll.isAvailable() ? EpollServerSocketChannel::new : NioServerSocketChannel::new;
+        ChannelFactory<ServerChannel> sockets = Epoll.isAvailable() ? EpollServerSocketChannel::new : NioListener::new;
         for (int port : settings.ports()) {
             boolean isFixed = port != 0 && !settings.fallsBackToFreePort();
             ServerBootstrap forPort =

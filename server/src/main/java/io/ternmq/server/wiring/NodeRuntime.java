@@ -5,7 +5,6 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.core.Broker;
@@ -21,6 +20,7 @@ import io.ternmq.node.rpc.RpcServer;
 import io.ternmq.protocol.access.SecretKeys;
 import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.net.EventLoops;
+import io.ternmq.protocol.net.NioListener;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.pubsub.UpgradeCheck;
 import io.ternmq.server.diagnostics.NodeInspector;
@@ -103,8 +103,7 @@ public final class NodeRuntime implements AutoCloseable {
                         new MultiThreadIoEventLoopGroup(count, threads, EpollIoHandler.newFactory()),
                         EpollServerSocketChannel::new)
                 : EventLoops.of(
-                        new MultiThreadIoEventLoopGroup(count, threads, NioIoHandler.newFactory()),
-                        NioServerSocketChannel::new);
+                        new MultiThreadIoEventLoopGroup(count, threads, NioIoHandler.newFactory()), NioListener::new);
     }
 
     public NodePlan plan() {

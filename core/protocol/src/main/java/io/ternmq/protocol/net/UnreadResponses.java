@@ -3,7 +3,6 @@ package io.ternmq.protocol.net;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryLimit;
@@ -32,7 +31,7 @@ public final class UnreadResponses extends ChannelDuplexHandler {
     private final Channel channel;
     private final Settings settings;
     private final Supplier<String> clientName;
-    private final WriteProgress progress = new WriteProgress();
+    private final WriteProgress progress;
     private MemoryLimit.@Nullable Share share;
     private long heldBytes;
     private long deferrals;
@@ -50,6 +49,7 @@ public final class UnreadResponses extends ChannelDuplexHandler {
 
     private UnreadResponses(Channel channel, Settings settings, Supplier<String> clientName) {
         this.channel = channel;
+        this.progress = new WriteProgress(channel);
         this.settings = settings;
         this.clientName = clientName;
     }
@@ -138,7 +138,7 @@ public final class UnreadResponses extends ChannelDuplexHandler {
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         hasWritten = true;
-        context.write(message, promise);
+        progress.write(context, message, promise);
     }
 
     @Override
@@ -156,8 +156,7 @@ public final class UnreadResponses extends ChannelDuplexHandler {
     }
 
     private boolean hasUnsentBytes() {
-        ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
-        return unsent != null && unsent.totalPendingWriteBytes() > 0;
+        return WriteProgress.unsentBytes(channel) > 0;
     }
 
     private boolean isUnread() {
@@ -176,10 +175,7 @@ public final class UnreadResponses extends ChannelDuplexHandler {
     private void check(long passedMs) {
         // HTTP/2 keeps what the client's window does not take, so there each write that gets through is progress.
         boolean hasAdvanced = isUnread()
-                && (progress.hasAdvanced(channel, passedMs)
-                        || isTunnel
-                        || isAcknowledging
-                        || (hasWritten && !hasUnsentBytes()));
+                && (progress.hasAdvanced(passedMs) || isTunnel || isAcknowledging || (hasWritten && !hasUnsentBytes()));
         hasWritten = false;
         isAcknowledging = false;
         isScheduled = false;

@@ -1,8 +1,12 @@
 package io.ternmq.protocol.net;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
-import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelProgressiveFuture;
+import io.netty.channel.ChannelProgressiveFutureListener;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.AbstractNioChannel;
@@ -16,10 +20,32 @@ public final class WriteProgress {
     /** The unsent bytes in the socket of a proxy, which determine how far the proxy reads ahead of its client. */
     private static final long PROXY_UNSENT_BYTES_MAX = 128 * 1024;
 
-    private int firstMessage;
-    private long firstWrittenBytes;
+    /** A smaller write counts as progress only once it is complete, which saves it a listener. */
+    private static final int TRACKED_BYTES_MIN = 16 * 1024;
 
-    WriteProgress() {}
+    private final Channel channel;
+    private long lastUnsentBytes;
+
+    /** Starts as true, because the first call has no previous one to compare with. */
+    private boolean hasAdvanced = true;
+
+    WriteProgress(Channel channel) {
+        this.channel = channel;
+    }
+
+    /**
+     * Returns the size of the writes that the socket has not taken completely. Netty tells only its distance from a
+     * water mark, so the result is inexact if a mark was moved past it since the last write.
+     */
+    public static long unsentBytes(Channel channel) {
+        long roomBytes = channel.bytesBeforeUnwritable();
+        if (roomBytes > 0) {
+            return channel.config().getWriteBufferHighWaterMark() + 1L - roomBytes;
+        }
+        long excessBytes = channel.bytesBeforeWritable();
+        boolean isClosed = excessBytes == Long.MAX_VALUE;
+        return isClosed ? 0 : channel.config().getWriteBufferLowWaterMark() - 1L + excessBytes;
+    }
 
     /** Makes a proxy take bytes from its server at the pace of this client, so that the server sees the progress. */
     public static void expose(Channel client) {
@@ -35,31 +61,65 @@ public final class WriteProgress {
                 && channel instanceof EpollSocketChannel;
     }
 
+    /** Passes a write on towards the socket. */
+    void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+        boolean isSmall = message instanceof ByteBuf bytes && bytes.readableBytes() < TRACKED_BYTES_MIN;
+        observe();
+        var unused = context.write(
+                message, isSmall ? promise : context.newProgressivePromise().addListener(new LargeWrite(promise)));
+        observe();
+    }
+
+    private void observe() {
+        long unsentBytes = unsentBytes(channel);
+        hasAdvanced |= unsentBytes < lastUnsentBytes;
+        lastUnsentBytes = unsentBytes;
+    }
+
     /**
      * Returns whether the peer has taken bytes since the previous call, which was {@code passedMs} ago. May write
      * flushed bytes, and so change the channel's writability.
      */
-    boolean hasAdvanced(Channel channel, long passedMs) {
-        if (channel.isActive() && channel.unsafe() instanceof AbstractNioChannel.NioUnsafe socket) {
-            socket.forceFlush();
+    boolean hasAdvanced(long passedMs) {
+        if (channel instanceof NioListener.Accepted socket && socket.isActive()) {
+            socket.stopWaitingForRoom();
+            socket.pipeline().firstContext().flush();
         }
-        ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
-        if (unsent == null || !channel.isActive()) {
-            return false;
-        }
-        int message = System.identityHashCode(unsent.current());
-        long writtenBytes = unsent.currentProgress();
-        boolean hasAdvanced = message != firstMessage || writtenBytes != firstWrittenBytes;
-        firstMessage = message;
-        firstWrittenBytes = writtenBytes;
-        return hasAdvanced || (isEpoll(channel) && hasSent(channel, passedMs));
+        observe();
+        boolean hasWritten = hasAdvanced;
+        hasAdvanced = false;
+        return channel.isActive() && (hasWritten || (isEpoll(channel) && hasSent(passedMs)));
     }
 
-    private static boolean hasSent(Channel channel, long withinMs) {
+    private boolean hasSent(long withinMs) {
         try {
             return ((EpollSocketChannel) channel).tcpInfo().lastDataSent() <= withinMs;
         } catch (ChannelException closed) {
             return false;
+        }
+    }
+
+    private final class LargeWrite implements ChannelProgressiveFutureListener {
+        private final ChannelPromise promise;
+        private long writtenBytes;
+
+        LargeWrite(ChannelPromise promise) {
+            this.promise = promise;
+        }
+
+        @Override
+        public void operationProgressed(ChannelProgressiveFuture write, long progress, long total) {
+            hasAdvanced |= progress > writtenBytes;
+            writtenBytes = progress;
+        }
+
+        @Override
+        public void operationComplete(ChannelProgressiveFuture write) {
+            if (write.isSuccess()) {
+                promise.trySuccess();
+            } else {
+                promise.tryFailure(write.cause());
+            }
         }
     }
 }

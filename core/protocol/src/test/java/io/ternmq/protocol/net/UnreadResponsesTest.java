@@ -19,11 +19,15 @@ class UnreadResponsesTest {
     private final MemoryAccount memory = MemoryBudget.ofHeap().open(() -> 0);
     private final MemoryLimit port = new MemoryLimit(8 << 20, 8 << 20);
     private final MemoryLimit.Share share = port.newShare();
+    private int readBytes;
 
     /** A socket that takes only what the test lets its client read. */
     private final EmbeddedChannel channel = new EmbeddedChannel() {
         @Override
-        protected void doWrite(ChannelOutboundBuffer unsent) {}
+        protected void doWrite(ChannelOutboundBuffer unsent) {
+            unsent.removeBytes(readBytes);
+            readBytes = 0;
+        }
     };
 
     private final UnreadResponses unread =
@@ -44,7 +48,8 @@ class UnreadResponsesTest {
     private int pass(int seconds, int bytesPerSecond) {
         int passed = 0;
         for (; passed < seconds && channel.isOpen(); passed++) {
-            channel.unsafe().outboundBuffer().removeBytes(bytesPerSecond);
+            readBytes = bytesPerSecond;
+            channel.flush();
             channel.advanceTimeBy(1, TimeUnit.SECONDS);
             channel.runScheduledPendingTasks();
         }
@@ -96,5 +101,32 @@ class UnreadResponsesTest {
 
         assertThat(channel.runScheduledPendingTasks()).isEqualTo(-1);
         assertThat(unread.unreadMs()).isZero();
+    }
+
+    @Test
+    void aReaderOfSmallWritesStaysAlthoughItsBacklogGrows() {
+        for (int second = 0; second < 100; second++) {
+            for (int i = 0; i < 20; i++) {
+                var unused = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[100]));
+            }
+            assertThat(pass(1, 100)).isOne();
+        }
+
+        assertThat(pass(100, 0)).isEqualTo(30);
+    }
+
+    @Test
+    void unsentBytesAreCountedOnBothSidesOfTheWaterMarks() {
+        var unused = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[1_000]));
+        long eachBytes = WriteProgress.unsentBytes(channel); // includes Netty's overhead
+        for (int i = 1; i < 100; i++) {
+            unused = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[1_000]));
+        }
+        assertThat(channel.isWritable()).isFalse();
+
+        for (int left = 100; left >= 0; left--) {
+            assertThat(WriteProgress.unsentBytes(channel)).isEqualTo(left * eachBytes);
+            pass(1, 1_000);
+        }
     }
 }

@@ -2,11 +2,11 @@ package io.ternmq.mqtt.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.WriteBufferWaterMark;
 import io.ternmq.mqtt.memory.ApplicationMessageCache;
 import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.mqtt.message.ApplicationMessage;
+import io.ternmq.protocol.net.WriteProgress;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -231,15 +231,15 @@ final class PacketWriter {
 
     private void adaptWindow() {
         int bytes = memory.windowBytes(usualWindowBytes);
-        if (bytes != windowBytes) {
+        // A full window grows only once it has drained, because its water marks are the measure of what is unsent.
+        if (bytes < windowBytes || (bytes > windowBytes && channel.isWritable())) {
             windowBytes = bytes;
             channel.config().setWriteBufferWaterMark(new WriteBufferWaterMark(bytes / 2, bytes));
         }
     }
 
     private void charge() {
-        ChannelOutboundBuffer unsent = isClosed ? null : channel.unsafe().outboundBuffer();
-        long bytes = unsent == null ? 0 : unsent.totalPendingWriteBytes() + deferredBytes;
+        long bytes = isClosed ? 0 : WriteProgress.unsentBytes(channel) + deferredBytes;
         memory.addBuffered(bytes - chargedBytes);
         chargedBytes = bytes;
     }
