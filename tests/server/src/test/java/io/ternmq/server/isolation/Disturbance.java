@@ -6,6 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A neighbour at work, on a thread of its own. */
 final class Disturbance implements AutoCloseable {
@@ -16,7 +18,7 @@ final class Disturbance implements AutoCloseable {
     private final CompletableFuture<Boolean> inFullSwing = new CompletableFuture<>();
     private final Neighbour neighbour;
     private final Host host;
-    private int stepCount;
+    private final AtomicInteger stepCount = new AtomicInteger();
 
     Disturbance(Neighbour neighbour, Host host, String name) {
         this.neighbour = neighbour;
@@ -33,7 +35,7 @@ final class Disturbance implements AutoCloseable {
     private void run(Neighbour.Step step) {
         boolean stops = neighbour.kind() == Neighbour.Kind.STOPS;
         boolean isAccepted = true;
-        while (stepCount < neighbour.steps() && (isAccepted || stops) && !thread.isShutdown()) {
+        while (stepCount.get() < neighbour.steps() && (isAccepted || stops) && !thread.isShutdown()) {
             isAccepted = next(step);
         }
         inFullSwing.complete(true);
@@ -44,7 +46,7 @@ final class Disturbance implements AutoCloseable {
 
     private boolean next(Neighbour.Step step) {
         try {
-            return step.run(stepCount++);
+            return step.run(stepCount.getAndIncrement());
         } catch (IOException | StatusRuntimeException closed) {
             return false;
         } catch (Exception failure) {
@@ -52,8 +54,19 @@ final class Disturbance implements AutoCloseable {
         }
     }
 
+    /** Waits for as long as the neighbour makes steps, because thousands of them take long on a busy machine. */
     void awaitFullSwing() throws Exception {
-        inFullSwing.get(5, TimeUnit.MINUTES);
+        while (true) {
+            int stepsBefore = stepCount.get();
+            try {
+                inFullSwing.get(5, TimeUnit.MINUTES);
+                return;
+            } catch (TimeoutException unfinished) {
+                if (stepCount.get() == stepsBefore) {
+                    throw unfinished;
+                }
+            }
+        }
     }
 
     @Override
