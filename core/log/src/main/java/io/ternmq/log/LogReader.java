@@ -594,7 +594,7 @@ public final class LogReader {
             if (taken != 0) {
                 return taken > 0;
             }
-            record = scratch.expander().expand(batches.decompress(record), number);
+            record = scratch.expander().expand(batches.decompress(record, false), number);
         }
         return record != null
                 && record.validate() == null

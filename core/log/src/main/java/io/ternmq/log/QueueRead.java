@@ -3,6 +3,7 @@ package io.ternmq.log;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.IndexedSize;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.PropertiesSink;
 import io.ternmq.protocol.message.RecordSink;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ final class QueueRead {
     private final ReadLimits limits;
     private final TagFilter filter;
     private final RecordSink sink;
+    private final boolean isScan;
     private final @Nullable MarkerFilter markers;
     private long fromOffset;
     private long nextOffset;
@@ -56,6 +58,7 @@ final class QueueRead {
         this.limits = limits;
         this.filter = filter;
         this.sink = sink;
+        this.isScan = sink instanceof PropertiesSink;
         this.bytesMax = limits.bytesMax();
     }
 
@@ -118,7 +121,9 @@ final class QueueRead {
     }
 
     private boolean matches(IndexEntries entries, int i) {
-        return entries.size(i) > 0 && (filter == TagFilter.ALL || filter.matches(entries.tagHash(i)));
+        return entries.size(i) > 0
+                && (filter == TagFilter.ALL || filter.matches(entries.tagHash(i)))
+                && !sink.skips(entries.offset(i));
     }
 
     private boolean isFull(int usedBytes, int usedCount, int nextBytes) {
@@ -170,7 +175,7 @@ final class QueueRead {
                     : count > 0 && spans.decompressedBytes() >= DECOMPRESSED_BYTES_MAX) {
                 return false;
             }
-            if (!isOffered && !spans.isDecompressed(batchPosition)) {
+            if (!isOffered && !spans.isDecompressed(batchPosition, isScan)) {
                 readBatches(entries, i);
             }
             int taken = isOffered ? offerBatch(entries, i) : 0;
@@ -277,7 +282,9 @@ final class QueueRead {
     private int indexOf(IndexEntries entries, int i) {
         long position = entries.position(i);
         if (entries.isBatched(i)) {
-            return spans.readBatched(position, entries.indexedSize(i), entries.crc(i));
+            return isScan
+                    ? spans.readBatchedProperties(position, entries.indexedSize(i), entries.crc(i))
+                    : spans.readBatched(position, entries.indexedSize(i), entries.crc(i));
         }
         if (!oneByOne) {
             return spans.indexOf(position, entries.indexedSize(i), entries.crc(i));

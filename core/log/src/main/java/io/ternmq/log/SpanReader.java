@@ -10,8 +10,10 @@ import io.ternmq.log.segment.Segment;
 import io.ternmq.log.segment.SegmentFiles;
 import io.ternmq.protocol.batch.DecompressedBatch;
 import io.ternmq.protocol.batch.StoredBatch;
+import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.message.PropertiesSink;
 import io.ternmq.protocol.message.RecordSink;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -54,6 +56,9 @@ final class SpanReader {
 
     /** The message that was last read, if it is from a batch. */
     private @Nullable MessageRecord expanded;
+
+    /** Takes the place of {@link #expanded} after {@link #readBatchedProperties}. */
+    private @Nullable MessageFields scanned;
 
     private long corruptBatchPosition = -1;
     private long decompressedBytes;
@@ -137,9 +142,9 @@ final class SpanReader {
     }
 
     /** Returns whether the messages of a batch can be read without its bytes. */
-    boolean isDecompressed(long batchPosition) {
+    boolean isDecompressed(long batchPosition, boolean isScan) {
         if (batch == null || batch.position() != batchPosition) {
-            batch = cache.get(batchPosition);
+            batch = cache.get(batchPosition, isScan);
         }
         return batch != null;
     }
@@ -150,17 +155,28 @@ final class SpanReader {
 
     /** Like {@link #readOne}, for a message of a batch. No segment must have been acquired. */
     int readBatched(long position, int size, int crc) {
+        return readBatched(position, size, crc, false);
+    }
+
+    /** Like {@link #readBatched}, for a message that is then delivered to a {@link PropertiesSink}. */
+    int readBatchedProperties(long position, int size, int crc) {
+        return readBatched(position, size, crc, true);
+    }
+
+    private int readBatched(long position, int size, int crc, boolean isScan) {
         int number = IndexedSize.indexInRecord(size, crc);
-        if (!isDecompressed(position - number)) {
+        if (!isDecompressed(position - number, isScan)) {
             int index = readBatch(position - number, size, crc);
             if (index < 0) {
                 return index;
             }
-            batch = cache.decompress(storedBatch(index, size));
+            batch = cache.decompress(storedBatch(index, size), isScan);
             decompressedBytes += batch.heapBytes();
         }
         isDelta = false;
-        expanded = scratch.expander().expand(Objects.requireNonNull(batch), number);
+        DecompressedBatch source = Objects.requireNonNull(batch);
+        scanned = isScan ? scratch.expander().load(source, number) : null;
+        expanded = isScan ? null : scratch.expander().expand(source, number);
         return 0;
     }
 
@@ -214,6 +230,11 @@ final class SpanReader {
 
     /** Returns the length of the record in {@link #view}. */
     int length(int size) {
+        if (scanned != null) {
+            return MessageRecordLayout.RECORD_BYTES_MIN
+                    + scanned.bodyLength()
+                    + scanned.propertiesBytes().capacity();
+        }
         return expanded == null ? IndexedSize.fullBytes(size) : expanded.length();
     }
 
@@ -259,6 +280,10 @@ final class SpanReader {
 
     /** Passes the record of the last {@link #indexOf} to the sink, and returns whether the sink has consumed it. */
     boolean deliver(RecordSink sink, int index, int length, long offset) {
+        if (scanned != null) {
+            return ((PropertiesSink) sink)
+                    .acceptProperties(scanned.sysFlag(), scanned.propertiesBytes(), length, offset);
+        }
         DeltaExpander deltas = scratch.deltas();
         return (isDelta && sink.tryCopy(deltas.delta(), deltas.basePosition(), length, offset))
                 || sink.accept(view(), index, length, offset);
@@ -273,6 +298,7 @@ final class SpanReader {
         int index = (int) (position - spanBegin);
         int result = isValid(index, position, size, crc) ? index : indexAfterRepair(index, position, size, crc);
         expanded = null;
+        scanned = null;
         isDelta = IndexedSize.isDelta(size);
         return isDelta && result >= 0 ? verifyBase(position, size) : result;
     }

@@ -484,6 +484,38 @@ abstract class LeaseContract extends TopicContract {
     }
 
     @Test
+    void expiredMessagesDoNotUseUpTheRateOfTheirFairKey() {
+        mq.admin().configureGroup(group, settings -> settings.fairBy("tenant").ratePerKey(0.01));
+        oneReceiveLooksPastExpiredMessages();
+    }
+
+    /** A server stores messages with an expiry time singly, and the others as one batch. */
+    @Test
+    void messagesThatLieScatteredInThePartitionArriveOnceAndInOrder() {
+        var random = new Random(1);
+        Map<String, List<String>> sent = new HashMap<>();
+        for (Message template : List.of(Message.to(topic), Message.to(topic).expireAfter(Duration.ofHours(1)))) {
+            List<Message> messages = new ArrayList<>();
+            for (int i = 0; i < 200; i++) {
+                String key = "k" + (i > 150 ? 0 : Integer.numberOfTrailingZeros(random.nextInt()));
+                String body = "m" + random.nextLong();
+                sent.computeIfAbsent(key, any -> new ArrayList<>()).add(body);
+                messages.add(template.orderingGroup(key).body(body));
+            }
+            mq.send(messages);
+        }
+
+        try (Receiver receiver = mq.receiver(group, topic).ordered().open()) {
+            Map<String, List<String>> received = new HashMap<>();
+            for (ReceivedMessage message : acknowledge(receiver, 400)) {
+                received.computeIfAbsent(message.orderingGroup().orElseThrow(), any -> new ArrayList<>())
+                        .add(message.text());
+            }
+            assertThat(received).isEqualTo(sent);
+        }
+    }
+
+    @Test
     void aTimeToLiveCountsFromTheEndOfTheDelayAndAMoveKeepsIt() {
         Instant due = Instant.ofEpochSecond(Instant.now().getEpochSecond()).plus(Duration.ofDays(1));
         String id = mq.send(Message.to(topic).deliverAt(due).expireAfter(Duration.ofSeconds(5)))
@@ -522,13 +554,15 @@ abstract class LeaseContract extends TopicContract {
 
     private static List<ReceivedMessage> acknowledge(Receiver receiver, int count) {
         List<ReceivedMessage> received = new ArrayList<>();
-        await().pollInterval(SOON).until(() -> {
-            for (Lease lease : receiver.receive(32, LEASE, SOON)) {
-                received.add(lease.message());
-                lease.ack();
-            }
-            return received.size() >= count;
-        });
+        await().atMost(Duration.ofSeconds(90))
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> {
+                    for (Lease lease : receiver.receive(32, LEASE, SOON)) {
+                        received.add(lease.message());
+                        lease.ack();
+                    }
+                    return received.size() >= count;
+                });
         return received;
     }
 

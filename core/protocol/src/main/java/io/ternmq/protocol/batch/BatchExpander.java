@@ -22,13 +22,7 @@ public final class BatchExpander {
 
     /** Returns a message, which begins at index 0 of its buffer and is valid until the next call. */
     public MessageRecord expand(DecompressedBatch batch, int index) {
-        Source current = source != null && source.batch.equals(batch) ? source : select(batch);
-        RecordCursor record = current.cursor;
-        record.seek(batch.starts[index]);
-        record.next(index);
-        properties.encodeAt(index, record, current.ids, fields);
-        fields.bornTimestamp(batch.baseTimestamp + record.timestampDelta)
-                .preparedTransactionOffset(batch.firstPosition == 0 ? 0 : batch.firstPosition + index);
+        load(batch, index);
         int length = encoder.encodedLength(fields);
         if (out.capacity() < length) {
             out.wrap(new byte[length + length / 4]);
@@ -36,6 +30,17 @@ public final class BatchExpander {
         encoder.encode(fields, out, 0, length);
         MessageRecordPlaceholders.fill(out, 0, batch.baseOffset + index, batch.position + index, batch.storeTimestamp);
         return message.wrap(out, 0, length);
+    }
+
+    /** Like {@link #expand}, without the cost of writing the record. */
+    public MessageFields load(DecompressedBatch batch, int index) {
+        Source current = source != null && source.batch.equals(batch) ? source : select(batch);
+        RecordCursor record = current.cursor;
+        record.seek(batch.starts[index]);
+        record.next(index);
+        properties.encodeAt(index, record, current.ids, fields);
+        return fields.bornTimestamp(batch.baseTimestamp + record.timestampDelta)
+                .preparedTransactionOffset(batch.firstPosition == 0 ? 0 : batch.firstPosition + index);
     }
 
     private Source select(DecompressedBatch batch) {

@@ -17,6 +17,14 @@ public interface RecordSink {
      */
     boolean accept(DirectBuffer buffer, int index, int length, long offset);
 
+    /**
+     * Returns whether the read should pass over a message without fetching it. It may be asked repeatedly and ahead of
+     * the delivery. A sink that skips messages must not take batches.
+     */
+    default boolean skips(long offset) {
+        return false;
+    }
+
     /** Returns whether the sink wants {@link #acceptBatch} to be called. */
     default boolean takesBatches() {
         return false;

@@ -209,6 +209,17 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         update(message, Status.LEASED);
     }
 
+    /**
+     * Gives a leased message's share of the rate back to its fair key, because the message has expired. Otherwise a key
+     * that sends faster than its rate would spend all of that rate on expired messages.
+     */
+    public void refund(M message) {
+        FairKey key = message.fairKey;
+        if (key != null) {
+            key.refund();
+        }
+    }
+
     /** Removes a message. If it was the first of its ordering key, returns the next one of that key. */
     public @Nullable M remove(M message) {
         update(message, Status.HIDDEN);

@@ -60,6 +60,13 @@ final class FairKey {
         }
     }
 
+    /** Takes back what the last delivery has used of the rate. */
+    void refund() {
+        if (rule.ratePerSecond() > 0) {
+            allowedMs -= intervalMs();
+        }
+    }
+
     private double intervalMs() {
         return SECOND_MS / rule.ratePerSecond();
     }

@@ -4,7 +4,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -18,18 +17,18 @@ final class ReadyLists<M extends WindowEntry<M>> {
     private long listCount;
 
     /** The lists of one audience. A list is in the queue unless its key has suspended it. */
-    private record Turns<M>(Object audience, Map<@Nullable FairKey, ReadyList<M>> byKey, TreeSet<ReadyList<M>> queue) {
+    private record Turns<M>(
+            Object audience, Map<@Nullable FairKey, ReadyList<M>> byKey, TurnQueue<ReadyList<M>> queue) {
 
         /** Other windows change a key's turn and use up its limits, so a list is checked once it is the first. */
         @Nullable
         M next() {
-            while (!queue.isEmpty()) {
-                ReadyList<M> list = queue.first();
+            for (ReadyList<M> list = queue.peek(); list != null; list = queue.peek()) {
                 FairKey key = list.key;
                 if (key == null || (list.turn == key.turn && key.mayDeliver())) {
                     return list.first;
                 }
-                queue.pollFirst();
+                queue.remove(list);
                 if (key.mayDeliver()) {
                     list.resume();
                 } else {
@@ -41,7 +40,7 @@ final class ReadyLists<M extends WindowEntry<M>> {
         }
     }
 
-    static final class ReadyList<M> implements Comparable<ReadyList<M>> {
+    static final class ReadyList<M> extends TurnQueue.Element<ReadyList<M>> {
         private final Turns<M> turns;
         private final @Nullable FairKey key;
         private final long number;
@@ -72,7 +71,7 @@ final class ReadyLists<M extends WindowEntry<M>> {
 
     void add(M message) {
         Turns<M> turns = byAudience.computeIfAbsent(
-                message.audience(), audience -> new Turns<>(audience, new HashMap<>(2), new TreeSet<>()));
+                message.audience(), audience -> new Turns<>(audience, new HashMap<>(2), new TurnQueue<>()));
         ReadyList<M> list = turns.byKey.get(message.fairKey);
         if (list == null) {
             list = new ReadyList<>(turns, message.fairKey, listCount++);

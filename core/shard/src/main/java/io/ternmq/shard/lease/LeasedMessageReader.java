@@ -19,6 +19,7 @@ import io.ternmq.protocol.receive.LeasedMessageSink;
 import io.ternmq.shard.command.DeletedTopics;
 import io.ternmq.shard.retry.EarlierAttempts;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -26,10 +27,16 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the leased messages of one queue and decides for each whether to send it to the consumer. Consecutive offsets
- * are fetched in one read. Not thread-safe.
+ * Reads the leased messages of one queue and decides for each whether to send it to the consumer. Offsets that lie
+ * close together form a run, which is fetched in one read. Not thread-safe.
  */
 public final class LeasedMessageReader implements RecordSink {
+    /** Passing over up to this many messages in the index is cheaper than starting another read. */
+    private static final int GAP_MAX = 32;
+
+    /** This many consecutive offsets get a read of their own, which can send stored batches as they are. */
+    private static final int CONSECUTIVE_MIN = 32;
+
     private final DeliveryPlan deliveryPlan;
     private final long[] offsets;
     private final Wanted wanted;
@@ -47,6 +54,11 @@ public final class LeasedMessageReader implements RecordSink {
     private boolean isOrdered;
     private int next;
     private int runEnd;
+    private long runOffset;
+
+    /** The leased messages, counted from {@link #runOffset}; null if the run has no gaps. */
+    private @Nullable BitSet leasedInRun;
+
     /** Whether the other messages of the last message's batch need no inspection. */
     private boolean mayCopy;
 
@@ -113,6 +125,12 @@ public final class LeasedMessageReader implements RecordSink {
     }
 
     @Override
+    public boolean skips(long offset) {
+        BitSet leased = leasedInRun;
+        return leased != null && offset <= offsets[runEnd - 1] && !leased.get((int) (offset - runOffset));
+    }
+
+    @Override
     public void beginBatch() {
         sink.beginBatch();
     }
@@ -132,6 +150,7 @@ public final class LeasedMessageReader implements RecordSink {
     @Override
     public boolean takesBatches() {
         return sink.takesBatches()
+                && leasedInRun == null
                 && permitted == null
                 && !readsRetries
                 && !isOfRetryTopic
@@ -169,15 +188,40 @@ public final class LeasedMessageReader implements RecordSink {
     }
 
     private int endOfRun() {
-        int end = next + 1;
+        int end = endOfConsecutive(next);
+        if (end - next >= CONSECUTIVE_MIN) {
+            return end;
+        }
+        while (end < offsets.length && offsets[end] > offsets[end - 1] && offsets[end] - offsets[end - 1] <= GAP_MAX) {
+            int further = endOfConsecutive(end);
+            if (further - end >= CONSECUTIVE_MIN) {
+                break;
+            }
+            end = further;
+        }
+        return end;
+    }
+
+    private int endOfConsecutive(int from) {
+        int end = from + 1;
         while (end < offsets.length && offsets[end] == offsets[end - 1] + 1) {
             end++;
         }
         return end;
     }
 
+    private BitSet leasedInRun(int count) {
+        var leased = new BitSet(count);
+        for (int i = next; i < runEnd; i++) {
+            leased.set((int) (offsets[i] - runOffset));
+        }
+        return leased;
+    }
+
     private void readRun(LogReader log, ReadScratch scratch) {
-        int count = runEnd - next;
+        runOffset = offsets[next];
+        int count = (int) (offsets[runEnd - 1] - runOffset + 1);
+        leasedInRun = count == runEnd - next ? null : leasedInRun(count);
         int queueNo = deliveryPlan.leased().queueNo();
         ReadLimits limits = new ReadLimits(count, bytesMax, count);
         // The selection has applied the group's isolation level.

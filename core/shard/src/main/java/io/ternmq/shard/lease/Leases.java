@@ -4,6 +4,7 @@ import io.ternmq.admin.problem.Limits;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.member.Connection;
+import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.Unfinished;
 import io.ternmq.protocol.receive.ChangedLease;
@@ -208,6 +209,17 @@ public final class Leases {
         return StateCommand.write(
                 outcome,
                 d -> settle(handle, d, (queue, messageLease) -> queue.deadLetterUndelivered(messageLease, d.nowMs())));
+    }
+
+    /** Dead-letters leased messages that are past their expiry time, and were therefore not sent. */
+    public Command deadLetterExpired(LeaseHandle handle, Outcome<LeaseStatus> outcome) {
+        return StateCommand.write(
+                outcome,
+                d -> settle(handle, d, (queue, lease) -> {
+                    queue.window().refund(lease);
+                    lease.setFailure(MessageExpiry.FAILURE);
+                    queue.deadLetterUndelivered(lease, d.nowMs());
+                }));
     }
 
     /**

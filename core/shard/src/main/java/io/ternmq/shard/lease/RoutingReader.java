@@ -8,11 +8,14 @@ import io.ternmq.log.TagFilter;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OrderingKey;
+import io.ternmq.protocol.message.PropertiesSink;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.protocol.window.MessageKeys;
 import java.util.Arrays;
 import java.util.function.Function;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +31,10 @@ final class RoutingReader {
     private final CommitLog log;
     private final ReadScratch scratch = new ReadScratch();
     private final MessageRecord record = new MessageRecord();
-    private final Function<String, @Nullable String> headers = name -> find(record, name);
+    /** The properties of the message that is being read. */
+    private final UnsafeBuffer properties = new UnsafeBuffer(0, 0);
+
+    private final Function<String, @Nullable String> headers = this::find;
     private final MessageKeys[] keys = new MessageKeys[COUNT_MAX];
     private final String[] lanes = new String[COUNT_MAX];
     private final @Nullable String[] originalTopics = new @Nullable String[COUNT_MAX];
@@ -51,13 +57,28 @@ final class RoutingReader {
 
     private int read(QueueLeases queue, long fromOffset, int count, boolean withLanes) {
         Arrays.fill(known, false);
-        RecordSink sink = (buffer, index, length, offset) -> {
-            if (offset - fromOffset >= count) {
-                return false; // a gap in the queue led past the requested range
+        RecordSink sink = new PropertiesSink() {
+            @Override
+            public boolean accept(DirectBuffer buffer, int index, int length, long offset) {
+                record.wrap(buffer, index, length);
+                properties.wrap(buffer, record.propertiesIndex(), record.propertiesLength());
+                return take(record.sysFlag(), length, offset);
             }
-            readBytes += length;
-            keep(queue, (int) (offset - fromOffset), record.wrap(buffer, index, length), withLanes);
-            return true;
+
+            @Override
+            public boolean acceptProperties(int sysFlag, DirectBuffer encoded, int length, long offset) {
+                properties.wrap(encoded);
+                return take(sysFlag, length, offset);
+            }
+
+            private boolean take(int sysFlag, int length, long offset) {
+                if (offset - fromOffset >= count) {
+                    return false; // a gap in the queue led past the requested range
+                }
+                readBytes += length;
+                keep(queue, (int) (offset - fromOffset), sysFlag, withLanes);
+                return true;
+            }
         };
         var limits = new ReadLimits(count, BYTES_MAX, count);
         ReadResult result = queue.topic().index().readsUncommittedAt(queue.queueNo(), fromOffset)
@@ -66,12 +87,12 @@ final class RoutingReader {
         return (int) Math.min(count, result.nextOffset() - fromOffset);
     }
 
-    private void keep(QueueLeases queue, int i, MessageRecord message, boolean withLanes) {
-        keys[i] = queue.window().keysOf(OrderingKey.of(message), headers);
+    private void keep(QueueLeases queue, int i, int sysFlag, boolean withLanes) {
+        keys[i] = queue.window().keysOf(OrderingKey.of(sysFlag, properties, 0, properties.capacity()), headers);
         if (withLanes) {
-            String lane = find(message, PropertyNames.LANE);
+            String lane = find(PropertyNames.LANE);
             lanes[i] = lane == null ? "" : lane;
-            originalTopics[i] = find(message, PropertyNames.RETRY_TOPIC);
+            originalTopics[i] = find(PropertyNames.RETRY_TOPIC);
         }
         known[i] = true;
     }
@@ -101,7 +122,7 @@ final class RoutingReader {
         return originalTopics[i];
     }
 
-    private static @Nullable String find(MessageRecord record, String name) {
-        return MessageProperties.find(record.buffer(), record.propertiesIndex(), record.propertiesLength(), name);
+    private @Nullable String find(String name) {
+        return MessageProperties.find(properties, 0, properties.capacity(), name);
     }
 }

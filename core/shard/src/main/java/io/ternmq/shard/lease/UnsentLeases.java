@@ -1,6 +1,5 @@
 package io.ternmq.shard.lease;
 
-import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.receive.LeasedMessages;
 import io.ternmq.protocol.receive.QueueRef;
@@ -65,8 +64,8 @@ public final class UnsentLeases {
                     handle(leased, deliveryPlan.exhausted().toLongArray()), Outcome.ignored()));
         }
         if (!deliveryPlan.expired().isEmpty()) {
-            submit.accept(leases.deadLetter(
-                    handle(leased, deliveryPlan.expired().toLongArray()), MessageExpiry.FAILURE, Outcome.ignored()));
+            submit.accept(leases.deadLetterExpired(
+                    handle(leased, deliveryPlan.expired().toLongArray()), Outcome.ignored()));
         }
         for (DeliveryPlan.Foreign foreign : deliveryPlan.foreign()) {
             LeaseHandle handle = handle(leased, new long[] {foreign.offset()});

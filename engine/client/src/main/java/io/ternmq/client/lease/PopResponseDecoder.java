@@ -31,6 +31,12 @@ final class PopResponseDecoder {
      */
     private final boolean mayHaveRetries;
 
+    /**
+     * TernMQ accepts any offset as the start of an acknowledgement's bitmap. The messages of ordered and fair groups can
+     * lie too far apart for one bitmap, and would each need a request.
+     */
+    private final boolean allowsAnyStart;
+
     private @Nullable PopHandle shared;
     private @Nullable Partition sharedPartition;
     private String sharedTopic = "";
@@ -43,6 +49,7 @@ final class PopResponseDecoder {
         this.starts = OffsetTable.parse(response.get("startOffsetInfo"));
         this.attempts = OffsetTable.parse(response.get("orderCountInfo"));
         this.expiries = OffsetTable.parse(response.get("expiredInfo"));
+        this.allowsAnyStart = response.get("hasRetries") != null;
         this.mayHaveRetries = response.getBoolean("hasRetries", true);
         // The lease began before the response was sent. Its age compares two clocks, so skew must not use it up.
         long ageMs = Math.max(0, Math.min(nowMs - popTimeMs, invisibleMs / 4));
@@ -104,6 +111,7 @@ final class PopResponseDecoder {
         PopHandle last = shared;
         if (message.partition() != sharedPartition
                 || last == null
+                || (allowsAnyStart && !BatchAckBody.fits(last, message.offset()))
                 || !Origin.topicOf(message).equals(sharedTopic)) {
             last = newShared(message);
             shared = last;
@@ -116,7 +124,7 @@ final class PopResponseDecoder {
         sharedTopic = Origin.topicOf(message);
         char mark = RetryTopics.markOf(sharedTopic);
         int queueId = message.partition().id();
-        OptionalLong start = starts.ofQueue(mark, queueId);
+        OptionalLong start = allowsAnyStart ? OptionalLong.of(message.offset()) : starts.ofQueue(mark, queueId);
         var receipt = new ReceiptHandle(
                 start.orElse(message.offset()),
                 popTimeMs,

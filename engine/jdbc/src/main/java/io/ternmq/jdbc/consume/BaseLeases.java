@@ -36,6 +36,14 @@ record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements Membe
     }
 
     @Override
+    public void refund(LeasedMessage lease) {
+        JdbcLeaseHandle handle = (JdbcLeaseHandle) lease.handle();
+        synchronized (topic) {
+            handle.cursor().refund(handle.pos(), handle.lease());
+        }
+    }
+
+    @Override
     public CompletableFuture<Void> release(LeasedMessage lease) {
         int before = ((JdbcLeaseHandle) lease.handle()).attempt() - 1;
         return settle(lease, new LateAcks.LateAck(0, before), (cursor, message) -> {

@@ -169,6 +169,7 @@ final class JdbcMember implements GroupMember {
         List<CompletableFuture<Void>> moves = new ArrayList<>(0);
         for (LeasedMessage each : received) {
             if (each.message().hasExpired(topic, clock)) {
+                leasesOf(each).refund(each);
                 StoredMessage undelivered =
                         each.message().withAttempt(Math.max(1, each.message().attempt() - 1));
                 moves.add(deadLetter(

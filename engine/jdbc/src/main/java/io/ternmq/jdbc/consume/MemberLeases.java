@@ -30,4 +30,7 @@ interface MemberLeases {
         return new LeaseLostException("message " + lease.message().id()
                 + ": its lease has expired, or it was already acknowledged or redelivered");
     }
+
+    /** See {@link io.ternmq.protocol.window.DeliveryWindow#refund}. Only the owner of the partition can do that. */
+    default void refund(LeasedMessage lease) {}
 }

@@ -711,6 +711,13 @@ final class PartitionCursor {
         isChanged = true;
     }
 
+    void refund(long pos, long lease) {
+        UnackedMessage message = held(pos, lease);
+        if (message != null) {
+            window.refund(message);
+        }
+    }
+
     void extend(UnackedMessage message, long newDueMs) {
         window.update(message, Status.LEASED);
         message.dueMs = newDueMs;

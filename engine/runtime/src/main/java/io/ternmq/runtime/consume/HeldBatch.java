@@ -4,6 +4,7 @@ import io.ternmq.engine.CallsInFlight;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
+import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.receive.DeliveryMode;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ final class HeldBatch {
     private final CallsInFlight settlements;
     private final DeliveryMode mode;
     private final long contentBytes;
+    private final boolean mayExpire;
     private final AtomicInteger openCount;
 
     HeldBatch(
@@ -32,11 +34,14 @@ final class HeldBatch {
         this.mode = mode;
         messages = new ArrayList<>(leases.size());
         long bytes = 0;
+        boolean hasExpiry = false;
         for (LeasedMessage lease : leases) {
             messages.add(new HeldMessage(lease, this));
             bytes += lease.message().contentBytes();
+            hasExpiry |= lease.message().expiresAtMs() != MessageExpiry.NEVER;
         }
         contentBytes = bytes;
+        mayExpire = hasExpiry;
         openCount = new AtomicInteger(messages.size());
     }
 
@@ -58,6 +63,11 @@ final class HeldBatch {
 
     DeliveryMode mode() {
         return mode;
+    }
+
+    /** Returns whether any message has an expiry time. */
+    boolean mayExpire() {
+        return mayExpire;
     }
 
     long contentBytes() {

@@ -85,8 +85,9 @@ final class HeldMessage implements GroupMember.AckListener {
      * this message and the messages that follow it.
      */
     boolean isExpired() {
-        Instant now = batch.engine().clock().instant();
-        return now.isAfter(first.deadline()) && now.isAfter(currentLease().deadline());
+        long nowMs = batch.engine().clock().millis();
+        return nowMs > first.deadline().toEpochMilli()
+                && nowMs > currentLease().deadline().toEpochMilli();
     }
 
     /** Renews the lease if it was acquired or last renewed more than {@code after} ago. */

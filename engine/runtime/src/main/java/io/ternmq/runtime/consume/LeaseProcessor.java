@@ -81,22 +81,20 @@ final class LeaseProcessor {
 
     /** Dead-letters the messages that have expired while they waited for a handler, and returns the others. */
     private List<HeldMessage> withoutExpired(List<HeldMessage> messages) {
-        List<HeldMessage> live = null;
-        for (int i = 0; i < messages.size(); i++) {
-            HeldMessage each = messages.get(i);
+        List<HeldMessage> live = new ArrayList<>(messages.size());
+        for (HeldMessage each : messages) {
             if (each.message().hasExpired(topic.topic(), each.batch().engine().clock())) {
-                live = live == null ? new ArrayList<>(messages.subList(0, i)) : live;
                 each.deadLetter(MessageExpiry.FAILURE);
-            } else if (live != null) {
+            } else {
                 live.add(each);
             }
         }
-        return live == null ? messages : live;
+        return live;
     }
 
     /** Makes one call of the handler, and returns whether the following messages may be handled. */
     private boolean handleNow(List<HeldMessage> leased, Runnable onTimeout) {
-        List<HeldMessage> messages = withoutExpired(leased);
+        List<HeldMessage> messages = leased.get(0).batch().mayExpire() ? withoutExpired(leased) : leased;
         if (messages.isEmpty()) {
             return true;
         }
