@@ -90,9 +90,9 @@ public final class OutboxBench {
         return DatabaseKind.valueOf(name.toUpperCase(Locale.ROOT));
     }
 
-    private static HikariDataSource pool(DatabaseServer database, int connections) {
+    private static HikariDataSource pool(String url, int connections) {
         var pool = new HikariDataSource();
-        pool.setJdbcUrl(database.url());
+        pool.setJdbcUrl(url);
         pool.setAutoCommit(false);
         pool.setMaximumPoolSize(connections);
         return pool;
@@ -109,9 +109,10 @@ public final class OutboxBench {
         }
     }
 
+    /** The tables get a database of their own, because MySQL uses no index condition pushdown in its system schema. */
     private void measureSpeed(String name, List<String> speedParts) throws Exception {
         try (DatabaseServer database = DatabaseServer.durable(kind(name));
-                var pool = pool(database, shape.threads() + RELAY_CONNECTIONS);
+                var pool = pool(database.createDatabase("shop"), shape.threads() + RELAY_CONNECTIONS);
                 TernMQ observer = TernMQ.open(ADDRESS)) {
             connectAll(pool);
             var load = new OutboxLoad(kind(name), database, pool, ADDRESS, observer, shape, profiles ? out : null);
@@ -132,7 +133,7 @@ public final class OutboxBench {
     /** Neither the database nor the server flushes, because only the application's memory is measured. */
     private JsonLine measureHeap(DatabaseKind kind) throws Exception {
         try (DatabaseServer database = DatabaseServer.own(kind)) {
-            try (var pool = pool(database, RELAY_CONNECTIONS)) {
+            try (var pool = pool(database.url(), RELAY_CONNECTIONS)) {
                 OutboxBacklog.create(kind, database, pool, ADDRESS, thousands);
             }
             try (Tool.Running application =

@@ -151,14 +151,14 @@ class OutboxIncidentsTest {
         }
     }
 
-    /** The relay deletes each full page while it sends the next. */
+    /** The relay overlaps long pages, and deletes ranges of rows. InnoDB also locks the row after a range. */
     @ParameterizedTest
     @EnumSource(names = {"POSTGRESQL", "MYSQL", "MARIADB"})
     void aBacklogArrivesOnceAndInOrderPastLockedAndUncommittedRows(DatabaseKind database) throws SQLException {
         kind = database;
         prefix = "backlog_";
         String topic = "backlog-" + kind;
-        int count = 2_200;
+        int count = 4_300;
         try (TernMQ sender = openWithoutRelay(SERVER.queue());
                 Connection slow = DriverManager.getConnection(url())) {
             sender.admin().putTopic(topic, 1);
@@ -166,6 +166,7 @@ class OutboxIncidentsTest {
             slow.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
             sender.joining(slow).send(Message.to(topic).orderingGroup("42").body("" + count));
             commit(sender, count, i -> Message.to(topic).orderingGroup("42").body("" + i));
+            sender.joining(slow).send(Message.to(topic).orderingGroup("42").body("" + (count + 1)));
             Queries.text(slow, "SELECT seq FROM backlog_waiting WHERE seq = 500 FOR UPDATE");
 
             TernMQ relay = open(SERVER.queue());
@@ -176,9 +177,27 @@ class OutboxIncidentsTest {
 
             assertThat(stored(sender, topic))
                     .map(Integer::parseInt)
-                    .isEqualTo(IntStream.rangeClosed(0, count).boxed().toList());
+                    .isEqualTo(IntStream.rangeClosed(0, count + 1).boxed().toList());
             assertThat(Queries.number(url(), "SELECT count(*) FROM backlog_waiting"))
                     .isZero();
+        }
+    }
+
+    /** Such a page is sent in two rounds. */
+    @Test
+    void manyKeysWithTwoMessagesKeepTheirOrder() throws SQLException {
+        prefix = "backlog_";
+        try (TernMQ mq = open(SERVER.queue())) {
+            mq.admin().putTopic("pairs", 1);
+            commit(
+                    mq,
+                    120,
+                    i -> Message.to("pairs").orderingGroup("key" + i / 2).body("" + i));
+
+            List<String> texts = patiently().until(() -> stored(mq, "pairs"), all -> all.size() == 120);
+            for (int i = 0; i < 120; i += 2) {
+                assertThat(texts).containsSubsequence("" + i, "" + (i + 1));
+            }
         }
     }
 
@@ -271,7 +290,7 @@ class OutboxIncidentsTest {
             commit(mq, paused, "0");
             awaitStored(mq, paused, List.of("0"));
             mq.admin().configureTopic(paused, topic -> topic.writable(false));
-            int count = 1_100; // more than a page
+            int count = 2_100; // more than a page
             commit(mq, count, i -> Message.to(paused).orderingGroup("42").body(Integer.toString(i + 1)));
             commit(mq, "flowing-" + kind, "order");
 

@@ -83,15 +83,13 @@ public final class OutboxEnvelopes {
     static StoredMessage content(ReceivedMessage envelope, byte[] body) {
         Map<String, String> fields =
                 PropertiesJson.read(envelope.property(FIELDS).orElse("{}"));
-        Map<String, String> ofUser = new LinkedHashMap<>(fields);
-        ofUser.keySet().removeIf(ReservedProperties::contains);
         return new StoredMessage(
                 new Partition(envelope.property(TOPIC).orElse(envelope.topic()), "", -1),
                 -1,
                 envelope.id(),
                 body,
                 StoredMessage.SenderHeaders.of(fields),
-                Collections.unmodifiableMap(ofUser),
+                Collections.unmodifiableMap(ofUser(fields)),
                 1,
                 envelope.sentAt(),
                 envelope.storedAt(),
@@ -111,24 +109,31 @@ public final class OutboxEnvelopes {
                 original);
     }
 
+    private static Map<String, String> ofUser(Map<String, String> fields) {
+        Map<String, String> ofUser = new LinkedHashMap<>();
+        fields.forEach((name, value) -> {
+            if (!ReservedProperties.contains(name)) {
+                ofUser.put(name, value);
+            }
+        });
+        return ofUser;
+    }
+
     private static Message message(MessageRow envelope, Map<String, String> fields) {
         String topic = topic(envelope)
                 .orElseThrow(() -> new InvalidRequestException(TOPIC + ": none (expected: a message of an outbox)"));
 
         var headers = StoredMessage.SenderHeaders.of(fields);
-        Map<String, String> ofUser = new LinkedHashMap<>(fields);
-        ofUser.keySet().removeIf(ReservedProperties::contains);
-        Message message = Message.to(topic)
-                .id(envelope.id())
-                .body(envelope.body())
-                .priority(headers.priority())
-                .withProperties(ofUser);
+        Map<String, String> ofUser = ofUser(fields);
+        Message message =
+                Message.to(topic).id(envelope.id()).body(envelope.body()).priority(headers.priority());
+        message = ofUser.isEmpty() ? message : message.withProperties(ofUser);
         // Binary values such as the integer 1 are stored as text, which the methods for text reject.
         message = headers.keys().size() == 1
                         && BinaryProperties.hasSeparator(headers.keys().get(0))
                 ? message.binaryKey(headers.keys().get(0).getBytes(UTF_8))
                 : message.keys(headers.keys());
-        if (ofUser.values().stream().anyMatch(BinaryProperties::hasSeparator)) {
+        if (!ofUser.isEmpty() && ofUser.values().stream().anyMatch(BinaryProperties::hasSeparator)) {
             message = message.headers(message.headers());
         }
         message = headers.tag().map(message::tag).orElse(message);

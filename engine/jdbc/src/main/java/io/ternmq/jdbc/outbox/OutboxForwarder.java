@@ -19,9 +19,13 @@ import java.util.function.Function;
 
 /**
  * Sends one page to the target. The ordering keys are sent concurrently, and so share requests. A key's messages go as
- * one list, and after a failure that is not a rejection, none of its later ones is sent. For one thread.
+ * one list, or one after the other. After a failure that is not a rejection, none of its later ones is sent. For one
+ * thread.
  */
 final class OutboxForwarder {
+
+    /** Each list is a request of its own. If so many keys have two messages, a second round trip costs less. */
+    private static final int SPLIT_PAIRS_MIN = 32;
 
     /** A message that the target will never take. */
     record Rejection(Row row, String reason) {}
@@ -46,12 +50,31 @@ final class OutboxForwarder {
     }
 
     void forward(List<Row> page) {
-        Map<String, List<Row>> byKey = new LinkedHashMap<>();
+        Map<String, List<Row>> byKey = new LinkedHashMap<>(2 * page.size());
         for (Row each : page) {
-            byKey.computeIfAbsent(each.message().orderingGroup(), key -> new ArrayList<>())
+            byKey.computeIfAbsent(each.message().orderingGroup(), key -> new ArrayList<>(1))
                     .add(each);
         }
-        List<List<Row>> runs = List.copyOf(byKey.values());
+        boolean splitsPairs =
+                byKey.values().stream().filter(run -> run.size() == 2).count() >= SPLIT_PAIRS_MIN;
+        List<List<Row>> runs = new ArrayList<>(byKey.size());
+        List<List<Row>> singles = new ArrayList<>(byKey.size());
+        List<List<Row>> successors = new ArrayList<>();
+        for (List<Row> run : byKey.values()) {
+            if (splitsPairs && run.size() == 2) {
+                singles.add(run.subList(0, 1));
+                successors.add(run.subList(1, 2));
+            } else {
+                (run.size() > 1 ? runs : singles).add(run);
+            }
+        }
+        runs.addAll(singles); // last, because a list would end the request in which they are gathering
+        sendConcurrently(runs);
+        successors.removeIf(run -> failedTopics.containsKey(topic(run)));
+        sendConcurrently(successors);
+    }
+
+    private void sendConcurrently(List<List<Row>> runs) {
         List<CompletableFuture<Boolean>> sends =
                 runs.stream().map(this::sendTogether).toList();
         for (int i = 0; i < runs.size(); i++) {
@@ -107,23 +130,21 @@ final class OutboxForwarder {
 
     /** Completes with false, with nothing sent, if the messages cannot form one list. */
     private CompletableFuture<Boolean> sendTogether(List<Row> run) {
-        if (run.stream()
-                .anyMatch(each -> OutboxEnvelopes.recallHandle(each.message()).isPresent())) {
-            return CompletableFuture.completedFuture(false);
-        }
         return Futures.of(() -> {
-            List<OutgoingMessage> messages = run.stream()
-                    .map(each -> OutboxEnvelopes.unwrap(each.message()))
-                    .toList();
-            boolean hashesCollide = messages.size() > 1
-                    && messages.stream()
-                                    .map(each -> each.message().routingKey())
-                                    .distinct()
-                                    .count()
-                            > 1;
-            return hashesCollide
-                    ? CompletableFuture.completedFuture(false)
-                    : producers.apply(topic(run)).forward(messages).thenApply(receipts -> true);
+            List<OutgoingMessage> messages = new ArrayList<>(run.size());
+            for (Row each : run) {
+                if (OutboxEnvelopes.recallHandle(each.message()).isPresent()) {
+                    return CompletableFuture.completedFuture(false);
+                }
+                OutgoingMessage next = OutboxEnvelopes.unwrap(each.message());
+                messages.add(next);
+                if (!next.message()
+                        .routingKey()
+                        .equals(messages.get(0).message().routingKey())) {
+                    return CompletableFuture.completedFuture(false); // the hashes of two keys collide
+                }
+            }
+            return producers.apply(topic(run)).forward(messages).thenApply(receipts -> true);
         });
     }
 

@@ -30,7 +30,7 @@ public final class OutboxRelay implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(OutboxRelay.class);
 
-    /** How often an instance that does not relay tries to, and an idle one looks at the log. */
+    /** How often an instance that does not relay tries to. */
     private static final Duration RETRY = Duration.ofMillis(500);
 
     private static final Duration LOGIN_RETRY = Duration.ofSeconds(5);
@@ -56,7 +56,6 @@ public final class OutboxRelay implements AutoCloseable {
     private volatile @Nullable String outage;
     private @Nullable Assignment assignment;
     private long loginDueNanos;
-    private long logDueNanos;
 
     /**
      * @param parts those that this instance relays now
@@ -76,7 +75,6 @@ public final class OutboxRelay implements AutoCloseable {
         this.pages = new PageRelay(store, target, this::logIn);
         this.thread = DaemonThreads.named("ternmq-outbox").newThread(this::run);
         this.loginDueNanos = nanoTime.getAsLong();
-        this.logDueNanos = loginDueNanos;
     }
 
     public void start() {
@@ -125,8 +123,7 @@ public final class OutboxRelay implements AutoCloseable {
             return false;
         }
         long beganNanos = nanoTime.getAsLong();
-        boolean checksLog = beganNanos - logDueNanos >= 0 || pacing.isClosing();
-        PageRelay.Result result = pages.relay(current.senders(), current.parts(), checksLog);
+        PageRelay.Result result = pages.relay(current.senders(), current.parts());
         if (outage != null) {
             outage = null;
             LOG.info("The outbox is relayed again");
@@ -134,10 +131,8 @@ public final class OutboxRelay implements AutoCloseable {
         if (result == PageRelay.Result.OUTDATED) {
             assignment = null;
         } else if (result == PageRelay.Result.IDLE) {
-            logDueNanos = checksLog ? beganNanos + RETRY.toNanos() : logDueNanos;
             pacing.idle(nanoTime.getAsLong() - beganNanos);
         } else if (result == PageRelay.Result.CAUGHT_UP) {
-            logDueNanos = checksLog ? beganNanos + RETRY.toNanos() : logDueNanos;
             pacing.caughtUp(nanoTime.getAsLong() - beganNanos);
         }
         return result != PageRelay.Result.IDLE;
@@ -148,7 +143,7 @@ public final class OutboxRelay implements AutoCloseable {
         if (assignment != null && nowNanos - assignment.untilNanos() < 0) {
             return assignment;
         }
-        pages.awaitDeletion();
+        pages.settle();
         Set<String> consumed = leaveToLastRelease();
         if (nowNanos - loginDueNanos >= 0) {
             logIn();
@@ -190,7 +185,7 @@ public final class OutboxRelay implements AutoCloseable {
     /** The next instance may run release 0.3. The leases show that no other relay is sending these messages. */
     private void handBackUnlessRelayed() {
         try {
-            pages.awaitDeletion();
+            pages.settle();
             boolean unused = pages.call(connection -> handBack(
                     connection,
                     leases.renew(connection, store.senders(connection, "").relayableByLease())));
@@ -220,7 +215,7 @@ public final class OutboxRelay implements AutoCloseable {
         assignment = null;
         pages.forgetWaitingTopics();
         try {
-            pages.awaitDeletion();
+            pages.settle();
             List<String> unused = pages.call(connection -> leases.renew(connection, Map.of()));
         } catch (TernMQException e) {
             LOG.debug("The outbox's leases are left to expire: {}", e.toString());

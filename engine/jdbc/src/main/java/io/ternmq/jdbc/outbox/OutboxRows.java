@@ -12,6 +12,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
@@ -38,12 +39,14 @@ record OutboxRows(Dialect dialect) {
     /** The due time of a row from the log, which precedes all others. */
     static final long FIRST_DUE_MS = 1;
 
-    static final int PAGE_ROWS_MAX = 1_000;
+    static final int PAGE_ROWS_MAX = 2_000;
 
     /** A page has at most this size, or one message. */
     private static final long PAGE_BYTES_MAX = 4 << 20;
 
-    private static final long INLINE_BYTES_MAX = PAGE_BYTES_MAX / PAGE_ROWS_MAX;
+    /** Less than the limit, so that rows somewhat above the average size need no second statement. */
+    private static final long PAGE_BYTES_PLANNED = 3 << 20;
+
     private static final String SIZE = "octet_length(body) + octet_length(props)";
     private static final String IS_OF_OUTBOX = "(half IS NULL OR half = '" + TAKEN + "')";
 
@@ -56,8 +59,11 @@ record OutboxRows(Dialect dialect) {
     /** @param isCancellable whether it is a delayed message that is not taken yet */
     record Row(long seq, int part, long dueMs, boolean isTaken, boolean isCancellable, MessageRow message) {}
 
-    /** @param isCut whether further rows were found, but did not fit */
-    record Page(List<Row> rows, boolean isCut) {}
+    /**
+     * @param isLast whether it has all rows that were due
+     * @param nextRowsMax how many rows of this size the next page should have
+     */
+    record Page(List<Row> rows, boolean isLast, int nextRowsMax) {}
 
     /** A row whose content is null if it is large. */
     private record Found(
@@ -68,15 +74,17 @@ record OutboxRows(Dialect dialect) {
             int asked,
             long bytes,
             @Nullable MessageRow message) {
-        static Found read(ResultSet row) throws SQLException {
+        static Found read(ResultSet row, long inlineBytesMax) throws SQLException {
+            long dueMs = row.getLong(2);
+            long bytes = row.getLong(10);
             return new Found(
                     row.getLong(3),
                     row.getInt(1),
-                    row.getLong(2),
-                    row.getString(8) != null || row.getLong(2) == FIRST_DUE_MS,
+                    dueMs,
+                    row.getString(8) != null || dueMs == FIRST_DUE_MS,
                     row.getInt(9),
-                    row.getLong(10),
-                    row.getLong(10) > INLINE_BYTES_MAX ? null : MessageRow.readWaiting(row));
+                    bytes,
+                    bytes > inlineBytesMax ? null : MessageRow.readWaiting(row));
         }
     }
 
@@ -98,46 +106,44 @@ record OutboxRows(Dialect dialect) {
      *
      * @param parts at least one
      * @param skipped the target's topics whose messages stay
-     * @param without rows that are being deleted
+     * @param without the keys of rows to leave out. A cursor would also skip a row that has committed late between them
      */
-    Page page(
-            Connection connection,
-            List<JdbcPartition> parts,
-            Collection<String> skipped,
-            List<Row> without,
-            int rowsMax)
+    Page page(Connection connection, List<JdbcPartition> parts, Collection<String> skipped, long[] without, int rowsMax)
             throws SQLException {
-        String ifSmall = "CASE WHEN " + SIZE + " <= " + INLINE_BYTES_MAX + " THEN ";
-        List<Object> values = new ArrayList<>(List.of(topicFields(skipped)));
-        // The rows are named one by one, because one that has committed late may lie between them.
-        List<Long> seqs = without.stream().map(Row::seq).toList();
-        String except = "";
-        if (!seqs.isEmpty() && dialect.isMySql()) {
-            except = " AND NOT (0 + " + seqIn(seqs) + ")"; // the sum keeps the planner from making ranges of them
-        } else if (!seqs.isEmpty()) {
-            except = " AND seq NOT IN (SELECT unnest(?::bigint[]))";
-            values.add(array(seqs));
+        long inlineBytesMax = PAGE_BYTES_MAX / rowsMax;
+        List<Object> values = new ArrayList<>(List.of(inlineBytesMax, inlineBytesMax));
+        values.addAll(List.of(topicFields(skipped)));
+        String ifSmall = "CASE WHEN " + SIZE + " <= ? THEN ";
+        var select = new StringBuilder("SELECT part, due, seq, id, sent_at, " + ifSmall + "props END, " + ifSmall
+                + "body END, half, asked, " + SIZE + dueRows(parts, skipped, "(SELECT $now)"));
+        if (dialect.isMySql()) {
+            // The sum keeps the planner from making index ranges of the keys.
+            KeySlice.split(without)
+                    .forEach(slice -> select.append(" AND 0 + seq NOT ").append(slice.predicate()));
+        } else {
+            select.append(" AND seq NOT IN (SELECT unnest(?::bigint[]))");
+            values.add(array(without));
         }
-        String select = "SELECT part, due, seq, id, sent_at, " + ifSmall + "props END, " + ifSmall
-                + "body END, half, asked, " + SIZE + dueRows(parts, skipped, "(SELECT $now)") + except
-                + " ORDER BY due, seq LIMIT " + rowsMax;
-        List<Found> found = dialect.queryByIndex(connection, select, Found::read, values.toArray());
+        values.add(rowsMax);
+        List<Found> found = dialect.queryBodies(
+                connection,
+                select + " ORDER BY due, seq LIMIT ?",
+                row -> Found.read(row, inlineBytesMax),
+                values.toArray());
         int count = 0;
-        for (long bytes = 0; count < found.size(); count++) {
-            bytes += found.get(count).bytes();
-            if (bytes > PAGE_BYTES_MAX && count > 0) {
-                break;
-            }
+        long bytes = 0;
+        while (count < found.size() && (count == 0 || bytes + found.get(count).bytes() <= PAGE_BYTES_MAX)) {
+            bytes += found.get(count++).bytes();
         }
-        return new Page(withContent(connection, found.subList(0, count)), count < found.size());
+        long fitting = bytes == 0 ? PAGE_ROWS_MAX : 2 + count * PAGE_BYTES_PLANNED / bytes;
+        return new Page(
+                withContent(connection, found.subList(0, count)), count == found.size() && count < rowsMax, (int)
+                        Math.min(PAGE_ROWS_MAX, fitting));
     }
 
-    /**
-     * Returns the parameter for a list of keys on PostgreSQL. Its driver gets bodies in binary, at half the size, only for
-     * a statement whose text repeats.
-     */
-    private static String array(Collection<Long> seqs) {
-        return seqs.stream().map(String::valueOf).collect(Collectors.joining(",", "{", "}"));
+    /** Returns the parameter for a list of keys on PostgreSQL, with which a statement's text stays the same. */
+    private static String array(long[] seqs) {
+        return Arrays.toString(seqs).replace('[', '{').replace(']', '}');
     }
 
     /** Omits a large row that has gone meanwhile, because it was cancelled or moved to the log. */
@@ -163,8 +169,11 @@ record OutboxRows(Dialect dialect) {
         String select = "SELECT part, due, seq, id, sent_at, props, body FROM tern_waiting WHERE ";
         List<MessageRow> found = dialect.isMySql()
                 ? dialect.query(connection, select + seqIn(seqs), MessageRow::readWaiting)
-                : dialect.queryByIndex(
-                        connection, select + "seq = ANY (?::bigint[])", MessageRow::readWaiting, array(seqs));
+                : dialect.queryBodies(
+                        connection,
+                        select + "seq = ANY (?::bigint[])",
+                        MessageRow::readWaiting,
+                        array(seqs.stream().mapToLong(seq -> seq).toArray()));
         return found.stream().collect(Collectors.toMap(MessageRow::pos, message -> message));
     }
 
@@ -292,9 +301,33 @@ record OutboxRows(Dialect dialect) {
                 .findFirst();
     }
 
-    /** Returns false if a row is locked, or has gone to the log. */
-    boolean delete(Connection connection, List<Row> rows) throws SQLException {
-        long[] seqs = rows.stream().mapToLong(Row::seq).toArray();
-        return dialect.deleteWaiting(connection, seqs) == rows.size();
+    /**
+     * Returns false if a row is locked, or has gone to the log.
+     *
+     * @param isInKeyOrder whether each ordering key's rows were sent in the order of {@code seq}. Only then may several
+     *     statements delete them, because a crash in between must not leave a key's earlier rows without its later ones
+     */
+    boolean delete(Connection connection, long[] seqs, boolean isInKeyOrder) throws SQLException {
+        if (!dialect.isMySql() || !isInKeyOrder) {
+            return dialect.deleteWaiting(connection, seqs) == seqs.length;
+        }
+        int deleted = 0;
+        for (KeySlice slice : KeySlice.split(seqs)) {
+            deleted += slice.isRange() && isUnlocked(connection, slice)
+                    ? dialect.update(
+                            connection,
+                            "DELETE w FROM tern_waiting w FORCE INDEX (PRIMARY) WHERE seq " + slice.predicate())
+                    : dialect.deleteWaiting(connection, slice.seqs());
+        }
+        return deleted == seqs.length;
+    }
+
+    /** Includes the row after the range, because InnoDB's DELETE would wait for its lock too. */
+    private boolean isUnlocked(Connection connection, KeySlice range) throws SQLException {
+        String select = "SELECT count(*) FROM tern_waiting FORCE INDEX (PRIMARY) WHERE seq BETWEEN ? AND ?"
+                + " FOR UPDATE SKIP LOCKED";
+        return dialect.number(connection, select, range.first(), range.last() + 1)
+                        .orElseThrow()
+                == range.seqs().length + 1L;
     }
 }

@@ -1,14 +1,13 @@
 package io.ternmq.jdbc.outbox;
 
 import io.ternmq.TernMQ;
-import io.ternmq.jdbc.outbox.OutboxRows.Page;
 import io.ternmq.jdbc.outbox.OutboxRows.Row;
+import io.ternmq.jdbc.outbox.PageReader.Read;
+import io.ternmq.jdbc.outbox.PageReader.Selection;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.send.EngineProducer;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,15 +15,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Relays one page at a time: reads it, sends it, and deletes what the target has acknowledged. In a backlog of small
- * messages, it deletes a page while it sends the next; no other message stays in memory between pages. For the relay's thread, except for {@link #waitingCause}.
+ * Relays one page at a time: reads it, sends it, and deletes what the target has acknowledged. While it sends a long
+ * page, it reads the next and deletes earlier ones. So at most two pages are in memory. For the relay's thread, except
+ * for {@link #waitingCause}.
  */
 final class PageRelay {
 
@@ -36,6 +38,9 @@ final class PageRelay {
     /** A topic that fails slowly is tried less often, so that the other topics keep most of the time. */
     private static final long TOPIC_COST_FACTOR = 4;
 
+    /** Below this length, overlapping the steps is not worth a second connection. Pages of large messages are shorter. */
+    private static final int OVERLAPPED_ROWS_MIN = 100;
+
     private final OutboxStore store;
     private final EngineProducer target;
 
@@ -46,11 +51,10 @@ final class PageRelay {
     private final Map<String, Waiting> waiting = new ConcurrentHashMap<>();
 
     private final RelayedRows relayed;
+    private final PageReader reader;
+    private @Nullable ReadAhead ahead;
 
-    private int pageRows = OutboxRows.PAGE_ROWS_MAX;
-
-    /** Where the log ended when it last had nothing to relay. */
-    private OutboxLog.@Nullable Ends relayedEnds;
+    private record ReadAhead(Selection selection, CompletableFuture<Read> read) {}
 
     /** A topic of the target that takes no messages now, although the server responds. */
     private record Waiting(String cause, long untilNanos) {}
@@ -64,14 +68,13 @@ final class PageRelay {
         OUTDATED
     }
 
-    private record Read(Result result, List<Row> rows) {}
-
     /** @param loginCheck throws if the target is unreachable, or rejects this instance */
     PageRelay(OutboxStore store, TernMQ target, Runnable loginCheck) {
         this.store = store;
         this.target = (EngineProducer) target.producer().open();
         this.impatient = (EngineProducer) target.producer().attempts(1).open();
         this.loginCheck = loginCheck;
+        this.reader = new PageReader(store);
         this.relayed = new RelayedRows(store.rows, store.parts.deleting());
     }
 
@@ -91,22 +94,41 @@ final class PageRelay {
         waiting.clear();
     }
 
-    /**
-     * @param parts at least one
-     * @param checksLog whether to look at the log even if no row is due
-     */
-    Result relay(SenderList senders, List<JdbcPartition> parts, boolean checksLog) {
-        List<String> skipped = waitingTopics();
-        Read read = call(connection -> read(connection, senders, parts, skipped, checksLog));
-        if (read.rows().isEmpty()) {
-            awaitDeletion();
-        }
+    /** @param parts at least one */
+    Result relay(SenderList senders, List<JdbcPartition> parts) {
+        var selection = new Selection(senders, parts, waitingTopics());
+        Read read = read(selection);
         if (read.result() == Result.OUTDATED) {
             return Result.OUTDATED;
         }
-        boolean hasProgressed = read.rows().isEmpty() ? read.result() == Result.BUSY : send(read.rows(), parts);
-        // A topic waits no more once it has had its turn without a failure, or has no messages left.
-        Set<String> tried = read.rows().stream()
+        if (read.rows().isEmpty() && relayed.isDeleting()) {
+            settle();
+            return Result.CAUGHT_UP;
+        }
+        boolean hasProgressed = read.rows().isEmpty() ? read.result() == Result.BUSY : send(read.rows(), selection);
+        if (!waiting.isEmpty()) {
+            resumeTopics(read.rows(), selection.skipped(), hasProgressed);
+        }
+        return hasProgressed ? read.result() : Result.IDLE;
+    }
+
+    private Read read(Selection selection) {
+        ReadAhead started = ahead;
+        ahead = null;
+        return Awaiting.get(
+                started != null && started.selection().equals(selection)
+                        ? started.read()
+                        : reader.start(selection, relayed.deleting().toArray(), false));
+    }
+
+    private ReadAhead readAfter(List<Row> page, Selection selection) {
+        LongStream without = LongStream.concat(relayed.deleting(), page.stream().mapToLong(Row::seq));
+        return new ReadAhead(selection, reader.start(selection, without.toArray(), true));
+    }
+
+    /** A topic waits no more once it has had its turn without a failure, or has no messages left. */
+    private void resumeTopics(List<Row> page, List<String> skipped, boolean hasProgressed) {
+        Set<String> tried = page.stream()
                 .flatMap(row -> OutboxEnvelopes.topic(row.message()).stream())
                 .collect(Collectors.toSet());
         List<String> failed = waitingTopics();
@@ -114,60 +136,21 @@ final class PageRelay {
                 .removeIf(topic -> !skipped.contains(topic)
                         && !failed.contains(topic)
                         && (!hasProgressed || tried.contains(topic)));
-        return hasProgressed ? read.result() : Result.IDLE;
     }
 
-    /** Call before another relay may read these rows. */
-    void awaitDeletion() {
+    /** Drops the page that was read ahead, and waits for the deletions. Call before another relay may take over. */
+    void settle() {
+        ahead = null;
         boolean unused = relayed.awaitDeletion();
     }
 
-    /** Looks at the log after the page is read, because an earlier message may move there at any time. */
-    private Read read(
-            Connection connection,
-            SenderList senders,
-            List<JdbcPartition> parts,
-            List<String> skipped,
-            boolean checksLog)
-            throws SQLException {
-        Page page = store.rows.page(connection, parts, skipped, relayed.deleting(), pageRows);
-        boolean isLast = !page.isCut() && page.rows().size() < pageRows;
-        pageRows = Math.min(OutboxRows.PAGE_ROWS_MAX, page.isCut() ? page.rows().size() + 1 : 2 * pageRows);
-        if (page.rows().isEmpty() && !checksLog) {
-            return new Read(Result.IDLE, List.of());
-        }
-        if (!senders.isCurrent(connection, store.parts.dialect())) {
-            return new Read(Result.OUTDATED, List.of());
-        }
-        List<JdbcPartition> behind = withBacklog(connection, parts, checksLog);
-        if (behind.isEmpty()) {
-            List<Row> taken = store.rows.take(connection, page.rows());
-            return new Read(taken.isEmpty() ? Result.IDLE : isLast ? Result.CAUGHT_UP : Result.BUSY, taken);
-        }
-        List<Row> earlier = page.rows().stream().filter(Row::isTaken).toList();
-        if (earlier.isEmpty()) {
-            store.log.copyBack(connection, behind.get(0));
-        }
-        return new Read(Result.BUSY, earlier);
-    }
-
-    /** Comparing the log's ends is cheap. The group's progress is read at intervals too, because it can be reset. */
-    private List<JdbcPartition> withBacklog(Connection connection, List<JdbcPartition> parts, boolean checksLog)
-            throws SQLException {
-        OutboxLog.Ends ends = store.log.ends(connection, parts);
-        if (!checksLog && ends.equals(relayedEnds)) {
-            return List.of();
-        }
-        List<JdbcPartition> behind = store.log.withBacklog(connection, parts);
-        relayedEnds = behind.isEmpty() ? ends : null;
-        return behind;
-    }
-
     /** Returns false if the page has only relayed messages, whose rows are still locked. */
-    private boolean send(List<Row> page, List<JdbcPartition> parts) {
+    private boolean send(List<Row> page, Selection selection) {
         List<Row> done = new ArrayList<>();
         List<Row> fresh = new ArrayList<>();
         page.forEach(row -> (relayed.remove(row) ? done : fresh).add(row));
+        boolean overlaps = fresh.size() >= OVERLAPPED_ROWS_MIN;
+        ReadAhead next = overlaps ? readAfter(page, selection) : null;
         long beganNanos = store.parts.nanoTime().getAsLong();
         OutboxForwarder forwarder =
                 new OutboxForwarder(topic -> waiting.containsKey(topic) ? impatient : target, loginCheck);
@@ -178,15 +161,15 @@ final class PageRelay {
                 loginCheck.run(); // if it fails, neither the messages nor their topics are to blame
             }
             for (OutboxForwarder.Rejection each : forwarder.rejected) {
-                deadLetter(each, parts);
+                deadLetter(each, selection.parts());
                 done.add(each.row());
             }
         } finally {
             relayed.startDeleting(done);
         }
         pause(forwarder.failedTopics, beganNanos);
-        boolean isBacklog = forwarder.sent.size() == OutboxRows.PAGE_ROWS_MAX;
-        return isBacklog || relayed.awaitDeletion() || !fresh.isEmpty();
+        ahead = done.size() == page.size() ? next : null; // it would overtake the rows that were not sent
+        return overlaps || relayed.awaitDeletion() || !fresh.isEmpty();
     }
 
     private void deadLetter(OutboxForwarder.Rejection rejection, List<JdbcPartition> parts) {

@@ -90,6 +90,19 @@ public final class PostgresDialect implements Dialect {
     @Override
     public <T> List<T> queryByIndex(Connection connection, String text, RowReader<T> reader, Object... values)
             throws SQLException {
+        return scanIndex(connection, text, false, reader, values);
+    }
+
+    /** As text, a body has twice its size, and decoding it is the largest cost of reading it. */
+    @Override
+    public <T> List<T> queryBodies(Connection connection, String text, RowReader<T> reader, Object... values)
+            throws SQLException {
+        return scanIndex(connection, text, true, reader, values);
+    }
+
+    private <T> List<T> scanIndex(
+            Connection connection, String text, boolean isBinary, RowReader<T> reader, Object... values)
+            throws SQLException {
         // The cost of a disabled scan would otherwise make PostgreSQL compile the query.
         String settings =
                 "SELECT set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),"
@@ -98,6 +111,10 @@ public final class PostgresDialect implements Dialect {
         return routing.onPrimary(connection, open -> {
             try (PreparedStatement statement = open.prepareStatement(both)) {
                 Statements.bind(statement, values);
+                PostgresDriver driver = isBinary ? PostgresDriver.of(open) : null;
+                if (driver != null) {
+                    driver.useBinaryResults(statement);
+                }
                 statement.execute();
                 statement.getMoreResults();
                 return reader.readAll(statement.getResultSet());

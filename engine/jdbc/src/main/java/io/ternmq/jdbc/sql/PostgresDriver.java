@@ -1,6 +1,8 @@
 package io.ternmq.jdbc.sql;
 
+import java.lang.reflect.Method;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class PostgresDriver {
 
     private static final String EXTENSIONS = "org.postgresql.PGConnection";
+    private static final String STATEMENT_EXTENSIONS = "org.postgresql.PGStatement";
 
     private final Class<?> type;
     private final Object connection;
@@ -42,6 +45,35 @@ public final class PostgresDriver {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(ReadRouting.PGPOOL_HINT + "SELECT pg_backend_pid()")) {
             return row.next() && row.getInt(1) != driver.get("getBackendPID");
+        }
+    }
+
+    /**
+     * Makes a query return its results in binary. The driver does so only after the query has run as a named statement,
+     * by default from the sixth time on each connection. So on a new connection, this method first runs it for one row.
+     * It does nothing where named statements are turned off, as they must be behind a pooler.
+     *
+     * @param query has its parameters, and changes nothing
+     */
+    void useBinaryResults(PreparedStatement query) throws SQLException {
+        try {
+            Class<?> extensions = Class.forName(STATEMENT_EXTENSIONS, false, type.getClassLoader());
+            if (prepareThreshold() <= 0 || !query.isWrapperFor(extensions)) {
+                return;
+            }
+            Object unwrapped = query.unwrap(extensions);
+            Method setThreshold = extensions.getMethod("setPrepareThreshold", int.class);
+            setThreshold.invoke(unwrapped, 2);
+            boolean hasRun =
+                    (Boolean) extensions.getMethod("isUseServerPrepare").invoke(unwrapped);
+            setThreshold.invoke(unwrapped, 1);
+            if (!hasRun) {
+                query.setMaxRows(1);
+                query.execute();
+                query.setMaxRows(0);
+            }
+        } catch (ReflectiveOperationException e) {
+            throw new SQLException("cannot call " + STATEMENT_EXTENSIONS + ".setPrepareThreshold", e);
         }
     }
 

@@ -62,6 +62,12 @@ public interface Statements {
         return query(connection, text, reader, values);
     }
 
+    /** Like {@link #queryByIndex}, for many message bodies. The text should repeat, because the server may keep it. */
+    default <T> List<T> queryBodies(Connection connection, String text, RowReader<T> reader, Object... values)
+            throws SQLException {
+        return queryByIndex(connection, text, reader, values);
+    }
+
     default <T> Optional<T> first(Connection connection, String text, RowReader<T> reader, Object... values)
             throws SQLException {
         return query(connection, text, reader, values).stream().findFirst();
