@@ -15,12 +15,13 @@ public interface OutboxMessages {
     /**
      * A message that waits in the outbox.
      *
+     * @param sender the name of the instances that sent it, as {@code tern outbox status} shows it
      * @param message the message under the topic that it was sent to; its partition and offset have no meaning
      * @param truncated whether the body is cut off, which happens beyond 4 KiB
      * @param time when it was rejected, or when it is due
      * @param failure why the server has rejected it; empty for a delayed message
      */
-    record Entry(ReceivedMessage message, boolean truncated, Instant time, Optional<String> failure) {}
+    record Entry(String sender, ReceivedMessage message, boolean truncated, Instant time, Optional<String> failure) {}
 
     /**
      * Counts the messages that the server has rejected.

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         description = {
             "Lists the newest rejected messages, and the delayed messages that are due next.",
             "With --json it prints an array of objects: state (rejected or delayed), timeMs (of the rejection, or when it "
-                    + "is due), topic, id, key, sentMs, failure, body (the first 4 KiB, as text), truncated."
+                    + "is due), sender, topic, id, key, sentMs, failure, body (the first 4 KiB, as text), truncated."
         },
         footer = "  tern outbox list" + OutboxCommand.EXAMPLE_DATABASE)
 final class OutboxListCommand extends OutboxCommand {
@@ -53,11 +53,12 @@ final class OutboxListCommand extends OutboxCommand {
         if (common.json()) {
             return context.print(common, listing(byState));
         }
-        var table = new TextTable("STATE", "TIME", "TOPIC", "ID", "KEY", "FAILURE");
+        var table = new TextTable("STATE", "TIME", "SENDER", "TOPIC", "ID", "KEY", "FAILURE");
         long nowMs = context.clock().time();
         byState.forEach((state, entries) -> entries.forEach(each -> table.row(
                 state,
                 TimeArgument.describe(each.time().toEpochMilli(), nowMs),
+                printable(each.sender()),
                 printable(each.message().topic()),
                 printable(each.message().id()),
                 printable(key(each.message())),
@@ -67,10 +68,12 @@ final class OutboxListCommand extends OutboxCommand {
     }
 
     private static Listing listing(Map<String, List<Entry>> byState) {
-        var listing = new Listing("state", "timeMs", "topic", "id", "key", "sentMs", "failure", "body", "truncated");
+        var listing = new Listing(
+                "state", "timeMs", "sender", "topic", "id", "key", "sentMs", "failure", "body", "truncated");
         byState.forEach((state, entries) -> entries.forEach(each -> listing.row(
                 state,
                 each.time().toEpochMilli(),
+                each.sender(),
                 each.message().topic(),
                 each.message().id(),
                 key(each.message()),

@@ -44,8 +44,8 @@ record OutboxOperations(
         return topics.get().stream()
                 .flatMap(topic -> unresolved(topic)
                         .limit(countMax)
-                        .map(letter ->
-                                entry(letter.message(), false, letter.message().storedAt(), letter.failure())))
+                        .map(letter -> entry(
+                                topic, letter.message(), false, letter.message().storedAt(), letter.failure())))
                 .sorted(Comparator.comparing(Entry::time).reversed())
                 .limit(countMax)
                 .toList();
@@ -68,8 +68,9 @@ record OutboxOperations(
     public List<Entry> delayed(int countMax) {
         checkCount(countMax);
         return topics.get().stream()
-                .flatMap(topic -> admin().delayed(topic).next(countMax).stream())
-                .map(each -> entry(each.message(), each.truncated(), each.deliverAt(), Optional.empty()))
+                .flatMap(topic -> admin().delayed(topic).next(countMax).stream()
+                        .map(each ->
+                                entry(topic, each.message(), each.truncated(), each.deliverAt(), Optional.empty())))
                 .sorted(Comparator.comparing(Entry::time))
                 .limit(countMax)
                 .toList();
@@ -81,10 +82,12 @@ record OutboxOperations(
         }
     }
 
-    private Entry entry(ReceivedMessage envelope, boolean isTruncated, Instant time, Optional<String> failure) {
+    private Entry entry(
+            String sender, ReceivedMessage envelope, boolean isTruncated, Instant time, Optional<String> failure) {
         byte[] body = envelope.body();
         byte[] shown = Arrays.copyOf(body, Math.min(body.length, BODY_BYTES_MAX));
         return new Entry(
+                sender,
                 view.apply(OutboxEnvelopes.content(envelope, shown)),
                 isTruncated || shown.length < body.length,
                 time,

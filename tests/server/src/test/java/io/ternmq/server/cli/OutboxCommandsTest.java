@@ -41,10 +41,12 @@ class OutboxCommandsTest {
             assertThat(tern.out()).contains("\"sender\":\"outbox\"", "\"delayed\":1,\"rejected\":2");
             tern.succeed("outbox list");
             assertThat(tern.out())
-                    .containsPattern("rejected .* prices +wrong .*key")
-                    .containsPattern("delayed .* prices +later +a\\?\n");
+                    .containsPattern("rejected .* outbox +prices +wrong .*key")
+                    .containsPattern("delayed .* outbox +prices +later +a\\?\n");
             tern.succeed("outbox list --max 1 --json");
-            assertThat(tern.out()).contains("\"body\":\"9.99\"").containsOnlyOnce("\"state\":\"rejected\"");
+            assertThat(tern.out())
+                    .contains("\"sender\":\"outbox\"", "\"body\":\"9.99\"")
+                    .containsOnlyOnce("\"state\":\"rejected\"");
 
             tern.fail("outbox cancel wrong unknown --json");
             assertThat(tern.out()).isEqualTo("{\"cancelled\":1,\"missing\":[\"unknown\"]}\n");

@@ -5,6 +5,7 @@ import io.ternmq.Lag;
 import io.ternmq.OutboxMessages;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.TernMQ;
+import io.ternmq.TernMQException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -66,6 +67,7 @@ public final class OutboxEndpoint {
      * A message without its body and properties, which the endpoint never reveals.
      *
      * @param id the message id
+     * @param sender the name of the instances that sent it
      * @param topic the topic that it was sent to
      * @param keys the message's keys
      * @param sentAt when it was sent
@@ -74,6 +76,7 @@ public final class OutboxEndpoint {
      */
     public record Entry(
             String id,
+            String sender,
             String topic,
             List<String> keys,
             String sentAt,
@@ -88,12 +91,23 @@ public final class OutboxEndpoint {
     public record Changed(long messages) {}
 
     /**
+     * The body of an HTTP 503, with which each operation responds if an outbox's database fails.
+     *
+     * @param error what has failed, and why
+     */
+    public record Failure(String error) {}
+
+    /**
      * Describes the outboxes.
      *
-     * @return those of all connections that have one
+     * @return the {@link Outboxes} of all connections that have one
      */
     @ReadOperation
-    public Outboxes outboxes() {
+    public WebEndpointResponse<Object> outboxes() {
+        return respond(() -> new WebEndpointResponse<>(describeAll()));
+    }
+
+    private Outboxes describeAll() {
         Map<String, Outbox> outboxes = new TreeMap<>();
         queues.get().forEach((name, queue) -> {
             Admin admin = queue.admin();
@@ -106,13 +120,13 @@ public final class OutboxEndpoint {
      * Applies an operation to the rejected messages of all outboxes.
      *
      * @param action the operation
-     * @return the number of messages
+     * @return the number of {@link Changed} messages
      */
     @WriteOperation
-    public Changed changeRejected(Action action) {
-        return new Changed(all().stream()
+    public WebEndpointResponse<Object> changeRejected(Action action) {
+        return respond(() -> new WebEndpointResponse<>(new Changed(all().stream()
                 .mapToLong(outbox -> action == Action.RETRY ? outbox.retryRejected() : outbox.cancelRejected())
-                .sum());
+                .sum())));
     }
 
     /**
@@ -123,13 +137,24 @@ public final class OutboxEndpoint {
      * @return the result, or HTTP 404 if no outbox has such a message
      */
     @WriteOperation
-    public WebEndpointResponse<Changed> change(@Selector String id, Action action) {
-        long count = all().stream()
-                .filter(outbox -> action == Action.RETRY ? outbox.retry(id) : outbox.cancel(id))
-                .count();
-        return count == 0
-                ? new WebEndpointResponse<>(WebEndpointResponse.STATUS_NOT_FOUND)
-                : new WebEndpointResponse<>(new Changed(count));
+    public WebEndpointResponse<Object> change(@Selector String id, Action action) {
+        return respond(() -> {
+            long count = all().stream()
+                    .filter(outbox -> action == Action.RETRY ? outbox.retry(id) : outbox.cancel(id))
+                    .count();
+            return count == 0
+                    ? new WebEndpointResponse<>(WebEndpointResponse.STATUS_NOT_FOUND)
+                    : new WebEndpointResponse<>(new Changed(count));
+        });
+    }
+
+    private static WebEndpointResponse<Object> respond(Supplier<WebEndpointResponse<Object>> operation) {
+        try {
+            return operation.get();
+        } catch (TernMQException e) {
+            return new WebEndpointResponse<>(
+                    new Failure(String.valueOf(e.getMessage())), WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE);
+        }
     }
 
     private List<OutboxMessages> all() {
@@ -156,6 +181,7 @@ public final class OutboxEndpoint {
         ReceivedMessage message = entry.message();
         return new Entry(
                 message.id(),
+                entry.sender(),
                 message.topic(),
                 message.keys(),
                 message.sentAt().toString(),

@@ -69,7 +69,7 @@ class OutboxEndpointTest {
 
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(get())
-                            .contains("\"rejectedCount\":1", "\"id\":\"keyless\"")
+                            .contains("\"rejectedCount\":1", "\"id\":\"keyless\"", "\"sender\":\"outbox\"")
                             .contains("\"delayedCount\":1", "\"id\":\"later\"")
                             .doesNotContain("confidential"));
             assertThat(post("/later", "cancel").body()).isEqualTo("{\"messages\":1}");
@@ -81,6 +81,12 @@ class OutboxEndpointTest {
             await().atMost(PATIENCE)
                     .until(() -> mq.admin().messages("prices").find("keyless").isPresent());
             assertThat(get()).contains("\"rejectedCount\":0", "\"delayedCount\":0");
+
+            DatabaseServer.shared(DatabaseKind.POSTGRESQL)
+                    .execute("ALTER TABLE endpoint_entry RENAME TO endpoint_lost");
+            assertThat(get()).startsWith("{\"error\":\"reading the outbox: ");
+            assertThat(post("", "retry").statusCode()).isEqualTo(503);
+            assertThat(post("/later", "cancel").statusCode()).isEqualTo(503);
         }
     }
 }
