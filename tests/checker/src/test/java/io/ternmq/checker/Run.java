@@ -133,7 +133,8 @@ final class Run {
                 hosts,
                 scenario.workloads(),
                 scenario.loadPercent(),
-                outbox.map(OutboxSite::url).orElse(""));
+                outbox.map(OutboxSite::url).orElse(""),
+                scenario.target() == Deployment.GROWTH);
         List<String> words = new ArrayList<>(List.of(Application.class.getName()));
         words.addAll(settings.arguments());
         return words;

@@ -55,15 +55,15 @@ public final class KafkaClient implements Client {
 
     private record Place(int shard, int number) {}
 
-    private final boolean isCluster;
+    private final boolean extendsTopics;
     private final Map<String, Object> common;
     private final KafkaProducer<String, String> producer;
     private final Map<Codec, KafkaProducer<String, String>> batchProducers = new ConcurrentHashMap<>();
     private final KafkaConsumer<String, String> inspector;
 
     /** @param codec for single sends */
-    public KafkaClient(List<String> hosts, Optional<Login> login, Codec codec) {
-        isCluster = hosts.size() > 1;
+    public KafkaClient(List<String> hosts, Optional<Login> login, Codec codec, boolean extendsTopics) {
+        this.extendsTopics = extendsTopics;
         common = new HashMap<>(Map.of(
                 "bootstrap.servers",
                 addresses(hosts),
@@ -178,9 +178,9 @@ public final class KafkaClient implements Client {
     String name(String topic, int partition) {
         int count = producer.partitionsFor(topic).size();
         int shards = count / JavaClient.PARTITIONS;
-        // The metadata may be older than the partition. Only a single server starts with two shards.
+        // The metadata may be older than the partition. Two shards have the uneven total without an extension.
         boolean isExtended =
-                count == EXTENDED.size() || partition >= count || (isCluster && count == AdminClient.UNEVEN_TOTAL);
+                count == EXTENDED.size() || partition >= count || (extendsTopics && count == AdminClient.UNEVEN_TOTAL);
         Place place = isExtended ? EXTENDED.get(partition) : new Place(partition % shards, partition / shards);
         return "broker-a" + (place.shard == 0 ? "" : "-shard-" + place.shard) + "/" + place.number;
     }

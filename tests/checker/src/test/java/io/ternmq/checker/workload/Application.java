@@ -66,6 +66,7 @@ public final class Application {
      * @param hosts for the other protocols
      * @param loadPercent scales the rate of every workload
      * @param outbox the URL of the outbox's database; empty for none
+     * @param extendsTopics whether the topics grow into shards that are added
      */
     public record Settings(
             int number,
@@ -75,7 +76,8 @@ public final class Application {
             List<String> hosts,
             Set<Workload> workloads,
             int loadPercent,
-            String outbox) {
+            String outbox,
+            boolean extendsTopics) {
 
         public String name() {
             return "app" + number;
@@ -91,7 +93,8 @@ public final class Application {
                     String.join(",", hosts),
                     workloads.stream().map(Workload::name).collect(Collectors.joining(",")),
                     Integer.toString(loadPercent),
-                    outbox);
+                    outbox,
+                    Boolean.toString(extendsTopics));
         }
 
         static Settings parse(String[] arguments) {
@@ -106,7 +109,8 @@ public final class Application {
                             .map(Workload::valueOf)
                             .collect(toCollection(() -> EnumSet.noneOf(Workload.class))),
                     Integer.parseInt(arguments[6]),
-                    arguments[7]);
+                    arguments[7],
+                    Boolean.parseBoolean(arguments[8]));
         }
     }
 
@@ -248,7 +252,7 @@ public final class Application {
     }
 
     private KafkaClient kafka() {
-        return new KafkaClient(settings.hosts(), login, Codec.inTurn(settings.seed()));
+        return new KafkaClient(settings.hosts(), login, Codec.inTurn(settings.seed()), settings.extendsTopics());
     }
 
     private synchronized Client client(Protocol protocol) {
