@@ -213,8 +213,9 @@ public final class LogFetcher {
             if (log.logId() != source.logId()) {
                 return end == 0 ? Local.OBSOLETE : Local.DIVERGENT;
             }
+            Local behind = own.featureLevel().has(Feature.KEPT_INDEXES) ? Local.OUTDATED : Local.OBSOLETE;
             if (end < Math.max(source.startPosition(), source.gaps().end())) {
-                return own.featureLevel().has(Feature.KEPT_INDEXES) ? Local.OUTDATED : Local.OBSOLETE;
+                return behind;
             }
             long sourceEnd = source.end().position();
             if (end >= sourceEnd) {
@@ -224,7 +225,7 @@ public final class LogFetcher {
                 return isCommitted && transfer.hasSameHistory(log, source) ? Local.COMPLETE : Local.DIVERGENT;
             }
             if (needsCopy) {
-                return transfer.hasSameHistory(log, source) ? Local.OBSOLETE : Local.DIVERGENT;
+                return transfer.hasSameHistory(log, source) ? behind : Local.DIVERGENT;
             }
             NodeStatus reached = transfer.follow(log, source, this::fitsOnlyAsCopy);
             log.fsync();

@@ -164,12 +164,7 @@ class LogFetcherTest {
         if (isCorrupt) {
             zero(own.segments().get(0), 0);
         }
-        // A preallocated tail, whose space makes room for the copy.
-        try (var last = new RandomAccessFile(
-                own.segments().get(own.segments().size() - 1).toFile(), "rw")) {
-            last.setLength(2 * ShardFiles.FREE_BYTES_MIN);
-        }
-        own.freeBytes = ShardFiles.FREE_BYTES_MIN;
+        leaveRoomOnlyForCopy(own);
         StoredReplica leader = node().apply(60, "a");
         leader.isServing = true;
         CommitLog log = open(leader);
@@ -180,6 +175,33 @@ class LogFetcherTest {
 
         assertThat(own.end()).isEqualTo(log.end());
         assertThat(Files.exists(own.data.resolve("shard-0.replaced"))).isEqualTo(isMovedAside);
+    }
+
+    @Test
+    void aNodeThatCopiesBecauseItsDiskIsFullKeepsItsIndexes() throws IOException {
+        StoredReplica leader = node();
+        append(leader, new FeatureLevelRaised(FeatureLevel.NEWEST));
+        StoredReplica own = leader.apply(40, "a").checkpoint().copyTo(node().data);
+        leaveRoomOnlyForCopy(own);
+        leader.apply(20, "a").checkpoint().isServing = true;
+        var wereKept = new AtomicBoolean();
+        own.beforeOpen =
+                () -> wereKept.compareAndSet(false, Files.exists(own.shard().resolve(KeptIndexes.CHECKPOINT)));
+        CommitLog log = open(leader);
+
+        restore(own, leader.serve(log, () -> {}));
+
+        assertThat(own.end()).isEqualTo(log.end());
+        assertThat(wereKept).isTrue();
+    }
+
+    /** Adds a preallocated tail, whose space makes room for the copy. */
+    private static void leaveRoomOnlyForCopy(StoredReplica own) throws IOException {
+        try (var last = new RandomAccessFile(
+                own.segments().get(own.segments().size() - 1).toFile(), "rw")) {
+            last.setLength(2 * ShardFiles.FREE_BYTES_MIN);
+        }
+        own.freeBytes = ShardFiles.FREE_BYTES_MIN;
     }
 
     @Test
