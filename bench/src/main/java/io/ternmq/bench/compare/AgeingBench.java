@@ -27,6 +27,7 @@ public final class AgeingBench {
     private final Path work;
     private final Path tern;
     private final Kafka kafka;
+    private final List<String> parts;
     private final List<String> servers;
     private final int nodeCount;
     private final int diskMib;
@@ -48,6 +49,7 @@ public final class AgeingBench {
         work = options.directory("work");
         tern = options.directory("tern");
         kafka = new Kafka(options.directory("kafka"), work);
+        parts = options.someOf("parts", "turns", List.of("turns", "follower"));
         servers = options.someOf("servers", "kafka,ternmq", List.of("kafka", "ternmq"));
         nodeCount = Integer.parseInt(options.oneOf("nodes", "1", "3"));
         diskMib = options.positiveCount("disk-mib", 256);
@@ -64,6 +66,16 @@ public final class AgeingBench {
 
     public int run() throws IOException, InterruptedException, ExecutionException {
         Children.endWithThisProcess();
+        if (parts.contains("turns")) {
+            compareServers();
+        }
+        if (parts.contains("follower")) {
+            new ReturningFollower(tern, work, out).run(diskMib / 2);
+        }
+        return 0;
+    }
+
+    private void compareServers() throws IOException, InterruptedException, ExecutionException {
         for (String server : servers) {
             List<LoopDisk> disks = new ArrayList<>();
             try {
@@ -86,7 +98,6 @@ public final class AgeingBench {
         out.println("| figure | " + String.join(" | ", servers) + " |");
         rows.forEach((figure, values) -> out.println("| " + figure + " | " + String.join(" | ", values) + " |"));
         out.flush();
-        return 0;
     }
 
     private long segmentBytes() {
@@ -210,22 +221,27 @@ public final class AgeingBench {
             return false;
         }
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", nodes.address()))) {
-            int leaderPort = admin.describeTopics(List.of("busy"))
-                    .allTopicNames()
-                    .get()
-                    .values()
-                    .iterator()
-                    .next()
-                    .partitions()
-                    .get(0)
-                    .leader()
-                    .port();
+            int leaderPort = leaderPort(admin, "busy");
             int port = nodes.ports().get(nodes.kafkaPorts().get(2) == leaderPort ? 1 : 2);
             nodes.processes().stop(port);
             TimeUnit.MILLISECONDS.sleep(awayTurns * turnMs);
             nodes.processes().restart(port);
         }
         return true;
+    }
+
+    /** Returns the Kafka port of the node that leads a topic's first partition. */
+    static int leaderPort(Admin admin, String topic) throws InterruptedException, ExecutionException {
+        return admin.describeTopics(List.of(topic))
+                .allTopicNames()
+                .get()
+                .values()
+                .iterator()
+                .next()
+                .partitions()
+                .get(0)
+                .leader()
+                .port();
     }
 
     private void put(String server, String figure, String format, double value) {

@@ -68,6 +68,11 @@ final class ServerProcesses implements Server {
         return new ProcessGroup(processes.stream().map(Process::pid).toList());
     }
 
+    /** Returns the one process that listens on the port. */
+    ProcessGroup process(int port) {
+        return new ProcessGroup(List.of(Objects.requireNonNull(byPort.get(port)).pid()));
+    }
+
     @Override
     public long startMs() {
         return startMs;

@@ -96,7 +96,11 @@ record TernMqCluster(Path distributionDirectory, Path workDirectory, int shards,
     }
 
     private List<Path> directories(List<Integer> ports) {
-        return ports.stream().map(port -> dataDirectory().resolve("n" + port)).toList();
+        return ports.stream().map(this::directory).toList();
+    }
+
+    Path directory(int port) {
+        return dataDirectory().resolve("n" + port);
     }
 
     private void startNodes(ServerProcesses servers, List<Integer> ports, List<Path> data, List<String> options)

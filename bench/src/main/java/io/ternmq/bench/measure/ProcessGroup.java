@@ -93,6 +93,11 @@ public record ProcessGroup(List<Long> pids) {
         return sum("io", "write_bytes");
     }
 
+    /** Returns the bytes of all read calls so far, whether from the disk, the page cache or a socket. */
+    public long readBytes() {
+        return sum("io", "rchar");
+    }
+
     private long sum(String file, String field) {
         long sum = 0;
         for (long pid : pids) {
