@@ -606,8 +606,11 @@ public final class LogReader {
         return Probe.at(segment, position, limit, scratch);
     }
 
-    /** Returns the timestamp of the oldest retained entry in epoch milliseconds, or -1 if it cannot be read. */
-    public long oldestMs(ReadScratch scratch) {
+    /**
+     * Returns when the first retained entry was written, in epoch milliseconds, or -1 if it cannot be read. A moved
+     * message may be older.
+     */
+    public long firstEntryMs(ReadScratch scratch) {
         Segment segment = files.acquire(bounds.startPosition());
         if (segment == null) {
             return -1;

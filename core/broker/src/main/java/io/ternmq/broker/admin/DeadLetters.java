@@ -151,7 +151,7 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
                     name -> shard.catalog().topic(name) != null,
                     DeletedTopics.of(shard.broker().catalog()).containsOriginOf(record));
             Map<String, String> added = new HashMap<>();
-            added.put(PropertyNames.REDRIVEN_FROM, new OffsetMessageId(record.storeHost(), record.position()).encode());
+            added.put(PropertyNames.REDRIVEN_FROM, MessageViews.offsetId(record, shard));
             if (resend.isRetry()) {
                 // The retry must name the topic that the group consumes.
                 String source = ResentProperties.deadLetterSource(record::property);

@@ -46,12 +46,15 @@ public final class MessageViews {
         String original = Names.isRetryTopic(topic) ? record.property(PropertyNames.RETRY_TOPIC) : null;
         return of(
                 record,
-                // Where a transactional message was committed is known only to the shard.
-                FormerPosition.isCommitted(record) ? record.position() : FormerPosition.first(record),
+                OffsetMessageId.positionOf(record),
                 original == null ? topic : original,
                 Integer.MAX_VALUE,
                 broker,
                 original == null ? partitionNumber : null);
+    }
+
+    static String offsetId(MessageRecord record, ShardAccess shard) {
+        return new OffsetMessageId(record.storeHost(), origin(record, record.topic(), shard)).encode();
     }
 
     /** Returns the position for the message's offset id, which must not change when the record is moved. */

@@ -1,5 +1,7 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.log.index.Holes;
+import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.send.ProducerTransaction;
 import io.ternmq.shard.ShardStats;
@@ -8,6 +10,7 @@ import io.ternmq.shard.command.StateCommands;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Server-wide statistics. Admin threads only. */
@@ -72,9 +75,17 @@ public final class ServerStats {
     }
 
     /**
-     * Returns the write time of the oldest retained part of the log in epoch milliseconds; -1 if it cannot be read.
+     * Returns how far back the log goes, in epoch milliseconds; -1 if it cannot be read. Only a queue with moved messages
+     * can go back further than the log's first entry, so the other queues are not read.
      */
     public long oldestMs() {
-        return shard.reader().oldestMs(shard.scratch());
+        QueueIndex queues = shard.queues();
+        return shard.broker().catalog().topics().stream()
+                .flatMapToInt(topic -> IntStream.of(topic.queueNos()))
+                .filter(queueNo -> queues.movedEnd(queueNo) > queues.minOffset(queueNo))
+                .mapToLong(queueNo -> shard.reader()
+                        .storeTimeMs(queueNo, Holes.skip(queues, queueNo, queues.minOffset(queueNo)), shard.scratch()))
+                .filter(storedMs -> storedMs >= 0)
+                .reduce(shard.reader().firstEntryMs(shard.scratch()), Math::min);
     }
 }

@@ -2,9 +2,11 @@ package io.ternmq.broker.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.ternmq.admin.DeadLetterAdmin.Batch;
 import io.ternmq.admin.DeadLetterAdmin.Summary;
+import io.ternmq.admin.MessageView;
 import io.ternmq.admin.SentMessage;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.member.Membership;
@@ -103,6 +105,28 @@ class DeadLettersTest {
     }
 
     @Test
+    void aMoveChangesNeitherTheIdThatARedriveNamesNorTheOldestTime() {
+        var brief = Map.of("retention.time", "1s");
+        call(admin -> admin.topics().put(new TopicConfig("fill", 1, 1, Permission.ALL, false, brief)));
+        call(admin -> admin.topics().put(TopicConfig.of("orders", 1)));
+        call(admin -> admin.topics().put(TopicConfig.of(Names.deadLetterTopic(GROUP), 1)));
+        send(
+                Names.deadLetterTopic(GROUP),
+                Map.of(PropertyNames.DEAD_LETTER_ORIGIN_TOPIC, "orders", PropertyNames.KEYS, "k"),
+                10);
+        MessageView letter = firstOf(Names.deadLetterTopic(GROUP));
+
+        moveAll();
+        redrive(0L);
+
+        long oldestMs = call(admin -> admin.serverStats().oldestMs());
+        assertAll(
+                () -> assertThat(oldestMs).isEqualTo(letter.stored().toEpochMilli()),
+                () -> assertThat(firstOf("orders").properties())
+                        .containsEntry(PropertyNames.REDRIVEN_FROM, letter.offsetId()));
+    }
+
+    @Test
     void aPurgeDeletesTheTopicAndItsMarksInOneCommit() {
         String topic = Names.deadLetterTopic(GROUP);
         call(admin -> admin.topics().put(TopicConfig.of("orders", 1)));
@@ -122,6 +146,10 @@ class DeadLettersTest {
         call(admin -> admin.deadLetters().purge(GROUP));
 
         assertThat(hasMarks).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(false);
+    }
+
+    private MessageView firstOf(String topic) {
+        return call(admin -> admin.messages().byKey(topic, "k", 1, 0)).get(0);
     }
 
     private void redrive(Long... offsets) {

@@ -5,14 +5,18 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.receive.LeasedMessageSink;
 import io.ternmq.protocol.receive.ReceiveCollector;
 import io.ternmq.protocol.receive.ReceiveOutcome;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.lease.Leases;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +31,7 @@ record LeaseMessages(
     @Override
     public void execute(LocalShard shard, Client client, Callback<Received> callback) {
         Receive receive = query.admit(shard, client, waitMs).queueId(queueId == null ? Receive.ANY_QUEUE : queueId);
-        BrokerServices.of(shard).receive(client, receive, new Copier(shard.number(), client.memory(), callback));
+        BrokerServices.of(shard).receive(client, receive, new Copier(shard, client.memory(), callback));
     }
 
     @Override
@@ -51,14 +55,14 @@ record LeaseMessages(
     }
 
     private final class Copier implements ReceiveCollector {
-        private final int shard;
+        private final LocalShard shard;
         private final MemoryLimit.Share memory;
         private final Callback<Received> callback;
         private List<Delivery> deliveries = new ArrayList<>();
         private long popTimeMs;
         private long bytes;
 
-        Copier(int shard, MemoryLimit.Share memory, Callback<Received> callback) {
+        Copier(LocalShard shard, MemoryLimit.Share memory, Callback<Received> callback) {
             this.shard = shard;
             this.memory = memory;
             this.callback = callback;
@@ -83,8 +87,15 @@ record LeaseMessages(
             bytes += entry.length();
             byte[] copy = new byte[entry.length()];
             record.buffer().getBytes(entry.index(), copy);
-            LeaseId lease =
-                    new LeaseId(shard, query.group(), entry.topic(), entry.queueId(), entry.offset(), popTimeMs);
+            if (FormerPosition.isCommitted(record)) {
+                // The offset id must survive a move, and only this shard knows where the message was committed.
+                Shard stored = shard.broker().shard();
+                long origin = FormerPosition.origin(
+                        stored.reader(), stored.queues(), entry.from().queueNo(), record);
+                ByteBuffer.wrap(copy).putLong(MessageRecordLayout.PHYSICAL_OFFSET, origin);
+            }
+            LeaseId lease = new LeaseId(
+                    shard.number(), query.group(), entry.topic(), entry.queueId(), entry.offset(), popTimeMs);
             deliveries.add(new Delivery(lease, popTimeMs + query.leaseMs(), entry.reconsumeTimes() + 1, copy));
             return LeasedMessageSink.Result.TAKEN;
         }

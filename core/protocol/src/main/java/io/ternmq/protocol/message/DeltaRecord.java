@@ -114,7 +114,7 @@ public final class DeltaRecord {
         return storeTimeDelta;
     }
 
-    long preparedPositionDelta() {
+    public long preparedPositionDelta() {
         return preparedPositionDelta;
     }
 

@@ -18,6 +18,30 @@ public record OffsetMessageId(HostAddress host, long position) {
     public static final int TEXT_LENGTH_IPV4 = 2 * (MessageRecordLayout.HOST_BYTES_IPV4 + Long.BYTES);
     public static final int TEXT_LENGTH_IPV6 = 2 * (MessageRecordLayout.HOST_BYTES_IPV6 + Long.BYTES);
 
+    /** A gateway that presents several shards as one broker puts the shard's number into the bits from here on. */
+    public static final int SHARD_SHIFT = 56;
+
+    /** Returns the id of a stored message; see {@link #positionOf}. */
+    public static OffsetMessageId of(MessageRecord record) {
+        return new OffsetMessageId(record.storeHost(), positionOf(record));
+    }
+
+    /**
+     * Returns the position in a message's id. A record that was moved to free its segment keeps its first position in the
+     * prepared-transaction offset, so that its id stays the same. A transactional message needs that field for its half
+     * message. The result is then its current position, because only the shard knows the first.
+     */
+    public static long positionOf(MessageRecord record) {
+        return positionOf(record.sysFlag(), record.position(), record.preparedTransactionOffset());
+    }
+
+    /** Like {@link #positionOf(MessageRecord)}, from those fields of a record. */
+    public static long positionOf(int sysFlag, long position, long preparedTransactionOffset) {
+        return preparedTransactionOffset == 0 || (sysFlag & SysFlag.TRANSACTION_MASK) != 0
+                ? position
+                : preparedTransactionOffset | (position & (-1L << SHARD_SHIFT));
+    }
+
     /** Parses an id, ignoring case. */
     public static OffsetMessageId decode(String text) {
         if ((text.length() != TEXT_LENGTH_IPV4 && text.length() != TEXT_LENGTH_IPV6)

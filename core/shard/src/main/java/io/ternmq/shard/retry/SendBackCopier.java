@@ -204,7 +204,7 @@ public final class SendBackCopier {
             properties.putIfAbsent(PropertyNames.RETRY_TOPIC, record.topic());
         }
         properties.putIfAbsent(
-                PropertyNames.ORIGIN_MESSAGE_ID, new OffsetMessageId(record.storeHost(), record.position()).encode());
+                PropertyNames.ORIGIN_MESSAGE_ID, OffsetMessageId.of(record).encode());
         properties.remove(PropertyNames.DELAY_LEVEL);
         properties.remove(PropertyNames.ORIGIN_DELETED);
         if (ResentProperties.deadLetterSource(properties::get) != null && isOriginDeleted.test(record)) {

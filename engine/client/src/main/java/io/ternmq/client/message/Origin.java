@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param topic the record's topic, which may be a retry topic
  * @param storeHost null for a reply, which is not stored
- * @param position its position in the broker's log
+ * @param position the position of its offset id, by which the broker finds it
  * @param reserved the system properties, hidden from applications
  * @param isPacked whether the body is still compressed, because it is corrupt or its codec is not on the class path
  */

@@ -10,6 +10,7 @@ import io.ternmq.protocol.batch.BatchSlice;
 import io.ternmq.protocol.message.DeltaRecord;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.RecordBatchLayout;
 import io.ternmq.protocol.remoting.FrameBody;
 import java.nio.ByteBuffer;
@@ -171,6 +172,8 @@ final class RecordBatchReader {
     }
 
     private void readDeltas(StoredMessage base, EncodedDetails details) {
+        long basePosition = record.position();
+        long basePrepared = record.preparedTransactionOffset();
         long baseBornMs = record.bornTimestamp();
         long baseStoreMs = record.storeTimestamp();
         int bornHostBytes = MessageRecordLayout.bornHostBytes(record.sysFlag());
@@ -180,12 +183,16 @@ final class RecordBatchReader {
                         + " of " + view.capacity() + " does not fit its batch or the response");
             }
             readTimes(baseBornMs + delta.bornTimeDelta(), baseStoreMs + delta.storeTimeDelta());
-            messages.add(message(base, details));
+            long position = OffsetMessageId.positionOf(
+                    details.sysFlag(),
+                    basePosition + delta.positionDelta(),
+                    basePrepared + delta.preparedPositionDelta());
+            messages.add(message(base, details, position));
             at = delta.endIndex();
         } while (isAtDelta());
     }
 
-    private StoredMessage message(StoredMessage base, EncodedDetails details) {
+    private StoredMessage message(StoredMessage base, EncodedDetails details, long position) {
         byte[] body = new byte[delta.bodyLength()];
         view.getBytes(delta.bodyIndex(), body);
         byte[] own = null;
@@ -202,7 +209,7 @@ final class RecordBatchReader {
                 storedAt,
                 new SharedDetails(
                         details,
-                        details.position() + delta.positionDelta(),
+                        position,
                         (char) delta.prefixLength(),
                         (char) delta.ownLength(),
                         (char) delta.suffixLength(),

@@ -7,6 +7,7 @@ import io.ternmq.admin.NameEscaping;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.PropertyScanner;
 import io.ternmq.protocol.message.SysFlag;
@@ -104,7 +105,7 @@ public final class RecordReader {
                 broker,
                 storedTopic,
                 queueId,
-                record.position(),
+                OffsetMessageId.positionOf(record),
                 properties,
                 isCompressed && body == stored,
                 record.storeHost(),
@@ -127,7 +128,7 @@ public final class RecordReader {
                 broker,
                 recordTopic.read(batch.buffer(), batch.topicIndex(), batch.topicLength()),
                 batch.queueId(),
-                batch.position(),
+                OffsetMessageId.positionOf(batch),
                 new byte[0],
                 false,
                 batch.storeHost(),

@@ -104,6 +104,8 @@ class RecordBatchReaderTest {
                 case 3 -> fields.queueId(random.nextInt(3));
                 case 4 -> fields.reconsumeTimes(random.nextInt(3));
                 case 5 -> fields.sysFlag(random.nextInt(3) == 0 ? SysFlag.COMPRESSED : 0);
+                case 6, 7 -> fields.preparedTransactionOffset(random.nextInt(3) * 100L);
+                case 8 -> fields.sysFlag(SysFlag.TRANSACTION_COMMIT);
                 default -> {}
             }
             byte[] body = new byte[random.nextInt(20)];

@@ -47,6 +47,19 @@ class RecordReaderTest {
     }
 
     @Test
+    void aMovedMessageHasItsFirstPositionInTheShardThatAGatewayHasNamed() throws Exception {
+        long shard = 3L << 56;
+        MessageExt moved = message("one", 4);
+        moved.setCommitLogOffset(shard | 9_000);
+        moved.setPreparedTransactionOffset(77);
+
+        List<StoredMessage> read = new RecordReader("orders", "broker-a")
+                .read(Unpooled.wrappedBuffer(MessageDecoder.encode(moved, false)));
+
+        assertThat(Origin.of(read.get(0)).position()).isEqualTo(shard | 77);
+    }
+
+    @Test
     void fieldsThatDifferBetweenMessagesAreDecodedAgain() throws Exception {
         ByteBuf body = Unpooled.buffer();
         for (int i = 0; i < 20; i++) {

@@ -39,7 +39,7 @@ public final class EmbeddedMessageDecoder {
         return new StoredMessage(
                 new Partition(topic, broker, record.queueId()),
                 record.queueOffset(),
-                id == null ? new OffsetMessageId(record.storeHost(), record.position()).encode() : id,
+                id == null ? OffsetMessageId.of(record).encode() : id,
                 BodyDecompression.decompress(record.sysFlag(), record.body()),
                 StoredMessage.SenderHeaders.of(all),
                 userProperties,

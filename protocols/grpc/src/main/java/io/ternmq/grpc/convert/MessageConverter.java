@@ -184,7 +184,7 @@ public final class MessageConverter {
      */
     private static String messageId(MessageRecord record, Map<String, String> properties) {
         String uniqueKey = properties.get(PropertyNames.UNIQUE_KEY);
-        return uniqueKey == null ? new OffsetMessageId(record.storeHost(), record.position()).encode() : uniqueKey;
+        return uniqueKey == null ? OffsetMessageId.of(record).encode() : uniqueKey;
     }
 
     private static long number(@Nullable String text) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class ShardAddressing {
 
     private static final String MERGED_SUFFIX = "-all";
-    private static final int SHARD_SHIFT = 56;
+    private static final int SHARD_SHIFT = OffsetMessageId.SHARD_SHIFT;
     private static final long POSITION_MASK = (1L << SHARD_SHIFT) - 1;
 
     // RocketMQ's version numbers. The Java client sends broker names from 4.9.5 on, except in 5.0.

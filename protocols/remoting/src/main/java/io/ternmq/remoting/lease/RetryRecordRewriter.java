@@ -49,6 +49,7 @@ final class RetryRecordRewriter {
                     .topic(pop.topic().getBytes(StandardCharsets.UTF_8))
                     .queueId(queueId)
                     .reconsumeTimes(reconsumeTimes)
+                    .preparedTransactionOffset(record.preparedTransactionOffset())
                     .properties(MessageProperties.format(properties));
             MessageRecordEncoder encoder = new MessageRecordEncoder();
             UnsafeBuffer buffer = new UnsafeBuffer(new byte[encoder.encodedLength(fields)]);
