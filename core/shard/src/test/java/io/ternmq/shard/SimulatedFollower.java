@@ -71,6 +71,7 @@ final class SimulatedFollower {
         if (follower.log().endPosition() < leader.deleted().end()) {
             boolean keepsIndexes =
                     ++copyCount % 4 != 0 && follower.featureLevel().has(Feature.KEPT_INDEXES);
+            long ownCheckpoint = follower.log().checkpointedPosition();
             follower.close();
             if (keepsIndexes) {
                 KeptIndexes.keep(followerDisk.root());
@@ -82,6 +83,11 @@ final class SimulatedFollower {
             }
             copyFiles(leader);
             follower = openFollower();
+            if (keepsIndexes && ownCheckpoint > leader.startPosition()) {
+                assertThat(follower.log().recoveryReport().indexRebuilt())
+                        .as("the follower has rebuilt its indexes")
+                        .isFalse();
+            }
             if (copyCount % 3 == 0) { // before it has a checkpoint of its own
                 followerDisk.kill();
                 follower = openFollower();
