@@ -29,8 +29,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 final class ReturningFollower {
     private static final String ARCHIVE = "archive";
     private static final String BUSY = "busy";
-    private static final int RECORDS_PER_MIB = 16;
-    private static final int MISSED_MIB = 50;
+    private static final int RECORDS_PER_MIB = 4;
+/** More than a Raft log keeps. The leader could otherwise send the freed entries from there. */
+private static final int MISSED_MIB = 80;
     /** These follow the other missed records and always stay, so that the follower has something to fetch. */
     private static final int MISSED_ARCHIVE_MIB = 10;
 
@@ -45,6 +46,7 @@ final class ReturningFollower {
 
     private final TernMqCluster cluster;
     private final PrintStream out;
+private int archivedMib;
 
     ReturningFollower(Path tern, Path work, PrintStream out) {
         this.cluster = new TernMqCluster(tern, work, 1);
@@ -58,10 +60,8 @@ final class ReturningFollower {
                     .all()
                     .get();
             out.println("| archive, MiB | read with nothing freed, MiB | read after freeing, MiB | ratio |");
-            int sentMib = 0;
             for (int mib : new int[] {archiveMib, 10 * archiveMib}) {
-                send(ARCHIVE, mib - sentMib);
-                sentMib = mib;
+                send(ARCHIVE, Math.max(0, mib - archivedMib - MISSED_MIB));
                 double kept = readMibAfterMissing(ARCHIVE, nodes, admin);
                 double freed = readMibAfterMissing(BUSY, nodes, admin);
                 out.printf(Locale.ROOT, "| %d | %.0f | %.0f | %.2f × |%n", mib, kept, freed, freed / kept);
@@ -79,7 +79,9 @@ final class ReturningFollower {
         int index = TernMqCluster.kafkaPorts().indexOf(AgeingBench.leaderPort(admin, ARCHIVE));
         int leader = TernMqCluster.NODES.get(index);
         int follower = TernMqCluster.NODES.get((index + 1) % TernMqCluster.NODES.size());
-        DiskCounters.awaitQuiet(nodes.processes());
+        // A starting node reads its Raft log, which must therefore be full before both absences.
+send(ARCHIVE, MISSED_MIB);
+DiskCounters.awaitQuiet(nodes.processes());
         nodes.stop(follower);
         List<String> before = segments(leader);
         send(topic, MISSED_MIB);
@@ -90,7 +92,8 @@ final class ReturningFollower {
             await("the leader has freed no segment", () -> !segments(leader).containsAll(missed));
         }
         cluster.startAgain(nodes, follower, SETTINGS);
-        String lastMissed = missed.get(missed.size() - 1);
+        if (topic.equals(BUSY)) { nodes.awaitOutput("ternmq-" + follower, "Copying the log from"); }
+String lastMissed = missed.get(missed.size() - 1);
         await(
                 "the follower has not caught up",
                 () -> segments(follower).stream().anyMatch(name -> name.compareTo(lastMissed) > 0));
@@ -108,7 +111,8 @@ final class ReturningFollower {
     }
 
     private void send(String topic, int mib) throws InterruptedException, ExecutionException {
-        byte[] value = new byte[(1 << 20) / RECORDS_PER_MIB];
+        archivedMib += topic.equals(ARCHIVE) ? mib : 0;
+byte[] value = new byte[(1 << 20) / RECORDS_PER_MIB];
         new Random(1).nextBytes(value);
         try (var producer = new KafkaProducer<>(
                 Map.of("bootstrap.servers", cluster.kafkaAddress()),
