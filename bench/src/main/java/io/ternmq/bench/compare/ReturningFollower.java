@@ -30,8 +30,8 @@ final class ReturningFollower {
     private static final String ARCHIVE = "archive";
     private static final String BUSY = "busy";
     private static final int RECORDS_PER_MIB = 4;
-/** More than a Raft log keeps. The leader could otherwise send the freed entries from there. */
-private static final int MISSED_MIB = 80;
+    /** More than a Raft log keeps. The leader could otherwise send the freed entries from there. */
+    private static final int MISSED_MIB = 80;
     /** These follow the other missed records and always stay, so that the follower has something to fetch. */
     private static final int MISSED_ARCHIVE_MIB = 10;
 
@@ -46,7 +46,7 @@ private static final int MISSED_MIB = 80;
 
     private final TernMqCluster cluster;
     private final PrintStream out;
-private int archivedMib;
+    private int archivedMib;
 
     ReturningFollower(Path tern, Path work, PrintStream out) {
         this.cluster = new TernMqCluster(tern, work, 1);
@@ -80,8 +80,8 @@ private int archivedMib;
         int leader = TernMqCluster.NODES.get(index);
         int follower = TernMqCluster.NODES.get((index + 1) % TernMqCluster.NODES.size());
         // A starting node reads its Raft log, which must therefore be full before both absences.
-send(ARCHIVE, MISSED_MIB);
-DiskCounters.awaitQuiet(nodes.processes());
+        send(ARCHIVE, MISSED_MIB);
+        DiskCounters.awaitQuiet(nodes.processes());
         nodes.stop(follower);
         List<String> before = segments(leader);
         send(topic, MISSED_MIB);
@@ -92,8 +92,10 @@ DiskCounters.awaitQuiet(nodes.processes());
             await("the leader has freed no segment", () -> !segments(leader).containsAll(missed));
         }
         cluster.startAgain(nodes, follower, SETTINGS);
-        if (topic.equals(BUSY)) { nodes.awaitOutput("ternmq-" + follower, "Copying the log from"); }
-String lastMissed = missed.get(missed.size() - 1);
+        if (topic.equals(BUSY)) {
+            nodes.awaitOutput("ternmq-" + follower, "Copying the log from");
+        }
+        String lastMissed = missed.get(missed.size() - 1);
         await(
                 "the follower has not caught up",
                 () -> segments(follower).stream().anyMatch(name -> name.compareTo(lastMissed) > 0));
@@ -112,7 +114,7 @@ String lastMissed = missed.get(missed.size() - 1);
 
     private void send(String topic, int mib) throws InterruptedException, ExecutionException {
         archivedMib += topic.equals(ARCHIVE) ? mib : 0;
-byte[] value = new byte[(1 << 20) / RECORDS_PER_MIB];
+        byte[] value = new byte[(1 << 20) / RECORDS_PER_MIB];
         new Random(1).nextBytes(value);
         try (var producer = new KafkaProducer<>(
                 Map.of("bootstrap.servers", cluster.kafkaAddress()),
