@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Message;
+import io.ternmq.MessageSelection;
 import io.ternmq.ReceivedMessage;
-import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
 import io.ternmq.junit.TestClock;
 import io.ternmq.junit.WithTernMQ;
@@ -24,16 +24,34 @@ class RecipesTest {
 
     @Test
     void onlyTheUnpaidOrderTimesOut(TernMQ mq, TestClock clock) {
-        String handle = place(mq, "paid");
-        String unused = place(mq, "unpaid");
+        String order = "paid";
+        place(mq, order);
+        place(mq, "unpaid");
         mq.consumer("expiry")
                 .on("timeouts", due -> cancelUnlessPaid(due.text()))
                 .start();
 
-        mq.recall("timeouts", handle); // when the order is paid
+        mq.cancel("timeouts", order); // when the order is paid
         clock.advance(Duration.ofMinutes(30));
 
         await().atMost(PATIENCE).untilAsserted(() -> assertThat(events).containsExactly("due unpaid"));
+    }
+
+    @Test
+    void editsEverySecondAreIndexedEveryTenSeconds(TernMQ mq, TestClock clock) {
+        String document = "doc-42";
+        for (int second = 0; second < 20; second++) {
+            mq.send(Message.to("reindex")
+                    .replacing(document)
+                    .body(document)
+                    .delay(Duration.ofSeconds(2))
+                    .atMost(Duration.ofSeconds(10)));
+            clock.advance(Duration.ofSeconds(1));
+        }
+
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(mq.admin().messages("reindex").browse(MessageSelection.ALL))
+                        .hasSize(2));
     }
 
     @Test
@@ -47,9 +65,8 @@ class RecipesTest {
         await().atMost(PATIENCE).untilAsserted(() -> assertThat(events).containsExactlyInAnyOrder("v2 42", "v1 43"));
     }
 
-    private static String place(TernMQ mq, String order) {
-        SendReceipt timeout = mq.send(Message.to("timeouts").body(order).delay(Duration.ofMinutes(30)));
-        return timeout.recallHandle().orElseThrow(); // store it with the order
+    private static void place(TernMQ mq, String order) {
+        mq.send(Message.to("timeouts").replacing(order).body(order).delay(Duration.ofMinutes(30)));
     }
 
     private void cancelUnlessPaid(String order) {

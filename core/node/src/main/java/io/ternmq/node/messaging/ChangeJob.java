@@ -5,6 +5,7 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -13,6 +14,8 @@ import io.ternmq.protocol.send.JobRequest;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.shard.catalog.Partitioner;
+import io.ternmq.shard.catalog.Topic;
 import java.util.Objects;
 
 /**
@@ -24,6 +27,13 @@ public record ChangeJob(Send send, JobRequest job) implements ShardRequest<JobOu
     @Override
     public void execute(LocalShard shard, Client client, Callback<JobOutcome> callback) {
         check(client.principal(), shard.broker().shard().featureLevel());
+        Topic topic = shard.broker().catalog().topic(send.topic());
+        PartitionMap map = topic == null ? null : topic.map();
+        if (map != null && Partitioner.jobShard(map, job.key()) != shard.number()) {
+            // The topic was deleted and created again, and one of the two nodes does not know that yet.
+            throw new RejectedException(
+                    ErrorCode.BUSY, "the partitions of the topic '" + send.topic() + "' are changing; try again");
+        }
         BrokerServices services = BrokerServices.of(shard);
         if (job.isCancel()) {
             services.recalls.cancel(client, send.topic(), job, callback);

@@ -67,10 +67,8 @@ final class ShardChooser {
                 layout.map().shardAt(Partitioner.hashedShard(id, layout.map().shardCount())));
     }
 
-    /** Returns the shard in which a keyed job waits. It is one of the topic's first shards, so growth never moves it. */
     ShardHandle byJobKey(KeyRouting layout, String key) {
-        return shard(
-                layout.map().shardAt(Partitioner.hashedShard(key, layout.map().initialShardCount())));
+        return shard(Partitioner.jobShard(layout.map(), key));
     }
 
     /** Returns the shard of a compacted topic's message without an ordering key. */

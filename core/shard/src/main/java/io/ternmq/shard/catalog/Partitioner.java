@@ -99,6 +99,11 @@ public final class Partitioner {
         return (int) (((key.hashCode() * FIBONACCI_MULTIPLIER) >>> SHIFT) % shards);
     }
 
+    /** Returns the shard in which a keyed job waits. It is one of the topic's first shards, so growth never moves it. */
+    public static int jobShard(PartitionMap map, String jobKey) {
+        return map.shardAt(hashedShard(jobKey, map.initialShardCount()));
+    }
+
     /** Jump consistent hash. */
     static int legacyQueue(String key, int queues) {
         long state = key.hashCode();

@@ -57,6 +57,7 @@ class ManualProgramsTest {
         "README.md, A first program",
         "docs/learn/concepts.md, Example",
         "docs/learn/messages.md, Example",
+        "docs/learn/keyed-jobs.md, Example",
         "docs/learn/lanes.md, Example",
         "docs/learn/migrating.md, 'Global order, hooks and selectors'",
         "docs/learn/schedules.md, Example",
