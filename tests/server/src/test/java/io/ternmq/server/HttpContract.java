@@ -130,7 +130,7 @@ final class HttpContract {
         for (String request : List.of(
                 "/cancel?",
                 "?delay=1h&request-id=1&",
-                "?delay=1h&",
+                "?delay=1h&expire-after=1h&",
                 "?delay=1h&unless-pending&",
                 "/cancel?",
                 "?delay=1h&request-id=1&",

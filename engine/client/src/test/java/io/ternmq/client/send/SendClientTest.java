@@ -3,6 +3,9 @@ package io.ternmq.client.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.protocol.send.JobRequest;
+import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.UnsupportedException;
 import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.client.message.Bodies;
@@ -60,7 +63,17 @@ class SendClientTest {
                 .endsWith(RequestCode.SEND_MESSAGE_V2, RequestCode.SEND_BATCH_MESSAGE);
     }
 
-    /** As of a broker that has moved: whatever is sent there finds out. */
+    @Test
+void aServerWithoutKeyedJobsGetsNoPlainSendInstead() {
+ server.behave(LocalBroker.routes(Map.of("a", server.address()), asked -> new LocalServer.Answer(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, Map.of())));
+ OutgoingMessage job = new OutgoingMessage("id", Message.to("orders").delay(Duration.ofHours(1)), new byte[0]).asJob(new JobRequest(JobRequest.Action.REPLACE, "42", 0, "1"));
+
+ assertThat(sendClient.send(routeCache.writable("orders").join().get(0), job)).failsWithin(Duration.ofSeconds(25)).withThrowableThat().havingCause()
+  .isInstanceOf(UnsupportedException.class).withMessageContaining("the server has no keyed jobs");
+ assertThat(LocalBroker.asked(server, RequestCode.SEND_MESSAGE_V2)).isEmpty();
+}
+
+/** As of a broker that has moved: whatever is sent there finds out. */
     @ParameterizedTest
     @MethodSource("ways")
     void aRouteThatLedNowhereIsAskedForAnew(BiConsumer<SendClient, Partition> way) {

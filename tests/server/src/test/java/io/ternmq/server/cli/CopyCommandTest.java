@@ -3,6 +3,7 @@ package io.ternmq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.JobResult;
 import io.ternmq.Lease;
 import io.ternmq.Message;
 import io.ternmq.Partition;
@@ -135,7 +136,23 @@ class CopyCommandTest {
                 .toList();
     }
 
-    private static void administer(TernMQ mq, Consumer<ServerAdmin> operations) {
+    @Test
+void aPendingJobKeepsItsKey() {
+ String from = create(Kind.FILE);
+ String to = create(Kind.FILE);
+ try (TernMQ mq = TernMQ.open(from)) {
+  mq.producer().timeout(PATIENCE).open().send(Message.to(ORDERS).key("own").replacing("42").delay(Duration.ofHours(1)));
+ }
+
+ copy(0, from, to);
+
+ try (TernMQ mq = TernMQ.open(to)) {
+  assertThat(mq.admin().delayed(ORDERS).next(2)).flatMap(entry -> entry.message().keys()).containsExactly("own");
+  assertThat(mq.producer().timeout(PATIENCE).open().cancel(ORDERS, "42")).isEqualTo(JobResult.CANCELLED);
+ }
+}
+
+private static void administer(TernMQ mq, Consumer<ServerAdmin> operations) {
         operations.accept(EngineMQ.engineOf(mq).serverAdmin());
     }
 
