@@ -161,7 +161,14 @@ final class DelayedCopy {
         if (jobKey != null
                 && reserved.isEmpty()
                 && delayed.dueMs() > engine.clock().millis()) {
-            message = new OutgoingMessage(message.id(), message.message(), message.body(), message.reserved(), 0, message.original(), new JobRequest(JobRequest.Action.REPLACE, jobKey, 0, ""));
+            message = new OutgoingMessage(
+                    message.id(),
+                    message.message(),
+                    message.body(),
+                    message.reserved(),
+                    0,
+                    message.original(),
+                    new JobRequest(JobRequest.Action.REPLACE, jobKey, 0, ""));
         }
         topic.prepareSend();
         inFlight.add(sides.to()

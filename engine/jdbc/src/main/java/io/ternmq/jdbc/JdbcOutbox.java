@@ -11,7 +11,6 @@ import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQException;
 import io.ternmq.TopicSettings;
-import io.ternmq.UnsupportedException;
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.problem.ProblemKind;
@@ -90,11 +89,12 @@ final class JdbcOutbox implements TransactionOutbox {
 
     @Override
     public SendReceipt send(OutgoingMessage message, Object resource) {
-        if (message.job() != null) {
-            throw new UnsupportedException("a keyed job in an outbox");
-        }
+
         SendReceipt stored = database.joining(resource).send(OutboxEnvelopes.wrap(store.topic(), message));
         relay.expect();
+        if (message.job() != null) {
+            return OutgoingMessage.jobReceipt(message.id(), message.message().topic(), null);
+        }
         return new SendReceipt(
                 message.id(),
                 new Partition(message.message().topic(), "", -1),

@@ -153,7 +153,7 @@ final class JobProgram extends Program {
     }
 
     private void transaction(String key) throws SQLException {
-        if (!target.has(EngineFeature.JOINING)) {
+        if (!target.hasDatabase()) {
             return;
         }
         boolean isDeferred = target.setup == Target.Setup.OUTBOX;

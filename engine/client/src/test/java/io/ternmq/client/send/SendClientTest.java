@@ -3,11 +3,9 @@ package io.ternmq.client.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.protocol.send.JobRequest;
-import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.UnsupportedException;
 import io.ternmq.Message;
 import io.ternmq.Partition;
+import io.ternmq.UnsupportedException;
 import io.ternmq.client.message.Bodies;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
@@ -18,6 +16,8 @@ import io.ternmq.client.wire.TurnedConnections;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.protocol.send.JobRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -64,16 +64,23 @@ class SendClientTest {
     }
 
     @Test
-void aServerWithoutKeyedJobsGetsNoPlainSendInstead() {
- server.behave(LocalBroker.routes(Map.of("a", server.address()), asked -> new LocalServer.Answer(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, Map.of())));
- OutgoingMessage job = new OutgoingMessage("id", Message.to("orders").delay(Duration.ofHours(1)), new byte[0]).asJob(new JobRequest(JobRequest.Action.REPLACE, "42", 0, "1"));
+    void aServerWithoutKeyedJobsGetsNoPlainSendInstead() {
+        server.behave(LocalBroker.routes(
+                Map.of("a", server.address()),
+                asked -> new LocalServer.Answer(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, Map.of())));
+        OutgoingMessage job = new OutgoingMessage("id", Message.to("orders").delay(Duration.ofHours(1)), new byte[0])
+                .asJob(new JobRequest(JobRequest.Action.REPLACE, "42", 0, "1"));
 
- assertThat(sendClient.send(routeCache.writable("orders").join().get(0), job)).failsWithin(Duration.ofSeconds(25)).withThrowableThat().havingCause()
-  .isInstanceOf(UnsupportedException.class).withMessageContaining("the server has no keyed jobs");
- assertThat(LocalBroker.asked(server, RequestCode.SEND_MESSAGE_V2)).isEmpty();
-}
+        assertThat(sendClient.send(routeCache.writable("orders").join().get(0), job))
+                .failsWithin(Duration.ofSeconds(25))
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOf(UnsupportedException.class)
+                .withMessageContaining("the server has no keyed jobs");
+        assertThat(LocalBroker.asked(server, RequestCode.SEND_MESSAGE_V2)).isEmpty();
+    }
 
-/** As of a broker that has moved: whatever is sent there finds out. */
+    /** As of a broker that has moved: whatever is sent there finds out. */
     @ParameterizedTest
     @MethodSource("ways")
     void aRouteThatLedNowhereIsAskedForAnew(BiConsumer<SendClient, Partition> way) {

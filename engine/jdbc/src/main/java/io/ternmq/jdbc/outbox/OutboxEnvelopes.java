@@ -13,9 +13,14 @@ import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.message.PropertiesJson;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.send.JobRequest;
+import io.ternmq.runtime.message.EpochMillis;
 import io.ternmq.runtime.message.OutgoingProperties;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -30,6 +35,10 @@ public final class OutboxEnvelopes {
     private static final String TOPIC = "outbox.topic";
     private static final String FIELDS = "outbox.fields";
     private static final String RECALL = "outbox.recall";
+    private static final String JOB = "outbox.job";
+
+    /** No server takes this recall handle, so an older relay rejects a job instead of sending it without its key. */
+    private static final String NO_HANDLE = "(a keyed job, which needs TernMQ 0.4)";
 
     private OutboxEnvelopes() {}
 
@@ -39,6 +48,18 @@ public final class OutboxEnvelopes {
         Map<String, String> fields = new LinkedHashMap<>();
         OutgoingProperties.forEachProperty(message, fields::put);
         fields.putAll(outgoing.reserved());
+        JobRequest job = outgoing.job();
+        if (job != null) { // it waits in the target, which has its key
+            message.delay()
+                    .ifPresent(delay ->
+                            fields.put(PropertyNames.TIMER_DELAY_MS, Long.toString(Math.max(1, delay.toMillis()))));
+            message.deliverAt()
+                    .ifPresent(time -> fields.put(PropertyNames.TIMER_DELIVER_MS, Long.toString(EpochMillis.ms(time))));
+            return to(outbox, message.topic(), job.key())
+                    .id(outgoing.id())
+                    .withProperties(Map.of(FIELDS, PropertiesJson.write(fields), JOB, job.format(), RECALL, NO_HANDLE))
+                    .body(outgoing.body());
+        }
         Message envelope = to(outbox, message.topic(), message.routingKey())
                 .id(outgoing.id())
                 .property(FIELDS, PropertiesJson.write(fields))
@@ -76,7 +97,7 @@ public final class OutboxEnvelopes {
     }
 
     static Optional<String> recallHandle(MessageRow envelope) {
-        return Optional.ofNullable(envelope.all().get(RECALL));
+        return Optional.ofNullable(envelope.all().get(RECALL)).filter(handle -> !handle.equals(NO_HANDLE));
     }
 
     /** Returns the message in an envelope that the database queue has listed. */
@@ -100,13 +121,25 @@ public final class OutboxEnvelopes {
     static OutgoingMessage unwrap(MessageRow envelope) {
         Map<String, String> fields = PropertiesJson.read(envelope.all().getOrDefault(FIELDS, "{}"));
         var original = new OutgoingMessage.Original(envelope.sentMs(), 0);
+        String job = envelope.all().get(JOB);
+        Message message = message(envelope, fields);
         return new OutgoingMessage(
                 envelope.id(),
-                message(envelope, fields),
+                job == null ? message : withDelay(message, fields),
                 envelope.body(),
                 OutgoingMessage.expiryIn(fields),
                 0,
-                original);
+                original,
+                job == null ? null : JobRequest.parse(job));
+    }
+
+    private static Message withDelay(Message job, Map<String, String> fields) {
+        String delayMs = fields.get(PropertyNames.TIMER_DELAY_MS);
+        String timeMs = fields.get(PropertyNames.TIMER_DELIVER_MS);
+        if (delayMs != null) {
+            return job.delay(Duration.ofMillis(Long.parseLong(delayMs)));
+        }
+        return timeMs == null ? job : job.deliverAt(Instant.ofEpochMilli(Long.parseLong(timeMs)));
     }
 
     private static Map<String, String> ofUser(Map<String, String> fields) {

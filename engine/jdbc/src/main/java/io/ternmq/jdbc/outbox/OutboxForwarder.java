@@ -137,6 +137,9 @@ final class OutboxForwarder {
                     return CompletableFuture.completedFuture(false);
                 }
                 OutgoingMessage next = OutboxEnvelopes.unwrap(each.message());
+                if (next.job() != null && run.size() > 1) {
+                    return CompletableFuture.completedFuture(false);
+                }
                 messages.add(next);
                 if (!next.message()
                         .routingKey()

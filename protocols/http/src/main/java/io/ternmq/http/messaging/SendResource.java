@@ -145,8 +145,8 @@ public final class SendResource {
 
     /** Adds the parameters and the body that {@link #message} reads. */
     static Operation.Builder withMessage(Operation.Builder operation, Parameter<?>... own) {
-        Stream<Parameter<?>> ofMessage =
-                Stream.of(ID, KEY, TAG, DELAY, AT, ORDERING_KEY, SINGLE_KEY, PRIORITY, BINARY_KEY, EXPIRE_AFTER, EXPIRE_AT);
+        Stream<Parameter<?>> ofMessage = Stream.of(
+                ID, KEY, TAG, DELAY, AT, ORDERING_KEY, SINGLE_KEY, PRIORITY, BINARY_KEY, EXPIRE_AFTER, EXPIRE_AT);
         return operation
                 .with(Stream.concat(Stream.of(own), ofMessage).toArray(Parameter<?>[]::new))
                 .accepts(MessageBody.class)

@@ -137,22 +137,28 @@ class CopyCommandTest {
     }
 
     @Test
-void aPendingJobKeepsItsKey() {
- String from = create(Kind.FILE);
- String to = create(Kind.FILE);
- try (TernMQ mq = TernMQ.open(from)) {
-  mq.producer().timeout(PATIENCE).open().send(Message.to(ORDERS).key("own").replacing("42").delay(Duration.ofHours(1)));
- }
+    void aPendingJobKeepsItsKey() {
+        String from = create(Kind.FILE);
+        String to = create(Kind.FILE);
+        try (TernMQ mq = TernMQ.open(from)) {
+            mq.producer()
+                    .timeout(PATIENCE)
+                    .open()
+                    .send(Message.to(ORDERS).key("own").replacing("42").delay(Duration.ofHours(1)));
+        }
 
- copy(0, from, to);
+        copy(0, from, to);
 
- try (TernMQ mq = TernMQ.open(to)) {
-  assertThat(mq.admin().delayed(ORDERS).next(2)).flatMap(entry -> entry.message().keys()).containsExactly("own");
-  assertThat(mq.producer().timeout(PATIENCE).open().cancel(ORDERS, "42")).isEqualTo(JobResult.CANCELLED);
- }
-}
+        try (TernMQ mq = TernMQ.open(to)) {
+            assertThat(mq.admin().delayed(ORDERS).next(2))
+                    .flatMap(entry -> entry.message().keys())
+                    .containsExactly("own");
+            assertThat(mq.producer().timeout(PATIENCE).open().cancel(ORDERS, "42"))
+                    .isEqualTo(JobResult.CANCELLED);
+        }
+    }
 
-private static void administer(TernMQ mq, Consumer<ServerAdmin> operations) {
+    private static void administer(TernMQ mq, Consumer<ServerAdmin> operations) {
         operations.accept(EngineMQ.engineOf(mq).serverAdmin());
     }
 

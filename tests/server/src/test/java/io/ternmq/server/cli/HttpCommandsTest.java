@@ -34,7 +34,7 @@ class HttpCommandsTest {
             var tern = new ServerCommands(
                     "http://127.0.0.1:" + server.server().httpPorts().get(0) + "/");
             everydayCommandsWork(tern, mq);
-DatabaseCommandsTest.replacesAndCancelsAKeyedJob(tern);
+            DatabaseCommandsTest.replacesAndCancelsAKeyedJob(tern);
 
             Path admin = folder.resolve("admin.credentials");
             Path shop = folder.resolve("shop.credentials");

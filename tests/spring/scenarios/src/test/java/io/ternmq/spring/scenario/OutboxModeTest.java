@@ -7,6 +7,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ternmq.Message;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
@@ -15,6 +16,7 @@ import io.ternmq.spring.TernTemplate;
 import io.ternmq.spring.boot.TernMQAutoConfiguration;
 import io.ternmq.spring.boot.metrics.MetricsAutoConfiguration;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
@@ -73,10 +75,18 @@ class OutboxModeTest {
                 messages.sendOrdered("orders", "42", "placed");
                 messages.cancel(messages.sendCancellable("orders", "cancelled", Duration.ofMillis(1)));
                 messages.sendDelayed("orders", "reminder", Duration.ofMillis(300));
+                // Each job is skipped unless the one before it was cancelled.
+                Message job = Message.to("orders").unlessPending("42").delay(Duration.ofHours(1));
+                messages.cancel(messages.sendCancellable(job));
+                messages.send(job.body("job").deliverAt(Instant.EPOCH));
+                messages.send(job.unlessPending("43"));
+                messages.cancel("orders", "43");
+                messages.send(job.unlessPending("43").body("other job").atMost(Duration.ofMillis(1)));
             });
 
             await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
-                assertThat(context.getBean(Application.class).received).containsOnly("42 placed", "- reminder");
+                assertThat(context.getBean(Application.class).received)
+                        .containsOnly("42 placed", "- reminder", "- job", "- other job");
                 assertThat(meters.find("ternmq.outbox.lag").gauges())
                         .extracting(Gauge::value)
                         .containsExactly(0.0);
