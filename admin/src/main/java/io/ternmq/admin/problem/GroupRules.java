@@ -65,6 +65,17 @@ public final class GroupRules {
                 .toList();
     }
 
+    /** @param causes by group */
+    public static List<HealthProblem> permitsStalled(Map<String, String> causes) {
+        return causes.entrySet().stream()
+                .sorted(Map.Entry.comparingByKey())
+                .limit(GROUPS_MAX)
+                .map(each -> ProblemKind.PERMITS_STALLED.at(
+                        each.getKey(),
+                        "group '" + each.getKey() + "' waits for the permits of fair keys: " + each.getValue()))
+                .toList();
+    }
+
     private static List<HealthProblem> lagging(Map<String, GroupLag> lags, OffsetAdmin offsets) {
         List<Map.Entry<String, GroupLag>> oldestFirst = lags.entrySet().stream()
                 .sorted(Comparator.comparingLong(each -> -each.getValue().waitingMs()))

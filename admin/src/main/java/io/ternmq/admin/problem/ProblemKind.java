@@ -299,6 +299,11 @@ public enum ProblemKind {
             "the tables keep growing",
             "see the logs of the processes that have the queue open"),
     IDLE_PROCESSES(Weight.DEGRADING, "health", "some of the group's processes get no messages", ""),
+    PERMITS_STALLED(
+            Weight.WARNING,
+            "health",
+            "fair keys with a limit get no messages",
+            "bring back the named shard or process, wait for its leases to end, or remove the group's limits"),
     OUTBOX_BACKLOG(
             Weight.DEGRADING,
             "health",

@@ -28,7 +28,7 @@ record DatabaseHealth(
         Dialect dialect,
         BackgroundFailures failures,
         DatabaseSetup setup,
-        Session.Work<List<HealthProblem>> idleConsumers,
+        Session.Work<List<HealthProblem>> consumerProblems,
         ProblemList problems) {
     private static final String SOURCE = "database";
 
@@ -79,7 +79,7 @@ record DatabaseHealth(
             found.add(ProblemKind.RETENTION_BLOCKED.at(
                     "", "old messages: not deleted although all log tables are in use"));
         }
-        found.addAll(idleConsumers.run(connection));
+        found.addAll(consumerProblems.run(connection));
         return found;
     }
 }

@@ -217,7 +217,7 @@ public final class JdbcEngine implements Engine {
         this.problems = new ProblemList(clock::millis, new ProblemLog());
         problems.watch(() -> LimitRules.check(List.of(limits)));
         this.health = new DatabaseHealth(
-                appending, checkpointing, dialect, failures, database.setup(), consumers::surplusProcesses, problems);
+                appending, checkpointing, dialect, failures, database.setup(), consumers::problems, problems);
         problems.watch(database.setup()::problems);
         every(INSPECTION_EVERY, () -> {
             var unused = checkpointing.run(

@@ -34,6 +34,7 @@ import io.ternmq.node.discovery.ListenerDirectory;
 import io.ternmq.node.discovery.NodeStorage;
 import io.ternmq.node.gateway.Tunnels;
 import io.ternmq.node.messaging.Messaging;
+import io.ternmq.node.permit.PermitTransport;
 import io.ternmq.node.quota.QuotaExchange;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.pubsub.PubSub;
@@ -82,6 +83,7 @@ public final class NodeServices implements AutoCloseable {
         node.setProxyProtocol(plan.proxyProtocol(node::timeMs));
         this.messaging = new Messaging(node);
         Messaging.register(node);
+        PermitTransport.register(node);
         node.register(FindOtherGroups.class, FindConsumedTopics.class);
         PubSub.register(messaging);
         CoordinatedGroups.register(messaging, plan.offsetsRetentionMs(), plan.initialRebalanceDelayMs());

@@ -20,6 +20,7 @@ import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.messaging.FindUnfinished;
 import io.ternmq.node.messaging.ForwardTransport;
+import io.ternmq.node.permit.PermitTransport;
 import io.ternmq.server.settings.DataDirectory;
 import io.ternmq.server.settings.LiveSettings;
 import io.ternmq.server.settings.NodePlan;
@@ -68,6 +69,10 @@ public final class ShardServer implements AutoCloseable {
             closers.push(settings.subscribe(limits -> shard.setLimits(limits.runningShard())));
             shard.setPeerGroups(FindOtherGroups.peersOf(runtime.node(), plan.number()));
             shard.leases().setPeerProgress(FindUnfinished.peersOf(runtime.node(), plan.number()));
+            shard.leases()
+                    .setPermitLender(
+                            new PermitTransport(runtime.node(), shard, plan.number(), cluster.knowsAllShards()),
+                            shard.catalog().groups());
             // The holds apply even if this shard or node does not serve MQTT, because the stored sessions remain.
             long expiryMs = plan.mqttSessionExpiryMsMax();
             var holds = new MetadataHolds(runtime.node().router().metadata(), settings, expiryMs);
@@ -167,6 +172,7 @@ public final class ShardServer implements AutoCloseable {
     /** Starts the work that the metadata shard has only if there are other shards. Does nothing the second time. */
     void coordinateShards() {
         if (!isCoordinating.getAndSet(true)) {
+            PermitTransport.beginLending(local);
             local.adminExecutor()
                     .schedulePeriodic(
                             MetadataReplicator.EVERY_MS,

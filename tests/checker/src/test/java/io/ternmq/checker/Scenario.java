@@ -91,6 +91,9 @@ record Scenario(
 
     Set<Workload> workloads() {
         Set<Workload> drawn = chosenWorkloads();
+        if (upgrades()) {
+            drawn.remove(Workload.FAIR_KEYS); // the applications begin with a client that has none
+        }
         if (upgrades() && (target.setup == Setup.CLUSTER || target.setup == Setup.SERVER)) {
             drawn.add(Workload.PARTITION_COUNTS); // finalizing converts its topic's map and fences
         }

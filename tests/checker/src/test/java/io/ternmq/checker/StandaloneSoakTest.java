@@ -137,6 +137,7 @@ class StandaloneSoakTest {
                                         Workload.OUTBOX,
                                         Workload.HTTP,
                                         Workload.BATCH_HANDLERS,
+                                        Workload.FAIR_KEYS,
                                         Workload.RETRIES,
                                         Workload.TRANSACTIONS,
                                         Workload.PARTITION_COUNTS,

@@ -96,6 +96,10 @@ final class Loan {
         use.deliveries++;
     }
 
+    void refund() {
+        tokens = Math.min(limit.burst(), tokens + 1);
+    }
+
     boolean isAsking() {
         return isAsking;
     }

@@ -108,6 +108,15 @@ public final class PermitHolder {
         }
     }
 
+    /** Takes back the token of a message that reached no consumer. Call while its lease still counts. */
+    public void refund(String key) {
+        Loan loan = loans.get(key);
+        if (loan != null) {
+            loan.refund();
+            open.add(loan);
+        }
+    }
+
     /** Notes that a consumer asks for messages. A holder without consumers gets only what no other one needs. */
     public void onReceive(long nowMs) {
         receiveMs = nowMs;

@@ -173,6 +173,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         int waitingChange = change(message.status == Status.WAITING, status == Status.WAITING);
         int leasedChange = change(message.status == Status.LEASED, status == Status.LEASED);
         int readyChange = change(message.list != null, status == Status.WAITING && message.isFirstOfKey());
+        int throttledChange = change(message.status == Status.THROTTLED, status == Status.THROTTLED);
         message.status = status;
         if (readyChange > 0) {
             ready.add(message);
@@ -184,8 +185,9 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         }
         FairKey key = message.fairKey;
         if (key != null) {
-            key.waitingCount += waitingChange;
+            key.readyCount += readyChange + throttledChange;
             key.leasedCount += leasedChange;
+            key.keys.onCounted(key);
             if (leasedChange < 0) {
                 key.keys.onChanged(key);
             }

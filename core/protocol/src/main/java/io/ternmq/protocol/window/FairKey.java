@@ -1,6 +1,7 @@
 package io.ternmq.protocol.window;
 
 import io.ternmq.admin.common.KeyRule;
+import io.ternmq.protocol.permit.PermitLimit;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,12 +16,16 @@ final class FairKey {
     final FairKeys keys;
     final String name;
     KeyRule rule;
+    PermitLimit limit;
 
     /** The key with the lowest turn is served next. */
     long turn;
 
     int messageCount;
-    int waitingCount;
+
+    /** The messages that could be delivered if the key had no limits. */
+    int readyCount;
+
     int leasedCount;
     long deliveredCount;
     boolean hasTimer;
@@ -35,12 +40,14 @@ final class FairKey {
         this.keys = keys;
         this.name = name;
         this.rule = rule;
+        this.limit = PermitLimit.of(rule.concurrency(), rule.ratePerSecond());
     }
 
     boolean mayDeliver() {
         return !rule.paused()
                 && (rule.concurrency() == 0 || leasedCount < rule.concurrency())
-                && allowedMs <= keys.nowMs();
+                && allowedMs <= keys.nowMs()
+                && keys.hasPermit(this);
     }
 
     long allowedMs() {
@@ -49,6 +56,7 @@ final class FairKey {
 
     void setRule(KeyRule newRule) {
         rule = newRule;
+        limit = PermitLimit.of(rule.concurrency(), rule.ratePerSecond());
         allowedMs =
                 rule.ratePerSecond() > 0 ? Math.min(allowedMs, keys.nowMs() + intervalMs()) : Double.NEGATIVE_INFINITY;
     }
@@ -64,6 +72,7 @@ final class FairKey {
     void refund() {
         if (rule.ratePerSecond() > 0) {
             allowedMs -= intervalMs();
+            keys.onRefunded(this);
         }
     }
 

@@ -2,12 +2,14 @@ package io.ternmq.protocol.window;
 
 import io.ternmq.admin.common.FairPolicy;
 import io.ternmq.admin.common.KeyRule;
+import io.ternmq.protocol.permit.PermitHolder;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The turns and limits of a group's fair keys, which the group's {@linkplain DeliveryWindow windows} share.
@@ -27,6 +29,7 @@ public final class FairKeys {
     private final Map<String, FairKey> byName = new HashMap<>();
     private final PriorityQueue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::dueMs));
     private FairPolicy policy;
+    private @Nullable PermitHolder permits;
     private long nowMs;
     private long wakeMs = Long.MAX_VALUE;
     private long turn;
@@ -66,10 +69,66 @@ public final class FairKeys {
             for (FairKey key : List.copyOf(byName.values())) {
                 key.hasTimer = false;
                 key.setRule(policy.rule(key.name));
+                updateLoan(key);
                 onChanged(key);
             }
         }
         return true;
+    }
+
+    /**
+     * Makes the limits hold together with the group's other shards or processes. A key with a limit then delivers only
+     * what the returned holder has borrowed, and the caller runs its exchanges.
+     *
+     * @param onDue see {@link PermitHolder}
+     */
+    public PermitHolder startBorrowing(Runnable onDue) {
+        var holder = new PermitHolder(this::onLoanChanged, onDue);
+        permits = holder;
+        byName.values().forEach(this::onCounted);
+        return holder;
+    }
+
+    public void stopBorrowing() {
+        permits = null;
+        List.copyOf(byName.values()).forEach(this::onChanged);
+    }
+
+    boolean hasPermit(FairKey key) {
+        return permits == null || !key.rule.isLimited() || permits.allows(key.name);
+    }
+
+    /** Called when the key's leased or ready messages have changed. */
+    void onCounted(FairKey key) {
+        if (key.rule.isLimited()) {
+            updateLoan(key);
+        }
+    }
+
+    void onRefunded(FairKey key) {
+        if (permits != null) {
+            permits.refund(key.name);
+        }
+    }
+
+    private void updateLoan(FairKey key) {
+        if (permits != null) {
+            boolean isLimited = key.rule.isLimited();
+            permits.update(
+                    key.name,
+                    key.limit,
+                    isLimited ? key.leasedCount : 0,
+                    isLimited && !key.rule.paused() ? key.readyCount : 0);
+        }
+    }
+
+    private void onLoanChanged(String name) {
+        FairKey key = byName.get(name);
+        if (key != null && !key.suspended.isEmpty()) {
+            onChanged(key);
+        } else if (key != null && key.readyCount > 0 && key.mayDeliver()) {
+            listener.onDeliverable(); // a throttled message is in no list
+        }
     }
 
     /** Sets the time. Call before messages are selected. */
@@ -129,6 +188,9 @@ public final class FairKeys {
         turn = isItsTurn ? Math.max(turn, key.turn) : turn;
         key.turn = Math.max(turn, key.turn) + ROUND / key.rule.weight();
         key.onDelivered();
+        if (permits != null) {
+            permits.onDelivered(key.name);
+        }
     }
 
     /** Resumes a key that may deliver again, forgets an idle one, or sets a timer for either. */

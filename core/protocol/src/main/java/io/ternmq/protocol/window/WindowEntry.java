@@ -12,6 +12,8 @@ public abstract class WindowEntry<M extends WindowEntry<M>> {
         HIDDEN,
         /** The message is available, as far as the engine knows. */
         WAITING,
+        /** The engine delivers the message by another way, once it {@linkplain #isWithinLimits may}. */
+        THROTTLED,
         LEASED
     }
 

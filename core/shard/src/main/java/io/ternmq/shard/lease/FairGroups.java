@@ -8,13 +8,21 @@ import io.ternmq.protocol.window.KeyLag;
 import io.ternmq.protocol.window.ParkedKey;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.delivery.Deadlines;
+import io.ternmq.shard.permit.PermitLender;
+import io.ternmq.shard.permit.ShardPermits;
+import io.ternmq.shard.record.ControlRecord;
+import io.ternmq.shard.record.GroupDeleted;
+import io.ternmq.shard.record.GroupPut;
 import io.ternmq.shard.state.ShardState;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link FairKeys} of each fair group, which all its topics share. Shard thread only. */
@@ -29,6 +37,10 @@ final class FairGroups {
     private final RoutingReader routing;
     private final Limits limits;
     private final Map<String, FairGroup> groups = new HashMap<>();
+    private final ShardPermits permits;
+
+    /** The groups that may have to start or stop borrowing, even if they get no request. */
+    private final Set<String> outdated = new HashSet<>();
 
     FairGroups(ShardState state, LeaseTopics topics, Deadlines deadlines, RoutingReader routing, Limits limits) {
         this.state = state;
@@ -36,6 +48,8 @@ final class FairGroups {
         this.deadlines = deadlines;
         this.routing = routing;
         this.limits = limits;
+        this.permits =
+                new ShardPermits(group -> topics.waitedFor(group).findAny().isPresent());
     }
 
     /** Returns the group's keys as of the last {@link #refresh}; null if it is not fair. */
@@ -47,6 +61,54 @@ final class FairGroups {
 
     /** Applies the group's settings and the time. Afterwards every lease of the group counts towards its key's limit. */
     void refresh(String group, long nowMs) {
+        applySettings(group, nowMs);
+        permits.follow(group, get(group));
+    }
+
+    /** Like {@link #refresh}, for a consumer's request. */
+    void onRequest(String group, long nowMs) {
+        refresh(group, nowMs);
+        permits.onReceive(group, nowMs);
+    }
+
+    ShardPermits permits() {
+        return permits;
+    }
+
+    /** Makes each group with limits report, which returns the permits that the previous leader had. */
+    void setLender(PermitLender lender, Collection<GroupConfig> existing) {
+        permits.setLender(lender);
+        existing.forEach(group -> onGroupChanged(group.name()));
+    }
+
+    void applied(ControlRecord record) {
+        if (record instanceof GroupPut put) {
+            onGroupChanged(put.config().name());
+        } else if (record instanceof GroupDeleted deleted) {
+            onGroupChanged(deleted.group());
+        }
+    }
+
+    private void onGroupChanged(String group) {
+        if (permits.isShared()) {
+            outdated.add(group);
+        }
+    }
+
+    void serve(long nowMs) {
+        if (!outdated.isEmpty()) {
+            outdated.forEach(group -> refresh(group, nowMs));
+            outdated.clear();
+        }
+        permits.serve(nowMs);
+    }
+
+    /** Returns when {@link #serve} is next due. */
+    long nextMs(long nowMs) {
+        return outdated.isEmpty() ? permits.nextMs(nowMs) : nowMs;
+    }
+
+    private void applySettings(String group, long nowMs) {
         GroupConfig config = state.groups().get(group);
         Map<String, String> attributes = config == null ? Map.of() : config.attributes();
         FairGroup known = groups.get(group);
@@ -106,6 +168,7 @@ final class FairGroups {
     void sweep() {
         groups.values()
                 .removeIf(fair -> fair.keys.count() == 0
+                        && !permits.isBorrowing(fair.name)
                         && topics.ofGroup(fair.name).findAny().isEmpty());
     }
 

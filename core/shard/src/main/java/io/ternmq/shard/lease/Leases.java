@@ -25,6 +25,8 @@ import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.delivery.Deadlines;
+import io.ternmq.shard.permit.PermitLender;
+import io.ternmq.shard.permit.ShardPermits;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.LeasesChanged;
@@ -33,8 +35,10 @@ import io.ternmq.shard.retry.SendBackCopier;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.ShardState;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -121,6 +125,24 @@ public final class Leases {
     /** Makes ordered consumers wait for the other shards too, after a topic's partition count has changed. */
     public void setPeerProgress(PeerProgress peers) {
         barriers.setPeers(peers);
+    }
+
+    /** Makes the limits of fair keys hold across shards. Call before the shard starts. */
+    public void setPermitLender(PermitLender lender, Collection<GroupConfig> groups) {
+        fairGroups.setLender(lender, groups);
+    }
+
+    /** See {@link ShardPermits#joinCensus}. */
+    public Command joinCensus(String group, long censusId, Outcome<Boolean> outcome) {
+        return StateCommand.read(outcome, d -> {
+            fairGroups.refresh(group, d.nowMs());
+            return fairGroups.permits().joinCensus(group, censusId);
+        });
+    }
+
+    /** See {@link ShardPermits#stalls}. */
+    public Map<String, String> permitStalls() {
+        return fairGroups.permits().stalls();
     }
 
     /** Responds to another shard's {@link PeerProgress}, with one element for each epoch. */
@@ -439,6 +461,7 @@ public final class Leases {
     public void applied(ControlRecord record) {
         topics.applied(record).forEach(waits::expire);
         barriers.applied(record);
+        fairGroups.applied(record);
         if (record instanceof QueuesTrimmed trimmed) {
             topics.trimmed(trimmed, state);
         }
@@ -453,6 +476,7 @@ public final class Leases {
             fairGroups.sweep();
             receiveAttemptCache.evict(nowMs);
         }
+        fairGroups.serve(nowMs);
         int count = deadlines.poll(nowMs) + waits.serve(executor);
         return count + failedMessages.decide(nowMs, executor);
     }
@@ -466,7 +490,7 @@ public final class Leases {
         if (waits.hasWork() || !failedMessages.isEmpty()) {
             return nowMs;
         }
-        return deadlines.isEmpty() ? Long.MAX_VALUE : nowMs + Deadlines.TICK_MS;
+        return Math.min(fairGroups.nextMs(nowMs), deadlines.isEmpty() ? Long.MAX_VALUE : nowMs + Deadlines.TICK_MS);
     }
 
     public boolean isChanged() {

@@ -274,7 +274,7 @@ final class MessageSelector {
         if (!isAny && !topic.hasQueue(request.queueId())) {
             return List.of();
         }
-        fairGroups.refresh(topicLeases.group(), decision.nowMs());
+        fairGroups.onRequest(topicLeases.group(), decision.nowMs());
         int count = isAny ? topic.queueCount() : 1;
         int first = isAny ? firstOfAny : request.queueId();
         List<QueueLeases> queues = new ArrayList<>(count);

@@ -56,7 +56,7 @@ record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements Membe
     public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay) {
         long dueMs = context.time().nowMs() + delay.toMillis();
         int attempt = ((JdbcLeaseHandle) lease.handle()).attempt();
-        return settle(lease, new LateAcks.LateAck(dueMs, attempt), (cursor, message) -> {
+        return settle(lease, LateAcks.LateAck.nack(dueMs, attempt), (cursor, message) -> {
             cursor.release(message, dueMs, attempt);
             if (delay.compareTo(ConsumeTime.CACHE_DELAY_MAX) > 0) {
                 message.row = null; // evict the content from memory; it is reloaded when the message is due
@@ -73,7 +73,7 @@ record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements Membe
                 new LeasedMessage(lease.message(), context.time().instant().plus(invisible), handle, lease.expiry());
         return settle(
                         lease,
-                        new LateAcks.LateAck(dueMs, old.attempt()),
+                        LateAcks.LateAck.extension(dueMs, old.attempt()),
                         (cursor, message) -> cursor.extend(message, dueMs))
                 .thenApply(done -> kept);
     }

@@ -148,9 +148,13 @@ public final class DetachedLeases {
 
     /** Returns the lease that replaces the given one. */
     public CompletableFuture<Id> extend(Id lease, Duration invisible) {
+        return settle(lease, LateAcks.LateAck.extension(dueIn(invisible, lease), lease.attempt), null);
+    }
+
+    private long dueIn(Duration invisible, Id lease) {
         long dueMs = Math.max(lease.takenMs + 1, engine.clock().nowMs() + invisible.toMillis());
-        // The new expiry must differ from the old one, or the old lease would stay valid.
-        return settle(lease, dueMs == lease.dueMs ? dueMs + 1 : dueMs);
+        // The new expiry must differ from the old one even after rounding, or the old lease would stay valid.
+        return dueMs == lease.dueMs || dueMs + 1 == lease.dueMs ? lease.dueMs + 1 : dueMs;
     }
 
     /** Schedules a redelivery, or dead-letters the message if it has no attempts left. */
@@ -158,7 +162,7 @@ public final class DetachedLeases {
         return engine.topics().findGroup(lease.group).thenCompose(found -> {
             Group group = found.orElseThrow(DetachedLeases::lost);
             return lease.attempt < group.attempts()
-                    ? extend(lease, delay)
+                    ? settle(lease, LateAcks.LateAck.nack(dueIn(delay, lease), lease.attempt), null)
                     : extend(lease, DEAD_LETTERING).thenCompose(held -> deadLetter(held, group));
         });
     }
@@ -192,7 +196,7 @@ public final class DetachedLeases {
             }
             engine.log().requireNotLost(connection, lease.part, lease.pos, lease::isOfMessageStoredAt);
             if (lease.offerLease != 0) {
-                return settleOffer(connection, lease, outcome.untilMs());
+                return settleOffer(connection, lease, outcome);
             }
             if (lease.dueMs < engine.clock().nowMs() || !rows.putIfCurrent(connection, lease, outcome)) {
                 throw lost();
@@ -208,12 +212,18 @@ public final class DetachedLeases {
         });
     }
 
-    private Id settleOffer(Connection connection, Id lease, long untilMs) throws SQLException {
+    private Id settleOffer(Connection connection, Id lease, LateAcks.LateAck outcome) throws SQLException {
+        long untilMs = outcome.untilMs();
         Id next = lease.until(untilMs);
         var offer = new OfferRows.Offer(lease.part, lease.pos, "", lease.attempt, untilMs);
         if (lease.dueMs < engine.clock().nowMs()
                 || !new OfferRows(engine.dialect())
-                        .settle(connection, lease.groupId, offer, lease.offerLease, next.offerLease)) {
+                        .settle(
+                                connection,
+                                lease.groupId,
+                                offer,
+                                lease.offerLease,
+                                outcome.isExtension() ? next.offerLease : 0)) {
             throw lost();
         }
         return next;

@@ -41,6 +41,7 @@ final class FairTopic implements FairKeys.Listener {
             }
         }
         attributes = current;
+        topic.permits().follow(keys, nowMs);
         if (keys != null) {
             keys.advanceTo(nowMs);
         } else if (before == null) {
@@ -48,7 +49,7 @@ final class FairTopic implements FairKeys.Listener {
         }
         boolean isCounted = true;
         for (OwnedPartition each : owned) {
-            isCounted &= each.cursor.setFairKeys(keys, nowMs) || !each.isDelivering();
+            isCounted &= each.cursor.setFairKeys(keys, nowMs);
         }
         boolean mayDeliver = isCounted || keys == null || !keys.policy().hasLimits();
         owned.forEach(each -> each.cursor.allowOffers(mayDeliver));
@@ -78,6 +79,7 @@ final class FairTopic implements FairKeys.Listener {
                     isWakePending = false;
                 }
                 topic.serve();
+                topic.lanes().onChange(false);
             });
         }
     }

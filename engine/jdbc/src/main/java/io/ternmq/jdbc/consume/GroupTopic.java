@@ -29,6 +29,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -53,6 +55,7 @@ final class GroupTopic {
     private final MessageLookups lookups;
     private final OrderChecks order;
     private final FairTopic fair;
+    private final TopicPermits permits;
     private final Map<Integer, OwnedPartition> owned = new LinkedHashMap<>();
     private final Deque<PendingReceive> pendingReceives = new ArrayDeque<>();
     private volatile Group group;
@@ -113,6 +116,7 @@ final class GroupTopic {
         this.leases = new BaseLeases(this, context);
         this.lookups = new MessageLookups(this, context);
         this.fair = new FairTopic(this, context);
+        this.permits = new TopicPermits(this, context);
         this.order = new OrderChecks(this, context);
     }
 
@@ -122,6 +126,10 @@ final class GroupTopic {
 
     LaneRouter lanes() {
         return lanes;
+    }
+
+    TopicPermits permits() {
+        return permits;
     }
 
     Group group() {
@@ -237,6 +245,7 @@ final class GroupTopic {
         synchronized (this) {
             owned.put(part.id(), partition);
             order.onClaimed();
+            boolean unused = fair.refresh(owned.values(), context.time().nowMs());
         }
         context.tail().add(partition);
         lanes.onChange(hasOffers);
@@ -250,6 +259,10 @@ final class GroupTopic {
     synchronized void lost(int part) {
         OwnedPartition partition = owned.remove(part);
         if (partition != null) {
+            long nowMs = context.time().nowMs();
+            if (partition.cursor.window().stream().anyMatch(each -> each.isLeased(nowMs))) {
+                permits.retire();
+            }
             partition.cursor.close();
             context.tail().remove(partition);
         }
@@ -258,6 +271,7 @@ final class GroupTopic {
     /** Continues as the group that now has this name, and drops the partitions that were claimed for the former. */
     synchronized void replaceGroup(Group stored) {
         List.copyOf(owned.keySet()).forEach(this::lost);
+        permits.retire();
         group = stored;
     }
 
@@ -371,6 +385,7 @@ final class GroupTopic {
             isFirst = pendingReceives.isEmpty();
             pendingReceives.add(receive);
             lastReceiveMs = context.time().nowMs(); // a short wait may end before the fetch begins
+            permits.onReceive(lastReceiveMs);
         }
         serve();
         if (receive.result().isDone()) {
@@ -708,6 +723,32 @@ final class GroupTopic {
         owned.values().forEach(lookups::findLateAcks);
     }
 
+    /** Makes the ledger of permits learn of new limits and claims, even if no consumer receives. */
+    synchronized void reportLeases() {
+        boolean unused = fair.refresh(owned.values(), context.time().nowMs());
+        permits.requestReport();
+    }
+
+    /**
+     * Brings the fair keys' counts of leases up to date, and returns the claims that they include. Returns null while
+     * the keys of some leases are still being loaded.
+     *
+     * @param findsLateAcks whether to look for the leases that other processes have settled
+     */
+    synchronized @Nullable Set<String> countLeases(boolean findsLateAcks) {
+        long nowMs = context.time().nowMs();
+        boolean isCounted = fair.refresh(owned.values(), nowMs);
+        Set<String> claims = new TreeSet<>();
+        for (OwnedPartition each : List.copyOf(owned.values())) {
+            claims.add(LedgerRow.claim(each.cursor.part(), each.cursor.epoch()));
+            lookups.start(each, each.cursor.missing(nowMs, LOOKED_UP_MAX, false));
+            if (findsLateAcks) {
+                lookups.findLateAcks(each);
+            }
+        }
+        return isCounted ? claims : null;
+    }
+
     /** Runs an action on each owned partition while holding the lock. */
     synchronized void forEachCursor(Consumer<PartitionCursor> action) {
         owned.values().forEach(each -> action.accept(each.cursor));
@@ -721,6 +762,7 @@ final class GroupTopic {
             pendingReceives.clear();
             owned.values().forEach(context.tail()::remove);
             owned.clear();
+            permits.close();
         }
         waiting.forEach(each -> each.result().complete(List.of()));
         lanes.close();

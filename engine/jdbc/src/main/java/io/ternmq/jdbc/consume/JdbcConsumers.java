@@ -2,6 +2,7 @@ package io.ternmq.jdbc.consume;
 
 import io.ternmq.Partition;
 import io.ternmq.admin.HealthProblem;
+import io.ternmq.admin.problem.GroupRules;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.Engine.Scheduler;
 import io.ternmq.engine.Futures;
@@ -212,11 +213,13 @@ public final class JdbcConsumers implements AutoCloseable {
     }
 
     /**
-     * Describes the groups that have idle processes because a topic has too few partitions. Call on the thread that
-     * holds the connection.
+     * Describes the groups that have idle processes because a topic has too few partitions, and those that wait for
+     * permits in this process. Call on the thread that holds the connection.
      */
-    public List<HealthProblem> surplusProcesses(Connection connection) throws SQLException {
-        return processes.surplus(connection);
+    public List<HealthProblem> problems(Connection connection) throws SQLException {
+        List<HealthProblem> problems = new ArrayList<>(processes.surplus(connection));
+        problems.addAll(GroupRules.permitsStalled(assignor.permitStalls()));
+        return problems;
     }
 
     /** Resets a group's offsets and clears deduplication, so that messages are processed again. */

@@ -95,6 +95,9 @@ final class LaneRouter {
         List<OfferRows.Offer> offers = context.offers().of(connection, group.id(), parts);
         LaneRouting routing =
                 new LaneRouting(open, filterLane, offers, context.time().nowMs());
+        if (!offers.isEmpty() && topic.permits().isBorrowing()) {
+            routing.nacked.addAll(context.offers().nacked(connection, group.id(), parts));
+        }
         boolean isWaiting;
         synchronized (topic) {
             windows.forEach(routing::route);

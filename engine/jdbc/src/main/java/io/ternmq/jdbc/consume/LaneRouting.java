@@ -35,6 +35,9 @@ final class LaneRouting {
     /** The offers to delete. Each is acknowledged or obsolete, or its lane has no consumers left. */
     final List<Offer> removed = new ArrayList<>();
 
+    /** The offers to withdraw until their retry is due, because an offer holds a permit of its fair key. */
+    final Set<Offer> nacked = new HashSet<>();
+
     private final Map<String, Boolean> open;
     private final Map<Integer, Map<Long, Offer>> stored = new HashMap<>();
     private final Function<MessageRow, String> filterLane;
@@ -77,6 +80,8 @@ final class LaneRouting {
             isEarlierUnknown |= each.orderingGroup == null;
             if (offer != null) {
                 follow(each, offer);
+            } else if (each.route == Route.OFFERED && each.isReleased && each.dueMs > nowMs) {
+                each.route = Route.WAITING; // its offer is withdrawn
             } else if (!each.isForeign && each.dueMs <= nowMs) {
                 decide(cursor, each, routed < ROUTED_MAX, isFirstOfGroup);
             }
@@ -103,7 +108,11 @@ final class LaneRouting {
         }
         message.route = Route.OFFERED;
         message.attempts = offer.attempt();
-        if (!open.containsKey(offer.lane()) && offer.untilMs() <= nowMs) {
+        if (nacked.contains(offer)) {
+            message.isReleased = true;
+            message.dueMs = offer.untilMs();
+            removed.add(offer);
+        } else if (!open.containsKey(offer.lane()) && offer.untilMs() <= nowMs) {
             removed.add(offer);
         }
     }

@@ -23,7 +23,22 @@ record LateAcks(Dialect dialect) {
      * @param untilMs the time until which the message is invisible, or {@link #ACKED}
      * @param attempt the delivery count
      */
-    record LateAck(long untilMs, int attempt) {}
+    record LateAck(long untilMs, int attempt) {
+
+        /** The row has no column for its kind, so a nack's time is rounded up to odd, and an extension's to even. */
+        static LateAck nack(long untilMs, int attempt) {
+            return new LateAck(untilMs | 1, attempt);
+        }
+
+        static LateAck extension(long untilMs, int attempt) {
+            return new LateAck(untilMs + (untilMs & 1), attempt);
+        }
+
+        /** Version 0.3 does not round, so only groups with fair keys rely on this. */
+        boolean isExtension() {
+            return untilMs > 0 && (untilMs & 1) == 0;
+        }
+    }
 
     /**
      * The outcome of a dead-lettered message. It is stored even by the partition's owner, after the dead letter, so a

@@ -168,7 +168,7 @@ final class MessageLookups {
         topic.lanes().onChange(cursor.takeRoutingRequest());
         if (message.isForeign && message.dueMs <= readMs) {
             if (lateAck != null && lateAck.untilMs() > readMs) {
-                cursor.release(message, lateAck.untilMs(), lateAck.attempt());
+                cursor.postpone(message, lateAck);
             } else {
                 message.isForeign = false;
             }

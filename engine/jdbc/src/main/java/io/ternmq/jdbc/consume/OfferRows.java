@@ -64,6 +64,12 @@ record OfferRows(Dialect dialect) {
         return exists() ? dialect.query(connection, SELECT + in(parts), Offer::of, group) : List.of();
     }
 
+    /** Returns the offers that wait for a retry. */
+    List<Offer> nacked(Connection connection, int group, Collection<Integer> parts) throws SQLException {
+        String select = SELECT + in(parts) + " AND lease = 0 AND attempt > 0 AND until > (SELECT $now) AND until < ?";
+        return dialect.query(connection, select, Offer::of, group, LateAcks.ACKED);
+    }
+
     void insert(Connection connection, int group, List<Offer> offers) throws SQLException {
         for (List<Offer> some : chunks(offers)) {
             String values = some.stream()

@@ -238,12 +238,23 @@ final class PartitionAssignor {
         parts.addAll(abandoned.revoked().keySet());
         release(connection, abandoned, parts);
         abandoned.close();
+        abandoned.permits().leave(connection);
     }
 
     /** Returns the group's state for a topic, or null if no local member leases messages of that topic. */
     @Nullable
     GroupTopic consumed(String group, String topic) {
         return consumed.get(key(group, topic));
+    }
+
+    /** Returns, by group, why messages wait for the permits of fair keys. */
+    Map<String, String> permitStalls() {
+        Map<String, String> causes = new HashMap<>();
+        consumed.values()
+                .forEach(each -> each.permits()
+                        .stall()
+                        .ifPresent(cause -> causes.put(each.group().name(), cause)));
+        return causes;
     }
 
     /** Returns the sorted member names of a group. */
@@ -348,6 +359,7 @@ final class PartitionAssignor {
                     context.time().later(REBALANCE_RETRY, this::rebalanceUnsettled);
                 }
                 each.lanes().onHeartbeat(processes.hasOpenLanes(group, each.topic()), lanes);
+                each.reportLeases();
                 each.applyLateAcks();
                 each.serve(); // resume delivery, which is paused while heartbeats fail
             }

@@ -499,7 +499,9 @@ final class PartitionCursor {
                 && isDue(message, nowMs)
                 && !message.isForOthers
                 && !(window.isOrdered() && isHeld(message));
-        Status unavailable = message.isLeased(nowMs) ? Status.LEASED : Status.HIDDEN;
+        boolean waitsForLane = message.route == UnackedMessage.Route.WAITING && message.dueMs <= nowMs;
+        Status unleased = waitsForLane ? Status.THROTTLED : Status.HIDDEN;
+        Status unavailable = message.isLeased(nowMs) ? Status.LEASED : unleased;
         window.update(message, isFree ? Status.WAITING : unavailable);
         dueMs = isFree ? dueMs : Math.min(dueMs, message.dueMs);
     }
@@ -656,7 +658,6 @@ final class PartitionCursor {
         }
         boolean hasExpired = !message.isReleased && (message.attempts > 0 || message.mayBeDelivered);
         window.deliver(message);
-        message.mayBeHeld = false;
         message.attempts++;
         message.isReleased = false;
         message.dueMs = nowMs + invisibleMs;
@@ -702,8 +703,7 @@ final class PartitionCursor {
     /** Ends the lease and makes the message available again at the given time. */
     void release(UnackedMessage message, long newDueMs, int attempts) {
         message.lease = 0;
-        message.mayBeHeld = message.isForeign && newDueMs > 0;
-        window.update(message, message.mayBeHeld ? Status.LEASED : Status.HIDDEN);
+        window.update(message, Status.HIDDEN);
         message.isReleased = true;
         message.dueMs = newDueMs;
         dueMs = Math.min(dueMs, newDueMs);
@@ -715,6 +715,15 @@ final class PartitionCursor {
         UnackedMessage message = held(pos, lease);
         if (message != null) {
             window.refund(message);
+        }
+    }
+
+    /** Applies a nack or a lease extension that another process has stored. Only a nack frees a fair key's permit. */
+    void postpone(UnackedMessage message, LateAcks.LateAck ack) {
+        release(message, ack.untilMs(), ack.attempt());
+        if (window.isFair() && ack.isExtension()) {
+            message.isReleased = false;
+            window.update(message, Status.LEASED);
         }
     }
 
@@ -804,7 +813,7 @@ final class PartitionCursor {
         } else if (ack.attempt() >= message.attempts
                 && ack.untilMs() > message.detachedMs
                 && ack.untilMs() != message.dueMs) {
-            release(message, ack.untilMs(), ack.attempt());
+            postpone(message, ack);
         }
     }
 

@@ -30,9 +30,6 @@ final class UnackedMessage extends WindowEntry<UnackedMessage> {
     /** Whether the message waits for a retry, as opposed to the expiry of a lease. */
     boolean isReleased;
 
-    /** Whether another process has set the due time, which may have been to extend its lease. */
-    boolean mayBeHeld;
-
     /** Whether the previous owner may have delivered the message after its last checkpoint. */
     boolean mayBeDelivered;
     /** When this process last delivered the message under a {@linkplain DetachedLeases detached lease}; 0 if never. */
@@ -98,7 +95,7 @@ final class UnackedMessage extends WindowEntry<UnackedMessage> {
 
     /** Returns whether a consumer may be handling the message. Another process may have extended an expired lease. */
     boolean isLeased(long nowMs) {
-        boolean isHeld = (!isReleased || mayBeHeld) && dueMs > 0;
+        boolean isHeld = !isReleased && dueMs > 0;
         return route == Route.OFFERED || (isHeld && (dueMs > nowMs || isForeign));
     }
 

@@ -13,6 +13,9 @@ import java.util.Map;
  */
 public record Group(int id, String name, int attempts, Map<String, String> attributes) {
 
+    /** The space in {@code tern_entry} that has each group's ledger of permits, under the group's id. */
+    public static final String PERMITS_SPACE = "permits";
+
     /** The attribute that is {@code true} while the group is paused. */
     public static final String PAUSED = "paused";
 

@@ -505,6 +505,13 @@ public final class JdbcTopics {
             deleteProgress(connection, "grp", group.id());
             new FailureRows(dialect).deleteGroup(connection, group.id());
             groupAttributes.delete(connection, group.id());
+            if (dialect.version() >= 3) {
+                dialect.update(
+                        connection,
+                        "DELETE FROM tern_entry WHERE space = ? AND name = ?",
+                        Group.PERMITS_SPACE,
+                        Integer.toString(group.id()));
+            }
             return deleted;
         });
     }

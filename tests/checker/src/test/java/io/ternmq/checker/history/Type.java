@@ -12,6 +12,10 @@ public enum Type {
     PURGE,
     /** Sets a setting of the group to the value. */
     CONFIGURE,
+    /** Has set the concurrency limit of the group's fair keys to the value. */
+    LIMIT_KEYS,
+    /** A consumer holds a lease of the fair key throughout. The lease began at most the value's microseconds earlier. */
+    HOLD,
     /** Reads the setting of the group. */
     DESCRIBE,
     /** The key is the ordering key, and the value is the delay in microseconds. */

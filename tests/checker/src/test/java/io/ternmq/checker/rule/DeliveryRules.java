@@ -116,6 +116,13 @@ final class DeliveryRules {
                 .map(again -> Violation.of("a leased message was delivered again", lease, again));
     }
 
+    /** Returns whether a lease may have ended by the end of a later operation. */
+    static boolean mayHaveEnded(History history, Operation lease, Operation later, long leaseMicros) {
+        return !isEarly(history, lease, later, leaseMicros)
+                || areCommitsLost(history, lease, later)
+                || mayBeForgotten(history, lease, later);
+    }
+
     /** A standalone server's leases survive its crash. A cluster ends the newest ones soon after a failover. */
     private static boolean mayBeForgotten(History history, Operation lease, Operation again) {
         var untilAgain = new Impact(history, lease.shard(), lease.startMicros(), again.endMicros());

@@ -40,6 +40,8 @@ public enum Rule {
     DELIVERY_ORDER(true, OrderRules::deliveryOrder),
     /** A leased message is not delivered again, nor an acknowledged one unless its leader fails at once. */
     LEASES(true, DeliveryRules::leases),
+    /** A fair key has no more unexpired leases than its limit, in all shards and processes together. */
+    KEY_CONCURRENCY(true, FairRules::concurrency),
     /** Committed offsets survive every fault. */
     COMMITTED_OFFSETS(true, OffsetRules::violations),
     /** A share group gets a record at the offset of its receipt, also when it is redelivered. */

@@ -52,6 +52,17 @@ class RuleTest {
                         s -> s.retention(20).send("a", OK).pass(21).read(),
                         s -> s.retention(20).send("a", OK).pass(5).read()),
                 row(
+                        Rule.KEY_CONCURRENCY,
+                        "a fair key exceeds its limit",
+                        s -> s.limitKeysToOne().add(Type.HOLD, OK).add(Type.HOLD, OK),
+                        s -> s.limitKeysToOne().during(Type.HOLD, t -> t.add(Type.HOLD, OK))),
+                row(
+                        Rule.KEY_CONCURRENCY,
+                        "a permit returns before its lease has expired",
+                        s -> s.limitKeysToOne()
+                                .during(Type.HOLD, t -> t.pass(11).add(Type.HOLD, OK)),
+                        s -> s.limitKeysToOne().during(Type.HOLD, t -> t.pass(9).add(Type.HOLD, OK))),
+                row(
                         Rule.FAILED_SENDS,
                         "a failed send takes effect",
                         s -> s.send("a", UNKNOWN).read("a"),

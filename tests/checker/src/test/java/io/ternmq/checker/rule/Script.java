@@ -75,6 +75,10 @@ final class Script {
         return this;
     }
 
+    Script limitKeysToOne() {
+        return subscribe().value(Type.LIMIT_KEYS, 1, Outcome.OK).pass(6);
+    }
+
     Script lastingFault(String problem, Consumer<Script> steps) {
         long startMicros = nowMicros + 1;
         steps.accept(this);

@@ -365,6 +365,7 @@ public final class Application {
             case KAFKA_TRANSACTIONS -> afterUpgrade(this::startTransforming);
             case KAFKA_STREAMS -> afterUpgrade(this::startBank);
             case LANES -> startLanes();
+            case FAIR_KEYS -> startFairKeys();
             case RECEIVERS -> startReceiver();
             case BROADCAST -> startBroadcast();
             default -> {}
@@ -469,6 +470,13 @@ public final class Application {
         Group receivers = Topics.group("plain-receiver", Topics.PLAIN, Trait.FROM_EARLIEST);
         var receiver = new Member(settings.name(), recorder, receivers, JavaClient.LEASE);
         Loop.untilDone(receivers.name(), () -> java.receive(receiver));
+    }
+
+    private void startFairKeys() {
+        Group group = Topics.group(Topics.FAIR, Topics.FAIR, Trait.FROM_EARLIEST);
+        var member = new Member(settings.name(), recorder, group, JavaClient.LEASE);
+        new FairWorkload(actor("fair-receivers", java), java.api(), member).start();
+        repeat("fair", java, 2_000, Senders::burst);
     }
 
     private void startBroadcast() {

@@ -74,6 +74,13 @@ final class Senders {
         var unused = actor.send(topic, sometimesFailing(actor));
     }
 
+    /** Sends more at once than a fair key may have leased. */
+    static void burst(Actor actor) {
+        actor.sendAsync(Stream.generate(() -> Outgoing.of(Topics.FAIR, sometimesFailing(actor)))
+                .limit(2 * BATCH_COUNT)
+                .toList());
+    }
+
     static void inLanes(Actor actor) {
         Payload payload = sometimesFailing(actor);
         String lane = List.of("", Topics.LANE, "without-consumers").get(actor.random.nextInt(3));

@@ -44,6 +44,7 @@ final class Topics {
     static final String SCHEDULED = "scheduled";
     static final String FILTERED = "filtered";
     static final String LANES = "lanes";
+    static final String FAIR = "fair";
     static final String SHARED = "shared";
     static final String LIBRDKAFKA = "librdkafka";
     static final String OFFSETS = "offsets";
@@ -92,6 +93,7 @@ final class Topics {
             case COMPACTION -> Stream.of(COMPACTED);
             case SCHEDULES -> Stream.of(SCHEDULED);
             case LANES -> Stream.of(LANES);
+            case FAIR_KEYS -> Stream.of(FAIR);
             case SHARE_GROUPS -> Stream.of(SHARED);
             case LIBRDKAFKA -> Stream.of(LIBRDKAFKA);
             case RECORD_BATCHES -> Stream.of(EVENTS);

@@ -53,11 +53,13 @@ public enum Workload {
     /** Transfers between accounts, with exactly-once processing. */
     KAFKA_STREAMS,
     /** Beside a topic that expires within seconds, on small disks with small segments. */
-    ARCHIVE;
+    ARCHIVE,
+    /** Bursts for a group whose keys have a concurrency limit. */
+    FAIR_KEYS;
 
     /** Drawn last and in this order, so that recorded seeds keep their other workloads. */
     private static final List<Workload> DRAWN_LAST =
-            List.of(RECORD_BATCHES, KAFKA_TRANSACTIONS, KAFKA_STREAMS, ARCHIVE);
+            List.of(RECORD_BATCHES, KAFKA_TRANSACTIONS, KAFKA_STREAMS, ARCHIVE, FAIR_KEYS);
 
     /** Compaction needs a server with a retention of seconds, which would delete dead letters and MQTT's queues. */
     public static final Set<Workload> EXCLUDED_BY_COMPACTION = Set.of(RETRIES, MQTT);

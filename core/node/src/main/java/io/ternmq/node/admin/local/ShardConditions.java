@@ -2,6 +2,7 @@ package io.ternmq.node.admin.local;
 
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.problem.ClusterRules;
+import io.ternmq.admin.problem.GroupRules;
 import io.ternmq.admin.problem.NodeRules;
 import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.broker.core.Broker;
@@ -44,6 +45,7 @@ record ShardConditions(LocalShard shard, AdminSettings settings) {
     List<HealthProblem> ofCluster() {
         Broker broker = shard.broker();
         List<HealthProblem> problems = new ArrayList<>(ofLog());
+        problems.addAll(GroupRules.permitsStalled(broker.shard().leases().permitStalls()));
         long aheadMs = broker.timeAheadMs();
         if (aheadMs > ClusterRules.SKEW_MS_MAX) {
             problems.add(
