@@ -92,7 +92,7 @@ class DatabaseCommandsTest {
     static void sendsWithAnExpiry(ServerCommands tern) {
         tern.succeed("topic create codes --queues 1");
         tern.succeed("pub codes --expire-after 1ms --body stale");
-        tern.succeed("pub codes --expire-at 2999-01-01 --body fresh");
+        tern.succeed("pub codes --expire-after 1h --body fresh");
         tern.succeed("sub codes --group g-codes --from earliest --count 1 --wait 60 --json");
         assertThat(tern.bodies()).containsExactly("fresh");
         tern.misuse("pub codes --expire-after 0s --body x");
