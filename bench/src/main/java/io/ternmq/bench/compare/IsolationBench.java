@@ -30,9 +30,9 @@ public final class IsolationBench {
     private static final int NATS_PORT = 4_222;
     private static final long WARM_UP_WITHOUT_JIT_MS = 3_000;
 
-    /** By default, the buffer of Kafka's cleaner would take half of this heap. */
+    /** By default, the buffer of Kafka's cleaner would take half of this heap, and a pause would fence its broker. */
     private static final List<String> KAFKA_SETTINGS =
-            List.of("log.cleaner.dedupe.buffer.size=8388608", "log.index.size.max.bytes=65536");
+            List.of("log.cleaner.dedupe.buffer.size=8388608", "log.index.size.max.bytes=65536", "broker.session.timeout.ms=600000");
 
     private final PrintStream out;
     private final Path work;
@@ -46,6 +46,7 @@ public final class IsolationBench {
     private final int pairsMax;
     private final int batchCount;
     private final int offsetsMax;
+private final int timeoutMs;
     private final PacedRun paced;
     private final List<Row> rows = new ArrayList<>();
 
@@ -78,7 +79,8 @@ public final class IsolationBench {
         pairsMax = options.positiveCount("pairs-max", 1_500_000);
         batchCount = options.positiveCount("batches", 1);
         offsetsMax = options.positiveCount("offsets-max", 2_000_000);
-        paced = new PacedRun(
+        timeoutMs = Math.toIntExact(options.secondsAsMs("timeout", 10));
+paced = new PacedRun(
                 options.positiveCount("rate", 1_000),
                 options.secondsAsMs("warmup", 24),
                 options.secondsAsMs("seconds", 12));
@@ -116,7 +118,7 @@ public final class IsolationBench {
     private void count(String metric, String name, String fsync, Server server, Count count)
             throws IOException, InterruptedException {
         try (server;
-                var capacity = new KafkaCapacity(Ports.KAFKA)) {
+                var capacity = new KafkaCapacity(Ports.KAFKA, timeoutMs)) {
             add(metric, name, fsync, count.of(capacity), "count");
             server.kill(); // a server whose heap is full takes long to stop
         }

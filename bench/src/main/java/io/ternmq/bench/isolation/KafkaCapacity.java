@@ -29,19 +29,22 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 public final class KafkaCapacity implements AutoCloseable {
     private static final String TOPIC = "prod.shop.order-events.v1";
     private static final int PARTITION_COUNT = 1_000;
-    private static final int TIMEOUT_MS = 10_000;
-    private static final int START_TIMEOUT_MS = 120_000;
+    private static final int TIMEOUTS_PER_START = 12;
     private static final int POLL_MS = 100;
+private static final int POLLS_MAX = 1_200;
     private static final int OWNERS_PER_CHECK = 10;
 
     private final int port;
+private final int timeoutMs;
     private final Admin admin;
     private final List<TopicPartition> partitions;
 
-    public KafkaCapacity(int port) throws IOException, InterruptedException {
+    /** @param timeoutMs a request that takes longer ends a count */
+public KafkaCapacity(int port, int timeoutMs) throws IOException, InterruptedException {
         this.port = port;
+this.timeoutMs = timeoutMs;
         this.admin = Admin.create(
-                Map.of("bootstrap.servers", "127.0.0.1:" + port, "default.api.timeout.ms", START_TIMEOUT_MS));
+                Map.of("bootstrap.servers", "127.0.0.1:" + port, "request.timeout.ms", TIMEOUTS_PER_START * timeoutMs, "default.api.timeout.ms", TIMEOUTS_PER_START * timeoutMs));
         this.partitions = createTopic(admin, TOPIC, PARTITION_COUNT);
     }
 
@@ -60,7 +63,7 @@ public final class KafkaCapacity implements AutoCloseable {
                 return partitions;
             } catch (ExecutionException e) {
                 if (!(e.getCause() instanceof UnknownTopicOrPartitionException)
-                        || attempt == START_TIMEOUT_MS / POLL_MS) {
+                        || attempt == POLLS_MAX) {
                     throw new IOException("the topic '" + topic + "' could not be created", e);
                 }
                 TimeUnit.MILLISECONDS.sleep(POLL_MS); // Kafka's brokers learn of a topic after its creation
@@ -74,7 +77,7 @@ public final class KafkaCapacity implements AutoCloseable {
 
     /** Counts pairs of an idempotent producer and a partition. Each producer sends its batches to each partition. */
     public JsonLine producerPairs(int countMax, int batchCount) throws IOException, InterruptedException {
-        try (var producers = new RawProducers(port, TOPIC, PARTITION_COUNT, TIMEOUT_MS)) {
+        try (var producers = new RawProducers(port, TOPIC, PARTITION_COUNT, timeoutMs)) {
             return fill(
                     countMax,
                     index -> {
@@ -85,10 +88,10 @@ public final class KafkaCapacity implements AutoCloseable {
         }
     }
 
-    private static void produce(RawProducers producers, int batchCount) throws IOException, InterruptedException {
+    private void produce(RawProducers producers, int batchCount) throws IOException, InterruptedException {
         long producerId = producers.newProducerId();
         for (int attempt = 0; producerId < 0; attempt++) {
-            if (attempt == TIMEOUT_MS / POLL_MS) {
+            if (attempt == timeoutMs / POLL_MS) {
                 throw new IOException("the server has no producer id");
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MS); // Kafka fetches its ids in blocks
@@ -101,7 +104,7 @@ public final class KafkaCapacity implements AutoCloseable {
 
     private boolean knowsProducers(int count) throws ExecutionException, InterruptedException {
         var sample = List.of(partitions.get(0), partitions.get(PARTITION_COUNT - 1));
-        var options = new DescribeProducersOptions().timeoutMs(TIMEOUT_MS);
+        var options = new DescribeProducersOptions().timeoutMs(timeoutMs);
         return admin.describeProducers(sample, options).all().get().values().stream()
                 .allMatch(partition -> partition.activeProducers().size() == count);
     }
@@ -121,7 +124,7 @@ public final class KafkaCapacity implements AutoCloseable {
     }
 
     private int offsetCount(int index) throws ExecutionException, InterruptedException {
-        var options = new ListConsumerGroupOffsetsOptions().timeoutMs(TIMEOUT_MS);
+        var options = new ListConsumerGroupOffsetsOptions().timeoutMs(timeoutMs);
         return admin.listConsumerGroupOffsets(group(index), options)
                 .partitionsToOffsetAndMetadata()
                 .get()
@@ -129,8 +132,8 @@ public final class KafkaCapacity implements AutoCloseable {
     }
 
     /** The first requests meet a server that is still loading its classes. */
-    private static int timeoutMs(int index) {
-        return index < OWNERS_PER_CHECK ? START_TIMEOUT_MS : TIMEOUT_MS;
+    private int timeoutMs(int index) {
+        return index < OWNERS_PER_CHECK ? TIMEOUTS_PER_START * timeoutMs : timeoutMs;
     }
 
     private static String group(int index) {
