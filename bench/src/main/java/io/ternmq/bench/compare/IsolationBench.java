@@ -31,8 +31,10 @@ public final class IsolationBench {
     private static final long WARM_UP_WITHOUT_JIT_MS = 3_000;
 
     /** By default, the buffer of Kafka's cleaner would take half of this heap, and a pause would fence its broker. */
-    private static final List<String> KAFKA_SETTINGS =
-            List.of("log.cleaner.dedupe.buffer.size=8388608", "log.index.size.max.bytes=65536", "broker.session.timeout.ms=600000");
+    private static final List<String> KAFKA_SETTINGS = List.of(
+            "log.cleaner.dedupe.buffer.size=8388608",
+            "log.index.size.max.bytes=65536",
+            "broker.session.timeout.ms=600000");
 
     private final PrintStream out;
     private final Path work;
@@ -46,7 +48,7 @@ public final class IsolationBench {
     private final int pairsMax;
     private final int batchCount;
     private final int offsetsMax;
-private final int timeoutMs;
+    private final int timeoutMs;
     private final PacedRun paced;
     private final List<Row> rows = new ArrayList<>();
 
@@ -80,7 +82,7 @@ private final int timeoutMs;
         batchCount = options.positiveCount("batches", 1);
         offsetsMax = options.positiveCount("offsets-max", 2_000_000);
         timeoutMs = Math.toIntExact(options.secondsAsMs("timeout", 10));
-paced = new PacedRun(
+        paced = new PacedRun(
                 options.positiveCount("rate", 1_000),
                 options.secondsAsMs("warmup", 24),
                 options.secondsAsMs("seconds", 12));

@@ -31,20 +31,25 @@ public final class KafkaCapacity implements AutoCloseable {
     private static final int PARTITION_COUNT = 1_000;
     private static final int TIMEOUTS_PER_START = 12;
     private static final int POLL_MS = 100;
-private static final int POLLS_MAX = 1_200;
+    private static final int POLLS_MAX = 1_200;
     private static final int OWNERS_PER_CHECK = 10;
 
     private final int port;
-private final int timeoutMs;
+    private final int timeoutMs;
     private final Admin admin;
     private final List<TopicPartition> partitions;
 
     /** @param timeoutMs a request that takes longer ends a count */
-public KafkaCapacity(int port, int timeoutMs) throws IOException, InterruptedException {
+    public KafkaCapacity(int port, int timeoutMs) throws IOException, InterruptedException {
         this.port = port;
-this.timeoutMs = timeoutMs;
-        this.admin = Admin.create(
-                Map.of("bootstrap.servers", "127.0.0.1:" + port, "request.timeout.ms", TIMEOUTS_PER_START * timeoutMs, "default.api.timeout.ms", TIMEOUTS_PER_START * timeoutMs));
+        this.timeoutMs = timeoutMs;
+        this.admin = Admin.create(Map.of(
+                "bootstrap.servers",
+                "127.0.0.1:" + port,
+                "request.timeout.ms",
+                TIMEOUTS_PER_START * timeoutMs,
+                "default.api.timeout.ms",
+                TIMEOUTS_PER_START * timeoutMs));
         this.partitions = createTopic(admin, TOPIC, PARTITION_COUNT);
     }
 
@@ -62,8 +67,7 @@ this.timeoutMs = timeoutMs;
                 admin.listOffsets(each(partitions, OffsetSpec.latest())).all().get();
                 return partitions;
             } catch (ExecutionException e) {
-                if (!(e.getCause() instanceof UnknownTopicOrPartitionException)
-                        || attempt == POLLS_MAX) {
+                if (!(e.getCause() instanceof UnknownTopicOrPartitionException) || attempt == POLLS_MAX) {
                     throw new IOException("the topic '" + topic + "' could not be created", e);
                 }
                 TimeUnit.MILLISECONDS.sleep(POLL_MS); // Kafka's brokers learn of a topic after its creation

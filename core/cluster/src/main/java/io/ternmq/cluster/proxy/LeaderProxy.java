@@ -11,6 +11,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.protocol.net.ProxyProtocol;
@@ -290,7 +291,7 @@ public final class LeaderProxy implements AutoCloseable {
         }
         new Bootstrap()
                 .group(client.eventLoop())
-                .channel(client.getClass())
+                .channel(client instanceof NioSocketChannel ? NioSocketChannel.class : client.getClass())
                 .option(ChannelOption.AUTO_READ, false)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(

@@ -10,12 +10,12 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.ternmq.cluster.proxy.LeaderProxy.Mode;
 import io.ternmq.cluster.proxy.LeaderProxy.ServingNode;
 import io.ternmq.fixtures.FreePorts;
 import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.net.EventLoops;
+import io.ternmq.protocol.net.NioListener;
 import io.ternmq.protocol.net.UnreadResponses;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 /** Clients of a node that does not lead, by plain connections. */
 class LeaderProxyTest {
     private static final EventLoops LOOPS =
-            EventLoops.of(new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory()), NioServerSocketChannel::new);
+            EventLoops.of(new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory()), NioListener::new);
     private static final String HOST = InetAddress.getLoopbackAddress().getHostAddress();
 
     private static final int ACCEPT_MS_MAX = 30_000;
