@@ -383,7 +383,8 @@ public final class Message {
      * a retry: when the message's turn comes in a group, it becomes a dead letter of that group. A handler that is
      * already running goes on.
      *
-     * <p>Readers and other consumers by offset still get the message, and can check {@link ReceivedMessage#expiresAt}.
+     * <p>A broadcast consumer skips the message. A reader still gets it, and can check
+     * {@link ReceivedMessage#expiresAt}.
      * A send to a server that cannot let messages expire fails with an {@link UnsupportedException}.
      *
      * @param time the expiry time; with a time in the past, the message is stored and has already expired

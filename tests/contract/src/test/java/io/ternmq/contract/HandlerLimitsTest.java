@@ -3,16 +3,19 @@ package io.ternmq.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.AllocationStrategies;
 import io.ternmq.ConsumerBuilder;
 import io.ternmq.DeadLetter;
 import io.ternmq.Filter;
 import io.ternmq.Message;
+import io.ternmq.MessageSelection;
 import io.ternmq.Retry;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -129,5 +132,28 @@ class HandlerLimitsTest {
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> sizes.stream().mapToInt(Integer::intValue).sum() >= 8_000);
         assertThat(sizes).contains(1_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHandlerThatReadsByOffsetGetsNoExpiredMessage(boolean isBroadcast) {
+        try (TernMQ mq = PatientSends.of(SERVER.queue().open())) {
+            String topic = "expiring-" + isBroadcast;
+            Message stale = Message.to(topic).body("stale").expireAt(Instant.EPOCH);
+            mq.send(List.of(
+                    stale, Message.to(topic).body("a"), stale, Message.to(topic).body("b")));
+            List<String> handled = new CopyOnWriteArrayList<>();
+            ConsumerBuilder consumer = mq.consumer(topic)
+                    .startAt(StartAt.EARLIEST)
+                    .onBatch(topic, Filter.all(), 10, batch -> batch.forEach(each -> handled.add(each.text())));
+            (isBroadcast ? consumer.broadcast() : consumer.allocate(AllocationStrategies.average())).start();
+
+            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+                assertThat(handled).containsExactly("a", "b");
+                assertThat(mq.admin().deadLetters(topic).browse(MessageSelection.ALL))
+                        .hasSize(isBroadcast ? 0 : 2)
+                        .allMatch(dead -> dead.failure().orElseThrow().contains("the message expired"));
+            });
+        }
     }
 }

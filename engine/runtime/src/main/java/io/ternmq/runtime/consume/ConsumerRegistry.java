@@ -11,6 +11,7 @@ import io.ternmq.engine.Futures;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.ContextPropagation;
 import io.ternmq.runtime.message.Converters;
@@ -178,11 +179,13 @@ public final class ConsumerRegistry {
         if (plan.mode() == MemberOptions.Mode.BROADCAST) {
             return new TopicReading.Options(
                     positions, TopicShare::whole, (members, partitions) -> partitions, null, (message, failure) -> {
-                        LOG.warn(
-                                "Handler of group '{}' failed for message {}; broadcast messages are not retried",
-                                plan.group(),
-                                message,
-                                failure);
+                        if (!(failure instanceof MessageExpiredException)) {
+                            LOG.warn(
+                                    "Handler of group '{}' failed for message {}; broadcast messages are not retried",
+                                    plan.group(),
+                                    message,
+                                    failure);
+                        }
                         return CompletableFuture::allOf;
                     });
         }
@@ -198,6 +201,9 @@ public final class ConsumerRegistry {
 
     private static Supplier<CompletableFuture<Void>> sendBackAction(
             ConsumerPlan plan, GroupMember member, StoredMessage message, Throwable failure) {
+        if (failure instanceof MessageExpiredException) {
+            return () -> member.sendBack(message, Failures.NEVER, 0, MessageExpiry.FAILURE);
+        }
         LOG.warn("Handler of group '{}' failed for message {}", plan.group(), message, failure);
         Duration delay = Failures.delay(plan.retry(), message.attempt(), failure);
         String reason = FailureText.of(member.name(), failure);

@@ -77,7 +77,27 @@ final class ReadBatch {
             this.to = to;
         }
 
+        /** An expired message is left out, and splits the call in two. */
         void handle(HandlerInvoker invoker, TopicPlan topic) {
+            int begin = from;
+            for (int i = from; i < to; i++) {
+                if (hasExpired(response.messages().get(i), topic)) {
+                    new Piece(begin, i).invoke(invoker, topic);
+                    if (isStopping()) {
+                        new Piece(i, to).release();
+                        return;
+                    }
+                    failed(i, new MessageExpiredException());
+                    begin = i + 1;
+                }
+            }
+            (begin == from ? this : new Piece(begin, to)).invoke(invoker, topic);
+        }
+
+        private void invoke(HandlerInvoker invoker, TopicPlan topic) {
+            if (from == to) {
+                return;
+            }
             if (isStopping()) {
                 release();
                 return;
@@ -108,6 +128,12 @@ final class ReadBatch {
         void release() {
             settled(to - from);
         }
+    }
+
+    /** In the retry topic, only the message itself names the topic that its consumer has subscribed to. */
+    private boolean hasExpired(StoredMessage message, TopicPlan topic) {
+        return message.hasExpired(topic.topic(), engine.clock())
+                && message.hasExpired(message.partition().topic(), engine.clock());
     }
 
     private synchronized boolean isStopping() {
