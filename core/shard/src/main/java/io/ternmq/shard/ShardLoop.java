@@ -645,13 +645,7 @@ final class ShardLoop {
     private void notifyWatches() {
         IntArrayList queueNos = batch.appendedQueues();
         if (!queueNos.isEmpty() && !watches.isEmpty()) {
-            for (QueueWatch watch : watches) {
-                if (watch.isClosed()) {
-                    watches.remove(watch);
-                } else {
-                    watch.committed(queueNos, log.committedPosition());
-                }
-            }
+            boolean hasClosed = false; for (QueueWatch watch : watches) { if (watch.isClosed()) { hasClosed = true; } else { watch.committed(queueNos, log.committedPosition()); } } if (hasClosed) { watches.removeIf(QueueWatch::isClosed); }
         }
         queueNos.clear();
     }

@@ -351,7 +351,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         }
 
         private boolean hasRoom(long key) {
-            return readAhead != null && parked.isBacklogKey(key)
+            return (readAhead != null && parked.isBacklogKey(key))
                     ? readAhead.isBelow(key, share, freeCount.getAsInt())
                     : chain(key).size() < (isFair() ? Math.min(share, FAIR_CHAIN_MAX) : share);
         }
