@@ -2,6 +2,7 @@ package io.ternmq.shard.state;
 
 import static io.ternmq.shard.state.ProducerRows.QUEUE_NO_AND_SEQUENCE;
 
+import io.ternmq.protocol.codec.Varints;
 import java.nio.ByteBuffer;
 import org.agrona.BitUtil;
 import org.jspecify.annotations.Nullable;
@@ -133,21 +134,11 @@ final class ProducerBatches {
         return history;
     }
 
-    /** Writes seven bits in each byte, with the sign in the lowest bit. */
     private static void putVarint(ByteBuffer out, long value) {
-        long rest = (value << 1) ^ (value >> (Long.SIZE - 1));
-        for (; (rest & ~0x7FL) != 0; rest >>>= 7) {
-            out.put((byte) (rest | 0x80));
-        }
-        out.put((byte) rest);
+        Varints.write(next -> out.put((byte) next), Varints.zigzag(value));
     }
 
     private static long getVarint(ByteBuffer in) {
-        long bits = 0;
-        for (int shift = 0, next = -1; next < 0; shift += 7) {
-            next = in.get();
-            bits |= (next & 0x7FL) << shift;
-        }
-        return (bits >>> 1) ^ -(bits & 1);
+        return Varints.unzigzag(Varints.read(in::get));
     }
 }
