@@ -59,7 +59,7 @@ public interface AlertAdmin {
      * @param url the webhook URL; none for e-mail
      * @param secret the DingTalk or Feishu signing key, the mail password, or a webhook's bearer token; empty for none
      * @param keyword a prefix for each message, for bots that require a keyword
-     * @param port the mail server's port; 587 by default
+     * @param port the mail server's port; by default 465 with implicit TLS, and otherwise 587
      * @param security starttls by default
      */
     record ChannelChange(

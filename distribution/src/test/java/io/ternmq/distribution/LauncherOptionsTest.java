@@ -60,6 +60,7 @@ class LauncherOptionsTest {
             _JAVA_OPTIONS=-XX:+UseG1GC                               | G1
             JDK_JAVA_OPTIONS="@my options"                           | Parallel
             JAVA_TOOL_OPTIONS=-XX:VMOptionsFile="my options"         | Parallel
+            TERN_JAVA_OPTS=-Xms1g                                    | Serial
             TERN_JAVA_OPTS=@comment                                  | Serial
             """)
     void aCommandUsesTheSerialCollectorUnlessAnotherIsNamed(String variable, String collector) throws IOException {

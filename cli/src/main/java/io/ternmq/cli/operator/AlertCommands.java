@@ -186,7 +186,8 @@ final class AlertCommands extends HelpOption {
             @Option(names = "--keyword", paramLabel = "TEXT", description = "prefix for each notification") @Nullable
                     String keyword,
             @Option(names = "--host", paramLabel = "HOST", description = "SMTP host") @Nullable String host,
-            @Option(names = "--port", paramLabel = "PORT", description = "SMTP port (default: 587)") @Nullable
+            @Option(names = "--port", paramLabel = "PORT", description = "SMTP port (default: 587, or 465 with tls)")
+                    @Nullable
                     Integer port,
             @Option(names = "--security", paramLabel = "starttls|tls|none", description = "SMTP encryption") @Nullable
                     String security,

@@ -171,7 +171,7 @@ final class PlainAcl {
                 defaultNode == null ? Set.of() : rights(kind, defaultNode, text(account, defaultName, DENY));
         add(grants, kind, "*", defaultRights);
         Node list = value(account, listName);
-        for (Node entry : list instanceof SequenceNode several ? several.getValue() : List.<Node>of()) {
+        for (Node entry : entries(list)) {
             String text = entry instanceof ScalarNode scalar ? scalar.getValue() : "";
             int equals = text.indexOf('=');
             if (equals < 1) {
@@ -187,6 +187,19 @@ final class PlainAcl {
             }
             add(grants, kind, text.substring(0, equals).strip(), rights);
         }
+    }
+
+    /** A single value counts as a list of one. */
+    private static List<Node> entries(@Nullable Node list) {
+        if (list instanceof SequenceNode several) {
+            return several.getValue();
+        }
+        return list == null
+                        || (list instanceof ScalarNode one
+                                && Set.of("", "~", "null")
+                                        .contains(one.getValue().strip()))
+                ? List.of()
+                : List.of(list);
     }
 
     private static void add(List<Grant> grants, Grant.Kind kind, String name, Set<Right> rights) {

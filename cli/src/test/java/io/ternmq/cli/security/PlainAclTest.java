@@ -83,4 +83,12 @@ class PlainAclTest {
                     .hasMessageContaining(mistake.getValue());
         }
     }
+
+    @Test
+    void aSinglePermissionNeedsNoList() throws IOException {
+        String single = ACCOUNTS.replaceFirst("groupPerms:\\s+- ", "groupPerms: ");
+
+        assertThat(single).isNotEqualTo(ACCOUNTS);
+        assertThat(read(single).users()).isEqualTo(read(ACCOUNTS).users());
+    }
 }

@@ -645,7 +645,17 @@ final class ShardLoop {
     private void notifyWatches() {
         IntArrayList queueNos = batch.appendedQueues();
         if (!queueNos.isEmpty() && !watches.isEmpty()) {
-            boolean hasClosed = false; for (QueueWatch watch : watches) { if (watch.isClosed()) { hasClosed = true; } else { watch.committed(queueNos, log.committedPosition()); } } if (hasClosed) { watches.removeIf(QueueWatch::isClosed); }
+            boolean hasClosed = false;
+            for (QueueWatch watch : watches) {
+                if (watch.isClosed()) {
+                    hasClosed = true;
+                } else {
+                    watch.committed(queueNos, log.committedPosition());
+                }
+            }
+            if (hasClosed) {
+                watches.removeIf(QueueWatch::isClosed);
+            }
         }
         queueNos.clear();
     }

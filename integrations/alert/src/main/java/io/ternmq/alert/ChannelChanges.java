@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 final class ChannelChanges {
     private static final int MAIL_PORT = 587;
+    private static final int MAIL_TLS_PORT = 465;
 
     private ChannelChanges() {}
 
@@ -57,7 +58,8 @@ final class ChannelChanges {
     private static MailServer mail(AlertAdmin.ChannelChange change) {
         return new MailServer(
                 require("host", change.host(), "the name of a mail server"),
-                Objects.requireNonNullElse(change.port(), MAIL_PORT),
+                Objects.requireNonNullElse(
+                        change.port(), change.security() == MailSecurity.TLS ? MAIL_TLS_PORT : MAIL_PORT),
                 Objects.requireNonNullElse(change.security(), MailSecurity.STARTTLS),
                 emptyToNull(change.user()),
                 require("from", change.from(), "an address such as ops@example.org"),

@@ -117,7 +117,9 @@ final class ChatMessage {
                 && switch (kind) {
                     case DINGTALK, WECOM -> isZero(response.body(), "errcode");
                     case FEISHU -> isZero(response.body(), "code") || isZero(response.body(), "StatusCode");
-                    case SLACK -> response.body().strip().equals("ok");
+                    case SLACK ->
+                        response.body().strip().equals("ok")
+                                || field(response.body(), "ok").booleanValue();
                     default -> true;
                 };
         String text = response.body().strip();
@@ -125,12 +127,16 @@ final class ChatMessage {
         return isAccepted ? null : "HTTP " + response.status() + (shown.isEmpty() ? "" : ": " + shown);
     }
 
-    private static boolean isZero(String json, String field) {
+    private static boolean isZero(String json, String name) {
+        JsonNode code = field(json, name);
+        return code.isNumber() && code.asInt() == 0;
+    }
+
+    private static JsonNode field(String json, String name) {
         try {
-            JsonNode code = JSON.readTree(json).get(field);
-            return code != null && code.isNumber() && code.asInt() == 0;
+            return JSON.readTree(json).path(name);
         } catch (JsonProcessingException noJson) {
-            return false;
+            return JSON.missingNode();
         }
     }
 }

@@ -114,6 +114,16 @@ class NotificationSenderTest {
     }
 
     @Test
+    void slacksWorkflowsRespondWithJson() throws DeliveryException {
+        answer = "{\"ok\":true}";
+        notificationSender.send(channel(ChannelKind.SLACK, null, null), NOTICE);
+
+        answer = "{\"ok\":false,\"error\":\"trigger_not_found\"}";
+        assertThatThrownBy(() -> notificationSender.send(channel(ChannelKind.SLACK, null, null), NOTICE))
+                .hasMessageContaining("trigger_not_found");
+    }
+
+    @Test
     void aWebhookGetsWhatAlertmanagerPostsAndItsToken() throws DeliveryException {
         status = 204;
         notificationSender.send(channel(ChannelKind.WEBHOOK, "T", null), NOTICE);
