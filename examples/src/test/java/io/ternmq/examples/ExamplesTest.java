@@ -39,6 +39,11 @@ class ExamplesTest {
                 .contains("two books: 19.80", "printed 42", "booked 19.80 for 42");
     }
 
+    @Test
+    void theSmallTenantIsServed() throws Exception {
+        assertThat(printed(() -> Tenants.main(new String[0]))).contains("bob's invoice overtook");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"README.md", "README.zh-CN.md", "docs/learn/recipes.md"})
     void everyBlockOfJavaWithTheQueueInTheReadmeIsPartOfAnExample(String readme) throws IOException {

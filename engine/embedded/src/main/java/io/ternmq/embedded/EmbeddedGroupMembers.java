@@ -3,10 +3,12 @@ package io.ternmq.embedded;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.broker.member.Pollers;
 import io.ternmq.engine.GroupMember;
+import io.ternmq.engine.MemberOptions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The members of each group in this process. Thread-safe. */
 final class EmbeddedGroupMembers {
@@ -35,7 +37,10 @@ final class EmbeddedGroupMembers {
             members.keySet().forEach(other -> member.options().requireSameFilters(other.options()));
             others = new ArrayList<>(members.values());
             members.put(member, onMembershipChange);
-            listed.seen(new Pollers.Poller(group, member.name(), "this process", "java"), LISTED_MS);
+            Set<String> byOffset = member.options().mode() == MemberOptions.Mode.LEASED
+                    ? Set.of()
+                    : member.options().topics().keySet();
+            listed.seen(new Pollers.Poller(group, member.name(), "this process", "java", byOffset), LISTED_MS);
         }
         others.forEach(Runnable::run);
     }

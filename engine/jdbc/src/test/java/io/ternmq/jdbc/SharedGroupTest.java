@@ -261,4 +261,18 @@ class SharedGroupTest {
         }
         first.admin().putTopic(topic, 1, window);
     }
+
+    @Test
+    void rejectsFairKeysWhileAProcessOfRelease3Runs() {
+        database.execute("INSERT INTO shared_process (id, until, members) VALUES ('shop+0123456789ab', "
+                + Long.MAX_VALUE + ", '')");
+        try {
+            assertThatThrownBy(() -> first.admin().configureGroup(topic, group -> group.fairBy("tenant")))
+                    .isInstanceOf(UnsupportedException.class)
+                    .hasMessageContainingAll("fair keys", "[shop+0123456789ab]");
+        } finally {
+            database.execute("DELETE FROM shared_process WHERE id = 'shop+0123456789ab'");
+        }
+        first.admin().configureGroup(topic, group -> group.fairBy("tenant"));
+    }
 }

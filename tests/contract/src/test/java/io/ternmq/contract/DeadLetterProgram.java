@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.DeadLetter;
 import io.ternmq.DeadLetterQueue;
+import io.ternmq.Filter;
 import io.ternmq.Lease;
 import io.ternmq.Message;
-import io.ternmq.MessageHeader;
 import io.ternmq.MessageSelection;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
@@ -17,8 +17,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * run one at a time, so the model is exact: each group's pending messages and unresolved dead letters.
  * Some messages are sent expired, directly, with a delay or in a transaction. Each group of the first topic must turn
  * those into dead letters.
+ * Messages have all kinds of fields, and groups have filters, so that each of them meets each of these paths.
  */
 final class DeadLetterProgram extends Program {
 
@@ -52,6 +57,9 @@ final class DeadLetterProgram extends Program {
 
         final List<Content> unresolved = new ArrayList<>();
 
+        Set<String> tags = Set.copyOf(TAGS);
+        Filter filter = Filter.all();
+
         /** The group that consumes this one's dead letters. */
         @Nullable
         Group next;
@@ -65,6 +73,11 @@ final class DeadLetterProgram extends Program {
     private final String topic = name("source");
     private final List<Group> groups = new ArrayList<>();
     private Target.Instance instance = target.open();
+    private final Map<String, Message> sentById = new HashMap<>();
+
+    /** Draws the fields and filters, so that they do not change the steps of a seed. */
+    private final Random fields;
+
     private int count;
 
     DeadLetterProgram(Target target, long seed) {
@@ -76,6 +89,15 @@ final class DeadLetterProgram extends Program {
             Group last = groups.get(groups.size() - 1);
             last.next = new Group(name(suffix), instance.mq.admin().deadLetterTopic(last.name));
             groups.add(last.next);
+        }
+        fields = new Random(new SplittableRandom(seed + 1).nextLong());
+        boolean isSql = fields.nextBoolean();
+        for (Group group : groups) { // one of the last two, which read dead letters, has a filter on tags
+            isSql = !isSql;
+            if (!isSql || fields.nextBoolean()) {
+                group.tags = Set.of("paid", TAGS.get(1 + fields.nextInt(2)));
+                group.filter = filter(group.tags, isSql);
+            }
         }
     }
 
@@ -103,7 +125,7 @@ final class DeadLetterProgram extends Program {
                 sendExpired();
             }
             case CONSUME -> {
-                if (groups.stream().skip(1).allMatch(group -> group.pending.isEmpty())) {
+                while (groups.stream().skip(1).allMatch(group -> group.pending.isEmpty())) {
                     send();
                 }
                 consume(
@@ -138,30 +160,42 @@ final class DeadLetterProgram extends Program {
     private void send() {
         for (int i = random.nextInt(3); i >= 0; i--) {
             String body = "m" + count++;
-            Message message =
-                    Message.to(topic).binaryKey(BYTES).header("schema", BYTES).body(body);
+            Message message = withFields(Message.to(topic).body(body));
             message = count % 2 == 0 ? message.expireAfter(Duration.ofHours(1)) : message;
-            published(new Content(
-                    instance.mq
-                            .producer()
-                            .timeout(PATIENCE)
-                            .open()
-                            .send(message)
-                            .id(),
-                    body));
+            String id = instance.mq
+                    .producer()
+                    .timeout(PATIENCE)
+                    .open()
+                    .send(message)
+                    .id();
+            sentById.put(id, message);
+            published(new Content(id, body));
         }
+    }
+
+    private Message withFields(Message plain) {
+        String tag = fields.nextBoolean() ? "paid" : TAGS.get(fields.nextInt(TAGS.size()));
+        Message message = plain.tag(tag).property("kind", tag);
+        message = fields.nextBoolean() ? message.binaryKey(BYTES) : message.keys(List.of("order-7", "cart 3"));
+        message = fields.nextBoolean() ? message.header("schema", BYTES) : message;
+        message = fields.nextBoolean() ? message.lane("closed") : message;
+        return switch (fields.nextInt(4)) {
+            case 0 -> message.orderingGroup("customer-7");
+            case 1 -> message.priority(2);
+            case 2 -> message.delay(Duration.ofMillis(20));
+            default -> message;
+        };
     }
 
     private void sendExpired() throws SQLException {
         for (int i = random.nextInt(3); i > 0; i--) {
             var content = new Content(target.name + '-' + count, "expired" + count++);
-            Message message = Message.to(topic)
+            Message message = withFields(Message.to(topic))
                     .id(content.id())
-                    .binaryKey(BYTES)
-                    .header("schema", BYTES)
                     .body(content.body())
                     .expireAt(Instant.EPOCH);
             message = random.nextBoolean() ? message.delay(BRIEFLY) : message;
+            sentById.put(content.id(), message);
             if (random.nextBoolean() && target.hasDatabase()) {
                 try (Connection connection = target.connect()) {
                     instance.mq.joining(connection).send(message);
@@ -173,7 +207,9 @@ final class DeadLetterProgram extends Program {
             // A restart in the middle of an outbox's relay could store the message twice.
             eventually(() -> assertThat(instance.mq.admin().messages(topic).browse(MessageSelection.ALL))
                     .anyMatch(stored -> stored.id().equals(content.id())));
-            groups.stream().filter(group -> group.topic.equals(topic)).forEach(group -> group.expired.add(content));
+            groups.stream()
+                    .filter(group -> group.topic.equals(topic) && wants(group, content))
+                    .forEach(group -> group.expired.add(content));
         }
     }
 
@@ -188,20 +224,38 @@ final class DeadLetterProgram extends Program {
                 });
         group.unresolved.addAll(group.expired);
         if (group.next != null) {
-            group.next.pending.addAll(group.expired);
+            group.expired.forEach(content -> offer(group.next, content));
         }
         group.expired.clear();
     }
 
     private void published(Content content) {
-        groups.stream().filter(group -> group.topic.equals(topic)).forEach(group -> group.pending.add(content));
+        groups.stream().filter(group -> group.topic.equals(topic)).forEach(group -> offer(group, content));
+    }
+
+    private boolean wants(Group group, Content content) {
+        return group.tags.contains(sentById.get(content.id).tag().orElseThrow());
+    }
+
+    private void offer(Group group, Content content) {
+        if (wants(group, content)) {
+            group.pending.add(content);
+        }
     }
 
     private Content content(ReceivedMessage message) {
-        assertThat(message.topic()).as("topic of %s", message).isEqualTo(topic);
-        assertThat(message.binaryKey())
-                .hasValueSatisfying(key -> assertThat(key).isEqualTo(BYTES));
-        assertThat(message.headers()).contains(MessageHeader.of("schema", BYTES));
+        Message sent = sentById.get(message.id());
+        assertThat(List.of(
+                        message.topic(),
+                        message.tag(),
+                        message.keys(),
+                        message.orderingGroup(),
+                        message.lane(),
+                        message.priority()))
+                .as("fields of %s", message)
+                .isEqualTo(List.of(topic, sent.tag(), sent.keys(), sent.orderingGroup(), sent.lane(), sent.priority()));
+        assertThat(message.binaryKey().orElse(null)).isEqualTo(sent.binaryKey().orElse(null));
+        assertThat(message.headers()).containsSubsequence(sent.headers());
         return new Content(message.id(), message.text());
     }
 
@@ -210,7 +264,8 @@ final class DeadLetterProgram extends Program {
         Target.Instance consuming = target.setup.scheme.equals("tern://") ? target.open() : instance;
         TernMQ mq = consuming.mq;
         List<Lease> leases = new ArrayList<>();
-        try (Receiver receiver = mq.receiver(group.name, group.topic).open()) {
+        try (Receiver receiver =
+                mq.receiver(group.name, group.topic).filter(group.filter).open()) {
             eventually(() -> {
                 leases.addAll(receiver.receive(32, Duration.ofMinutes(10), BRIEFLY));
                 assertThat(leases.size())
@@ -230,7 +285,7 @@ final class DeadLetterProgram extends Program {
                     lease.deadLetter();
                     group.unresolved.add(content(lease.message()));
                     if (group.next != null) {
-                        group.next.pending.add(content(lease.message()));
+                        offer(group.next, content(lease.message()));
                     }
                 } else {
                     lease.ack();

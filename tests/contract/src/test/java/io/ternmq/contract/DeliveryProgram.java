@@ -79,6 +79,10 @@ final class DeliveryProgram extends Program {
     private static final Duration RETRY_DELAY = Duration.ofMillis(20);
     private static final String LANE = "v2";
     private static final int INSTANCES = 3;
+    private static final List<String> TENANTS = List.of("", "acme", "b=c d", "大客户");
+
+    /** With this many messages in one partition, a fair key is parked. */
+    private static final int FLOOD_COUNT = 300;
 
     enum Operation {
         SEND,
@@ -105,7 +109,11 @@ final class DeliveryProgram extends Program {
         LEAVE_TO_CHECKER,
         CRASH_CONSUMER,
         CRASH_SENDER,
-        OUTLAST_LEASES
+        OUTLAST_LEASES,
+        // These are only for fair groups.
+        FLOOD,
+        PAUSE_OR_RESUME_KEY,
+        CHANGE_WEIGHT_AND_RATE
     }
 
     /** @param subscription null for a receiver */
@@ -116,6 +124,7 @@ final class DeliveryProgram extends Program {
     private record Prepared(Item item, Transaction transaction) {}
 
     private final boolean isSlow;
+    private final boolean isFair;
     private final String group = name("group");
     private final List<String> topics =
             Stream.of("a", "b").limit(1 + random.nextInt(2)).map(this::name).toList();
@@ -152,13 +161,40 @@ final class DeliveryProgram extends Program {
     DeliveryProgram(Target target, long seed, boolean isSlow) {
         super(target, seed);
         this.isSlow = isSlow;
+        this.isFair = isFair(seed);
         Mode drawn = pick(List.of(Mode.LEASES, Mode.ORDERED_LEASES, Mode.ORDERED_LEASES, Mode.OFFSETS));
-        mode = drawn == Mode.OFFSETS && !target.has(EngineFeature.ALLOCATION) ? Mode.LEASES : drawn;
+        mode = drawn == Mode.OFFSETS && (isFair || !target.has(EngineFeature.ALLOCATION)) ? Mode.LEASES : drawn;
         hasLanes = random.nextBoolean() && !changesFilters && mode != Mode.OFFSETS;
         model = new QueueModel(mode, start == StartAt.LATEST);
         openSender();
         if (hasLanes) { // a lane opens with its consumer only if the topic exists
             topics.forEach(topic -> mq.admin().putTopic(topic, 2));
+        }
+        if (isFair) {
+            makeFair();
+        }
+    }
+
+    /** The property {@code ternmq.fair} makes every group fair. */
+    private static boolean isFair(long seed) {
+        return Math.floorMod(seed, 4) == 3 || Boolean.getBoolean("ternmq.fair");
+    }
+
+    private void makeFair() {
+        int common = pick(List.of(0, 0, 2, 8));
+        int own = pick(List.of(0, 1, 3));
+        String special = pick(TENANTS);
+        mq.admin()
+                .configureGroup(
+                        group,
+                        settings -> settings.fairBy("tenant")
+                                .concurrencyPerKey(common)
+                                .keyConcurrency(special, own));
+        for (String tenant : TENANTS) {
+            int limit = tenant.equals(special) ? own : common;
+            if (limit > 0) {
+                model.limitConcurrency(tenant, limit);
+            }
         }
     }
 
@@ -181,6 +217,17 @@ final class DeliveryProgram extends Program {
                 count,
                 always,
                 EnumSet.range(Operation.SEND, isSlow ? Operation.CRASH_SENDER : Operation.SETTLE));
+        if (isFair(seed)) {
+            Stream.of(
+                            Operation.FLOOD,
+                            Operation.PAUSE_OR_RESUME_KEY,
+                            Operation.PAUSE_OR_RESUME_KEY,
+                            Operation.CHANGE_WEIGHT_AND_RATE,
+                            Operation.BLOCK_HANDLERS)
+                    .flatMap(operation -> Stream.of(operation, operation))
+                    .forEach(operation ->
+                            steps.add(random.nextInt(steps.size()), new Step(operation, random.nextInt())));
+        }
         if (isSlow && random.nextInt(4) == 0) {
             // Handlers stay blocked during the steps in between.
             List<Step> slow = steps.subList(random.nextInt(count / 4), count / 2);
@@ -238,6 +285,14 @@ final class DeliveryProgram extends Program {
             case CRASH_CONSUMER -> crashConsumer();
             case CRASH_SENDER -> crashSender();
             case OUTLAST_LEASES -> observe(SHORT_LEASE.multipliedBy(3));
+            case FLOOD -> flood();
+            case PAUSE_OR_RESUME_KEY -> pauseOrResumeKey(pick(TENANTS));
+            case CHANGE_WEIGHT_AND_RATE ->
+                mq.admin()
+                        .configureGroup(
+                                group,
+                                settings -> settings.keyWeight(pick(TENANTS), pick(List.of(1, 5, 1_000)))
+                                        .keyRate(pick(TENANTS), pick(List.of(0, 200))));
         }
         model.record(operation.name());
         assertThat(model.violations()).isEmpty();
@@ -259,8 +314,43 @@ final class DeliveryProgram extends Program {
                 random.nextInt(4) == 0,
                 lane,
                 failures);
+        item.tenant = isFair ? pick(TENANTS) : "";
         model.add(item);
         return item;
+    }
+
+    /** The messages share their ordering key, so that they are in one partition. */
+    private void flood() {
+        String topic = pick(topics);
+        String tenant = pick(TENANTS);
+        String key = "k" + random.nextInt(keyCount);
+        List<Message> messages = new ArrayList<>();
+        for (int i = 0; i < FLOOD_COUNT; i++) {
+            var item = new Item(
+                    "m" + itemCount++,
+                    topic,
+                    key,
+                    pick(TAGS),
+                    false,
+                    "",
+                    i % 100 == 99 ? List.of(Outcome.RETRY) : List.of());
+            item.tenant = tenant;
+            model.add(item);
+            model.publish(item, QueueModel.DIRECT);
+            messages.add(message(item));
+        }
+        producer.send(messages);
+    }
+
+    /** A database's running consumers learn of a pause only with a later heartbeat. */
+    private void pauseOrResumeKey(String tenant) {
+        boolean pauses = !model.resumeTenant(tenant);
+        mq.admin().configureGroup(group, settings -> settings.keyPaused(tenant, pauses));
+        if (pauses) {
+            model.pauseTenant(tenant, running.isEmpty() || !target.setup.scheme.equals("jdbc:"));
+        }
+        assertThat(mq.admin().fairKeys(group))
+                .allMatch(key -> TENANTS.contains(key.key()) && key.inFlight() <= key.lag());
     }
 
     /** The producer, and not the message, has the lane and the tag. */
@@ -296,6 +386,7 @@ final class DeliveryProgram extends Program {
     private static Message withoutLane(Item item) {
         Message plain =
                 Message.to(item.topic).tag(item.tag).property("name", item.name).property("kind", item.tag);
+        plain = item.tenant.isEmpty() ? plain : plain.property("tenant", item.tenant);
         Message keyed = hasOrderingKey(item) ? plain.orderingGroup(item.key) : plain.key(item.key);
         if (!item.isBinary) {
             return keyed.body(item.name);
@@ -311,6 +402,8 @@ final class DeliveryProgram extends Program {
                 message.topic().equals(item.topic)
                         && message.tag().equals(Optional.of(item.tag))
                         && message.lane().orElse("").equals(item.lane)
+                        && message.property("tenant").orElse("").equals(item.tenant)
+                        && message.property("kind").equals(Optional.of(item.tag))
                         && (hasOrderingKey(item) ? message.orderingGroup() : message.key())
                                 .equals(Optional.of(item.key))
                         && message.text().equals(item.isBinary ? "" : item.name)
@@ -621,15 +714,6 @@ final class DeliveryProgram extends Program {
         }
     }
 
-    private static Filter filter(Set<String> tags, boolean isSql) {
-        if (tags.size() == TAGS.size()) {
-            return Filter.all();
-        }
-        return isSql
-                ? Filter.sql("kind IN ('" + String.join("', '", tags) + "')")
-                : Filter.tags(tags.toArray(String[]::new));
-    }
-
     private void handle(Member member, List<ReceivedMessage> batch) throws InterruptedException {
         Map<String, Throwable> failures = new HashMap<>();
         for (ReceivedMessage message : batch) {
@@ -784,6 +868,9 @@ final class DeliveryProgram extends Program {
         timers.forEach(this::cancel);
         prepared.forEach(this::decide);
         settle();
+        TENANTS.stream()
+                .filter(model::resumeTenant)
+                .forEach(tenant -> mq.admin().configureGroup(group, settings -> settings.keyPaused(tenant, false)));
         if (changesFilters) {
             rollThroughFilters();
         }
@@ -812,6 +899,7 @@ final class DeliveryProgram extends Program {
                         .flatMap(topic -> model.contentOf(topic, true).stream())
                         .toList());
         eventually(() -> assertThat(last.lag().messages()).as("lag").isZero());
+        eventually(() -> assertThat(mq.admin().fairKeys(group)).isEmpty());
         eventually(() -> assertThat(mq.admin().outboxLag().orElse(Lag.NONE).messages())
                 .as("outbox lag")
                 .isZero());
@@ -822,7 +910,8 @@ final class DeliveryProgram extends Program {
         toggleBroadcast();
         stop(running.remove(0));
         deleteAll(mq.admin());
-        return mode + ", " + crashCount + " crashes, " + model.pairCount() + " pairs of operations";
+        return (isFair ? "fair " : "") + mode + ", " + crashCount + " crashes, " + model.pairCount()
+                + " pairs of operations";
     }
 
     /** A reader, another group and the admin API must all see the published messages, and no others. */
@@ -850,6 +939,7 @@ final class DeliveryProgram extends Program {
                 assertThat(received).as("received").containsAll(expected).isSubsetOf(allowed);
             });
         }
+        checkFilters(fresh.mq, topic);
         if (fresh != sender) {
             fresh.close();
         }
@@ -862,6 +952,28 @@ final class DeliveryProgram extends Program {
         assertThat(interruptedLists)
                 .as("lists that are stored wholly or not at all")
                 .allMatch(list -> browsed.containsAll(list) || Collections.disjoint(browsed, list));
+    }
+
+    /** Whatever path a message took to its topic, a filter on its tag or its property must find it there. */
+    private void checkFilters(TernMQ instance, String topic) {
+        for (boolean isSql : List.of(false, true)) {
+            Set<String> tags = new TreeSet<>(TAGS);
+            tags.remove(pick(TAGS));
+            List<String> expected = model.contentOf(topic, false).stream()
+                    .filter(name -> tags.contains(model.item(name).tag))
+                    .toList();
+            Set<String> read = new HashSet<>();
+            try (Reader reader = instance.reader(topic)
+                    .filter(filter(tags, isSql))
+                    .startAt(StartAt.EARLIEST)
+                    .open()) {
+                eventually(() -> {
+                    reader.read(256, RETRY_DELAY).forEach(message -> read.add(identify(message).name));
+                    assertThat(read).as("read with %s", filter(tags, isSql)).containsAll(expected);
+                });
+            }
+            assertThat(read).allMatch(name -> tags.contains(model.item(name).tag));
+        }
     }
 
     private Set<String> subset(List<String> values) {

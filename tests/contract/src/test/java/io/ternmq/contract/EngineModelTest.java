@@ -68,12 +68,12 @@ class EngineModelTest {
             Map.of(ServerSetting.SHARDS, "3", ServerSetting.BROKER_PORT, "14480", ServerSetting.GRPC_ENABLED, "false"));
 
     enum Kind {
-        DELIVERY(2, 14, 16),
+        DELIVERY(2, 3, 14, 16),
         LOG(1, 1002),
         DEAD_LETTERS(1, 993_359_994),
         JOBS(2),
         /** Deliveries with crashes, transaction checks and handlers that outlast their leases. */
-        FAULTS(2, 4, 1002, 187_018_757);
+        FAULTS(2, 4, 7, 1002, 187_018_757);
 
         /** The seeds of a run that names none. Most have once failed. */
         @SuppressWarnings("ImmutableEnumChecker") // the list is unmodifiable

@@ -3,6 +3,7 @@ package io.ternmq.contract;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Admin;
+import io.ternmq.Filter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.awaitility.core.ThrowingRunnable;
 
@@ -77,6 +79,16 @@ abstract class Program implements AutoCloseable {
             }
         }
         admin.topics().stream().filter(topic -> topic.contains(target.name)).forEach(admin::deleteTopic);
+    }
+
+    /** An SQL filter tests the property {@code kind}, which must equal the tag. */
+    static Filter filter(Set<String> tags, boolean isSql) {
+        if (tags.size() == TAGS.size()) {
+            return Filter.all();
+        }
+        return isSql
+                ? Filter.sql("kind IN ('" + String.join("', '", tags) + "')")
+                : Filter.tags(tags.toArray(String[]::new));
     }
 
     static void observe(Duration duration) {

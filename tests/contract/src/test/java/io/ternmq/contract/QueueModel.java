@@ -3,6 +3,7 @@ package io.ternmq.contract;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,6 +44,10 @@ final class QueueModel {
         final String tag;
         final boolean isBinary;
         final String lane;
+
+        /** The fair key; empty for none. It is set before the item is added. */
+        String tenant = "";
+
         private final Deque<Outcome> failures;
         private final List<String> history = new CopyOnWriteArrayList<>();
         private State state = State.HIDDEN;
@@ -78,7 +83,7 @@ final class QueueModel {
 
         @Override
         public String toString() {
-            return String.join(" ", name, topic, key, tag, lane, state.name(), history.toString());
+            return String.join(" ", name, topic, tenant, key, tag, lane, state.name(), history.toString());
         }
     }
 
@@ -103,6 +108,9 @@ final class QueueModel {
     /** The path of a message that has no place in its key's order, such as a retried dead letter. */
     static final String UNORDERED = "";
 
+    /** A wait formats the owed messages each time it polls, which would starve the handlers of a flood. */
+    private static final int OWED_SHOWN_MAX = 8;
+
     private final Mode mode;
     private final boolean isOrdered;
     private final boolean startsAtLatest;
@@ -112,6 +120,11 @@ final class QueueModel {
     private final Set<Member> dead = new HashSet<>();
     private final Set<String> startedTopics = new HashSet<>();
     private final List<String> violations = new ArrayList<>();
+    private final Map<String, Integer> concurrencyLimits = new HashMap<>();
+
+    /** The paused fair keys, each with the last rank that may have been leased before the pause took effect. */
+    private final Map<String, Long> pausedTenants = new HashMap<>();
+
     private long ranks;
 
     QueueModel(Mode mode, boolean startsAtLatest) {
@@ -205,6 +218,35 @@ final class QueueModel {
         }
     }
 
+    synchronized void limitConcurrency(String tenant, int countMax) {
+        concurrencyLimits.put(tenant, countMax);
+    }
+
+    /** @param isInEffect whether every process already knows of the pause */
+    synchronized void pauseTenant(String tenant, boolean isInEffect) {
+        pausedTenants.put(tenant, isInEffect ? ranks : Long.MAX_VALUE);
+    }
+
+    /** Call before the key is resumed. Returns whether it was paused. */
+    synchronized boolean resumeTenant(String tenant) {
+        return pausedTenants.remove(tenant) != null;
+    }
+
+    private void checkTenant(Item item) {
+        // A retried dead letter has a new rank, but a repeat of its first copy may have been leased before the pause.
+        check(
+                item.rank <= pausedTenants.getOrDefault(item.tenant, Long.MAX_VALUE)
+                        || (item.hasFailed && item.mayRepeat),
+                "delivered while paused: " + item);
+        List<String> running = items.values().stream()
+                .filter(other -> other.tenant.equals(item.tenant) && !other.handlers.isEmpty())
+                .map(other -> other.name)
+                .toList();
+        check(
+                running.size() < concurrencyLimits.getOrDefault(item.tenant, Integer.MAX_VALUE),
+                "over the concurrency limit: " + item + " beside " + running);
+    }
+
     /** The group skips a message that no member wants, also one whose dead letter a crash has prevented. */
     private void excuseUnwanted() {
         for (Item item : items.values()) {
@@ -227,8 +269,13 @@ final class QueueModel {
         check(member.wants(item) || (member.topics.contains(item.topic) && item.hasFailed), member + " got " + item);
         check(item.handlers.isEmpty() || isByOffset || item.mayRepeat, "two handlers at once: " + item);
         check(!member.lane.isEmpty() || item.hasFailed || !members.contains(item.laneKeeper), "left its lane: " + item);
+        checkTenant(item);
         for (Item other : items.values()) {
-            if (isOrdered && other != item && other.topic.equals(item.topic) && other.key.equals(item.key)) {
+            if (isOrdered
+                    && other != item
+                    && other.topic.equals(item.topic)
+                    && other.tenant.equals(item.tenant)
+                    && other.key.equals(item.key)) {
                 boolean precedes =
                         other.rank < item.rank && (other.path.equals(item.path) || other.path.equals(DIRECT));
                 if (!other.handlers.isEmpty()) {
@@ -263,7 +310,7 @@ final class QueueModel {
         }
     }
 
-    /** Returns the messages that must be handled without a further step of the program. */
+    /** Returns the first of the messages that must be handled without a further step of the program. */
     synchronized List<Item> owed() {
         List<Item> visible = in(State.VISIBLE);
         Set<String> blockedTopics = visible.stream()
@@ -276,6 +323,8 @@ final class QueueModel {
         }
         return visible.stream()
                 .filter(item -> !item.isOptional && hasActiveMember(item) && !blockedTopics.contains(item.topic))
+                .filter(item -> !pausedTenants.containsKey(item.tenant))
+                .limit(OWED_SHOWN_MAX)
                 .toList();
     }
 

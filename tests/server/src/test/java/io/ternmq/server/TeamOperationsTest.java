@@ -192,6 +192,33 @@ class TeamOperationsTest {
         }
     }
 
+    @Test
+    void fairKeysAreShownOnlyToAUserWhoMayReadAllTopicsOfTheGroup() throws Exception {
+        try (ServerFixture fixture = ServerFixture.start(folder, "flush.mode=async")) {
+            try (TernMQ queue = open("tern://" + fixture.address())) {
+                for (String topic : List.of("shop-orders", OTHER)) {
+                    queue.admin().configureGroup("of-" + topic, group -> group.fairBy("tenant"));
+                    queue.send(Message.to(topic).property("tenant", "acme"));
+                    assertThat(queue.receiver("of-" + topic, topic).open().receive(1, PATIENCE, PATIENCE))
+                            .hasSize(1);
+                }
+            }
+            int port = fixture.server().httpPorts().get(0);
+            connect(port, null).accounts().put("ada", user(Role.ADMIN), AccountAdmin.Mode.CREATE);
+            List<Grant> grants = List.of(Grant.parse("topic:shop-*=receive"), Grant.parse("group:of-*=receive,manage"));
+            connect(port, "ada")
+                    .accounts()
+                    .put(
+                            "shop",
+                            new AccountChange(null, null, "the-secret-of-all", null, grants),
+                            AccountAdmin.Mode.CREATE);
+            ServerAdmin team = connect(port, "shop");
+
+            assertThat(team.offsets().fairKeys("of-shop-orders", 10)).hasSize(1);
+            assertThatThrownBy(() -> team.offsets().fairKeys("of-" + OTHER, 10)).hasMessageContaining("all its topics");
+        }
+    }
+
     private void assertRejectedAt(LimitKind limit, IntConsumer addOne) {
         assertThatThrownBy(() -> IntStream.rangeClosed(0, limit.max()).forEach(addOne))
                 .as(limit.code())

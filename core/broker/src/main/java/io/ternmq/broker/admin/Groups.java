@@ -306,8 +306,10 @@ public final class Groups implements GroupAdmin {
         if (members != null && members.kind().sharing() == ConsumerKind.Sharing.BROADCASTING) {
             return members.subscriptions().stream().map(TopicSubscription::topic);
         }
+        Stream<String> embedded = shard.membership().pollers().of(group).stream()
+                .flatMap(member -> member.poller().topicsByOffset().stream());
         return Stream.concat(
-                owners(group).keySet().stream(),
+                Stream.concat(embedded, owners(group).keySet().stream()),
                 consumption.of(group, List.copyOf(consumption.topics(group))).stream()
                         .filter(offsets -> reader(group, offsets.topic(), offsets.partition()) != null)
                         .map(PartitionOffsets::topic));

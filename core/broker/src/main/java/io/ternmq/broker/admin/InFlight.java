@@ -9,6 +9,7 @@ import io.ternmq.admin.common.FairPolicy;
 import io.ternmq.admin.common.TraceRules;
 import io.ternmq.protocol.message.OrderingKey;
 import io.ternmq.protocol.receive.QueueRef;
+import io.ternmq.protocol.window.KeyLag;
 import io.ternmq.shard.lease.LeaseSnapshot;
 import io.ternmq.shard.lease.Leases;
 import java.time.Instant;
@@ -48,7 +49,9 @@ final class InFlight {
         if (policy == null) {
             return List.of();
         }
+        List<KeyLag> found = shard.execute(outcome -> shard.shard().leases().listFairKeys(group, countMax, outcome));
         var keys = new FairKeyList(policy);
+        found.forEach(key -> keys.add(key.key(), key.lag(), key.inFlight()));
         return keys.largest(countMax);
     }
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 
@@ -34,8 +35,13 @@ public final class Pollers {
      * @param clientId identifies it within the group
      * @param address its remote address
      * @param protocol such as {@code http} or {@code mqtt}
+     * @param topicsByOffset what an embedded broadcast consumer reads; empty for a consumer by lease
      */
-    public record Poller(String group, String clientId, String address, String protocol) {
+    public record Poller(String group, String clientId, String address, String protocol, Set<String> topicsByOffset) {
+        public Poller(String group, String clientId, String address, String protocol) {
+            this(group, clientId, address, protocol, Set.of());
+        }
+
         /** Truncates the client id, which bounds the memory of an entry. */
         public Poller {
             clientId = truncated(clientId);

@@ -160,6 +160,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         update(message, Status.HIDDEN);
         message.orderingKey = keys.orderingKey();
         message.chainKey = keys.chainKey();
+        message.isChainedByFairKey = parksFairKeys();
         message.fairKey = fairKeys == null ? null : fairKeys.onAdded(keys.fairKey());
         message.backlog =
                 readAhead == null || !readsHeaders() ? null : readAhead.onAdded(keys.backlogKey(), message.fairKey);

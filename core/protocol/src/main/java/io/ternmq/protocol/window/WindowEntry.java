@@ -1,6 +1,7 @@
 package io.ternmq.protocol.window;
 
 import java.util.Deque;
+import java.util.Set;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,9 @@ public abstract class WindowEntry<M extends WindowEntry<M>> {
     Status status = Status.HIDDEN;
     long orderingKey;
     long chainKey;
+
+    /** False if the group is not fair, or if the window still parks by an earlier header. */
+    boolean isChainedByFairKey;
 
     @Nullable
     FairKey fairKey;
@@ -66,7 +70,17 @@ public abstract class WindowEntry<M extends WindowEntry<M>> {
 
     /** Returns whether one of the hashes under which its predecessors can be listed or parked matches. */
     public final boolean hasKey(LongPredicate hashes) {
-        return hashes.test(orderingKey) || (backlog != null && (hashes.test(chainKey) || hashes.test(backlog.key)));
+        return GateKeys.holdsOrderingKey(orderingKey, chainHeader(), hashes)
+                || (backlog != null && (hashes.test(chainKey) || hashes.test(backlog.key)));
+    }
+
+    /** Adds the hashes by which {@link #hasKey} recognizes its successors in other partitions. */
+    public final void listKeys(Set<Long> listed) {
+        GateKeys.list(orderingKey, chainKey, chainHeader(), listed);
+    }
+
+    private String chainHeader() {
+        return isChainedByFairKey && fairKey != null ? fairKey.keys.policy().header() : "";
     }
 
     /** Returns whether its fair key's limits allow a delivery now. */

@@ -98,7 +98,7 @@ final class OrderBarriers {
             }
             queue.window().firsts().stream()
                     .filter(first -> first.offset() < end)
-                    .forEach(first -> keys.add(first.orderingKey()));
+                    .forEach(first -> first.listKeys(keys));
             queue.parked().all().stream().filter(key -> key.fromOffset() < end).forEach(key -> keys.add(key.key()));
         }
         return Unfinished.of(keys);

@@ -12,6 +12,7 @@ import io.ternmq.admin.Reading;
 import io.ternmq.admin.StorageUse;
 import io.ternmq.admin.TopicAdmin.Purpose;
 import io.ternmq.admin.common.FairKeySeries;
+import io.ternmq.admin.common.FairPolicy;
 import io.ternmq.admin.common.MetricFamilies;
 import io.ternmq.admin.common.QueueSeries;
 import io.ternmq.admin.problem.AttentionView;
@@ -31,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -73,9 +75,30 @@ final class DatabaseMonitorAdmin implements MonitorAdmin {
         problems.report(
                 "sample",
                 Merges.concat(
-                        GroupRules.check(lagsByGroup(), admin),
+                        Merges.concat(
+                                GroupRules.check(lagsByGroup(), admin),
+                                GroupRules.fairKeysIgnored(fairGroupsReadByOffset())),
                         ServiceRules.schedules(admin.schedules().list())));
         return HealthRules.merge(problems.current());
+    }
+
+    /** Maps each fair group that has consumers by offset to a topic that they read. */
+    private Map<String, String> fairGroupsReadByOffset() {
+        Map<String, String> topics = new TreeMap<>();
+        context.progress()
+                .members()
+                .forEach((group, members) -> members.stream()
+                        .filter(LiveMember::isByOffset)
+                        .flatMap(member -> member.filters().keySet().stream())
+                        .sorted()
+                        .findFirst()
+                        .ifPresent(topic -> topics.put(group, topic)));
+        topics.keySet()
+                .removeIf(name -> context.catalog()
+                        .findGroup(name)
+                        .filter(group -> group.attributes().containsKey(FairPolicy.HEADER))
+                        .isEmpty());
+        return topics;
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
 import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
 import io.ternmq.jdbc.admin.LogRows.Location;
 import io.ternmq.jdbc.consume.StoredProgress.Pending;
-import io.ternmq.protocol.partition.Unfinished;
 import io.ternmq.protocol.window.ParkedKey;
 import java.util.HashMap;
 import java.util.List;
@@ -40,25 +39,23 @@ final class FairKeyCount {
                 .flatMap(topic -> topic.partitions().stream())
                 .filter(lag -> lag.messages() > 0)
                 .toList();
-        partitions.forEach(this::findParkedKeys);
+        partitions.forEach(this::countParked);
         partitions.forEach(lag -> countPending(lag, true));
         partitions.forEach(lag -> countPending(lag, false));
-        partitions.forEach(this::countParked);
         return list;
     }
 
-    /** A parked range begins or ends with a message of its key. */
-    private void findParkedKeys(PartitionLag lag) {
-        var unused = read(
-                lag,
-                lag.position().parked().stream()
-                        .filter(parked -> !keysByHash.containsKey(parked.key()))
-                        .flatMapToLong(parked -> LongStream.of(parked.fromOffset(), parked.endOffset() - 1)));
-    }
-
+    /** A parked range ends with a message of its key. Other partitions have the same hash for that key. */
     private void countParked(PartitionLag lag) {
-        for (ParkedKey parked : lag.position().parked()) {
-            String key = keysByHash.get(parked.key());
+        List<ParkedKey> ranges = lag.position().parked();
+        Map<Location, String> lastKeys = read(
+                lag,
+                ranges.stream()
+                        .filter(parked -> !keysByHash.containsKey(parked.key()))
+                        .mapToLong(parked -> parked.endOffset() - 1));
+        for (ParkedKey parked : ranges) {
+            String key = keysByHash.computeIfAbsent(
+                    parked.key(), hash -> lastKeys.get(new Location(lag.range(), parked.endOffset() - 1)));
             long count = parked.within(lag.range().begin(), lag.range().end()).count();
             if (key != null && count > 0) {
                 list.add(key, count, 0);
@@ -72,7 +69,7 @@ final class FairKeyCount {
                         lag.pending().stream()
                                 .filter(one -> isLeased(one) == inFlight)
                                 .mapToLong(Pending::offset))
-                .forEach(key -> list.add(key, 1, inFlight ? 1 : 0));
+                .forEach((location, key) -> list.add(key, 1, inFlight ? 1 : 0));
     }
 
     private boolean isLeased(Pending message) {
@@ -80,17 +77,13 @@ final class FairKeyCount {
     }
 
     /** Returns the key of each message that still exists, as far as the limit on reads allows. */
-    private List<String> read(PartitionLag lag, LongStream offsets) {
+    private Map<Location, String> read(PartitionLag lag, LongStream offsets) {
         List<Location> locations = offsets.filter(offset ->
                         offset >= lag.range().begin() && offset < lag.range().end())
                 .limit(readsLeft)
                 .mapToObj(offset -> new Location(lag.range(), offset))
                 .toList();
         readsLeft -= locations.size();
-        List<String> keys = List.copyOf(rows.fromProperties(
-                        locations, row -> FairPolicy.keyOf(row.all().get(policy.header())))
-                .values());
-        keys.forEach(key -> keysByHash.put(Unfinished.hash(key), key));
-        return keys;
+        return rows.fromProperties(locations, row -> FairPolicy.keyOf(row.all().get(policy.header())));
     }
 }

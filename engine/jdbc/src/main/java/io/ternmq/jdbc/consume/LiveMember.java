@@ -8,4 +8,4 @@ import java.util.Map;
  * @param lane the canary lane; empty for a regular consumer
  * @param filters by topic: tags, or {@code SQL} and an expression
  */
-public record LiveMember(String group, String lane, String member, Map<String, String> filters) {}
+public record LiveMember(String group, String lane, String member, Map<String, String> filters, boolean isByOffset) {}

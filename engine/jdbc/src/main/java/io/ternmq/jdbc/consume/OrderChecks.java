@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.consume;
 
+import io.ternmq.admin.common.FairPolicy;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.read.FetchRange;
 import io.ternmq.jdbc.read.LogTableReader;
@@ -10,6 +11,8 @@ import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.protocol.partition.Fences;
 import io.ternmq.protocol.partition.OrderGate;
 import io.ternmq.protocol.partition.Unfinished;
+import io.ternmq.protocol.window.GateKeys;
+import io.ternmq.protocol.window.MessageKeys;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -44,7 +47,7 @@ final class OrderChecks {
     private static final int OUTDATED = -1;
 
     /** Stands for the key of a message that retention has deleted. */
-    private static final long DELETED = 0;
+    private static final MessageKeys DELETED = MessageKeys.of(0);
 
     private final GroupTopic topic;
     private final GroupTopic.Context context;
@@ -56,7 +59,10 @@ final class OrderChecks {
     private boolean isRunning;
     private boolean isPaused;
     /** The key hashes of the unacknowledged messages before the last fence. Confined to the session thread. */
-    private final Map<Address, Long> keys = new HashMap<>();
+    private final Map<Address, MessageKeys> keys = new HashMap<>();
+
+    /** The fair header that {@link #keys} are based on, or empty. Confined to the session thread. */
+    private String header = "";
 
     private record Address(int part, long offset) {}
 
@@ -87,8 +93,11 @@ final class OrderChecks {
         isRunning = true;
         int group = topic.group().id();
         int claimsBefore = claims;
+        String fairHeader = context.topics().current(topic.group()).attributes().getOrDefault(FairPolicy.HEADER, "");
         CompletableFuture<Boolean> unused = context.reading()
-                .submit("reading the progress in '" + topic.topic() + "'", connection -> read(connection, group))
+                .submit(
+                        "reading the progress in '" + topic.topic() + "'",
+                        connection -> read(connection, group, fairHeader))
                 .handleAsync(
                         (found, failure) -> {
                             boolean pauses = found == null || !found.isOpen();
@@ -128,7 +137,11 @@ final class OrderChecks {
         topic.serve();
     }
 
-    private OrderGate read(Connection connection, int group) throws SQLException {
+    private OrderGate read(Connection connection, int group, String fairHeader) throws SQLException {
+        if (!fairHeader.equals(header)) {
+            header = fairHeader;
+            keys.clear();
+        }
         Dialect dialect = context.log().dialect();
         JdbcTopic known = context.topics().refresh(connection, topic.topic()).orElse(null);
         Fences fences = known == null ? Fences.NONE : new FenceRows(dialect).get(connection, known.id());
@@ -176,7 +189,9 @@ final class OrderChecks {
                 var range = new FetchRange(each.getValue(), address.offset, OwnedPartition.READ_COUNT);
                 for (MessageRow row : context.log().read(connection, range)) {
                     if (wanted.containsKey(new Address(address.part, row.pos()))) {
-                        keys.put(new Address(address.part, row.pos()), Unfinished.hash(row.orderingGroup()));
+                        keys.put(
+                                new Address(address.part, row.pos()),
+                                MessageKeys.of(row.orderingGroup(), header, row.all()::get));
                     }
                 }
                 keys.putIfAbsent(address, DELETED);
@@ -200,12 +215,12 @@ final class OrderChecks {
                         .forEach(key -> found.add(key.key()));
             }
             for (long offset : unacked(fence, part, progress)) {
-                Long key = keys.get(new Address(part.id(), offset));
+                MessageKeys key = keys.get(new Address(part.id(), offset));
                 if (key == null) {
                     return Unfinished.ANY_KEY;
                 }
-                if (key != DELETED) {
-                    found.add(key);
+                if (!key.equals(DELETED)) {
+                    GateKeys.list(key.orderingKey(), key.chainKey(), header, found);
                 }
             }
         }

@@ -6,6 +6,7 @@ import io.ternmq.protocol.partition.OrderGate;
 import io.ternmq.protocol.partition.Unfinished;
 import io.ternmq.protocol.window.DeliveryWindow;
 import io.ternmq.protocol.window.FairKeys;
+import io.ternmq.protocol.window.GateKeys;
 import io.ternmq.protocol.window.MessageKeys;
 import io.ternmq.protocol.window.ParkedKeys;
 import io.ternmq.protocol.window.WindowEntry.Status;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -281,10 +283,14 @@ final class PartitionCursor {
      */
     boolean isHeld(UnackedMessage message) {
         return (message.mayBeDelivered && (offeredKeys.contains(message.orderingGroup) || offeredKeys.contains(null)))
-                || (!gate.isOpen()
-                        && (gate.holds(number, message.pos, Unfinished.hash(message.orderingGroup))
-                                || (window.readsHeaders()
-                                        && message.hasKey(key -> gate.holds(number, message.pos, key)))));
+                || (!gate.isOpen() && isBehindFence(message));
+    }
+
+    private boolean isBehindFence(UnackedMessage message) {
+        LongPredicate listed = key -> gate.holds(number, message.pos, key);
+        long orderingKey = Unfinished.hash(message.orderingGroup);
+        boolean hasFairHashes = window.readsHeaders() && message.orderingKey() == orderingKey;
+        return hasFairHashes ? message.hasKey(listed) : GateKeys.holdsOrderingKey(orderingKey, "", listed);
     }
 
     /** Returns the next offset to prefetch, or -1 if enough is buffered. */

@@ -412,7 +412,12 @@ final class Processes {
     List<LiveMember> subscriptions() {
         return alive.stream()
                 .flatMap(row -> row.members().stream())
-                .map(each -> new LiveMember(each.group(), each.lane(), each.name(), each.topics()))
+                .map(each -> new LiveMember(
+                        each.group(),
+                        each.lane(),
+                        each.name(),
+                        each.topics(),
+                        each.mode() != MemberOptions.Mode.LEASED))
                 .toList();
     }
 

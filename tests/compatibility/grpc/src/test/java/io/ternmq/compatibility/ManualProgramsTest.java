@@ -58,6 +58,7 @@ class ManualProgramsTest {
         "docs/learn/concepts.md, Example",
         "docs/learn/messages.md, Example",
         "docs/learn/keyed-jobs.md, Example",
+        "docs/learn/fair-keys.md, Example",
         "docs/learn/lanes.md, Example",
         "docs/learn/migrating.md, 'Global order, hooks and selectors'",
         "docs/learn/schedules.md, Example",

@@ -122,6 +122,31 @@ class ConsoleEditorsTest {
     }
 
     @Test
+    void aGroupAndItsFairKeysKeepEachOthersSettings() throws Exception {
+        rest("PUT", "groups/render", "{}");
+        page.go(console.page("groups/render"));
+        page.click("Edit");
+        page.fill("Header of fair keys", "tenant");
+        page.fill("Concurrency limit", "4");
+        page.click("Save");
+        page.sees("Fair keys");
+        rest("POST", "topics/pages/messages", "{\"body\": \"x\", \"properties\": {\"tenant\": \"<b>a b</b>\"}}");
+        rest("POST", "groups/render/take?topic=pages&wait=30s", "");
+        page.sees("<b>a b</b>");
+        page.click("Edit key");
+        page.tick("Pause");
+        page.click("Save");
+        page.sees("paused");
+        page.click("Edit");
+        page.fill("Maximum retries", "7");
+        page.click("Save");
+        page.sees("7, unless");
+        assertThat(rest("GET", "groups/render", "").get("attributes").fieldNames())
+                .toIterable()
+                .containsExactlyInAnyOrder("fair.header", "fair.concurrency", "fair.paused.<b>a%20b</b>");
+    }
+
+    @Test
     void aRuleKeepsPatternsWithSeparators() throws Exception {
         rest("PUT", "alerts/rules/a-wallet", "{\"watch\": \"transaction-age\", \"of\": [\"wallet 1,2\"]}");
         ObjectNode expected = rest("GET", "alerts/rules/a-wallet", "").put("above", 77);

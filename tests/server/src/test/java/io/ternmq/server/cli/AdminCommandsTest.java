@@ -12,9 +12,13 @@ import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.route.ServerList;
 import io.ternmq.protocol.remoting.HostPort;
+import io.ternmq.server.HttpApi;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -187,6 +191,47 @@ class AdminCommandsTest {
                         "group reset billing",
                         "timer move",
                         "timer cancel");
+    }
+
+    @Test
+    void fairKeysAreSetListedMeasuredAndExported() throws Exception {
+        start();
+        tern.succeed("group create render");
+        tern.fail("group set-key render acme --weight 2");
+        assertThat(tern.err()).contains("expected: one with fair keys");
+        tern.succeed("group set render --fair-by tenant --concurrency-per-key 1 --rate-per-key 1000");
+        tern.succeed("group set-key render acme --weight 3 --rate 0.5 --consuming off");
+        assertThat(tern.out()).contains("weight 1 -> 3, rate 1000 -> 0.5, consuming on -> off");
+        tern.succeed("group set render --retries 3");
+        var http = new HttpApi(server.server().httpPorts().get(0), "");
+        try (TernMQ mq = PatientClient.open("tern://" + server.address())) {
+            mq.admin().putTopic("pages", 1);
+            for (String tenant : List.of("acme", "acme", "\u001b[2J")) {
+                mq.send(Message.to("pages").property("tenant", tenant));
+            }
+            assertThat(mq.receiver("render", "pages").open().receive(1, PATIENCE, PATIENCE))
+                    .hasSize(1);
+            tern.succeed("group keys render");
+            assertThat(tern.out())
+                    .containsPattern("acme +2 +0 +3 +1 +0.5 +off")
+                    .doesNotContain("\u001b")
+                    .hasLineCount(3);
+            var scrape = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + http.port() + "/metrics"))
+                    .build();
+            assertThat(http.client()
+                            .send(scrape, HttpResponse.BodyHandlers.ofString())
+                            .body())
+                    .containsPattern("ternmq_fair_paused_lag_messages\\S+ 2")
+                    .doesNotContain("acme");
+        }
+        String exported = http.text("GET", "definitions", "");
+        tern.succeed("group set render --no-fair-keys");
+        assertThat(tern.out()).contains("fair-by tenant -> none");
+        http.text("POST", "definitions", exported);
+        tern.succeed("group describe render");
+        assertThat(tern.out()).contains("fair-by tenant, concurrency-per-key 1, rate-per-key 1000");
+        tern.succeed("group set-key render acme --reset");
+        assertThat(tern.out()).contains("weight 3 -> 1, rate 0.5 -> 1000, consuming off -> on");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.FairKey;
 import io.ternmq.TernMQ;
 import io.ternmq.kafka.api.ShareAcknowledgeApi;
 import io.ternmq.kafka.api.ShareFetchApi;
@@ -386,6 +387,68 @@ class KafkaShareGroupTest {
             producer.abortTransaction();
             send(server, "dirty", List.of("plain"));
             assertThat(next(consumer)).map(KafkaShareGroupTest::text).containsExactly("plain@5#1");
+        }
+    }
+
+    @Test
+    void fairKeysComeFromTheHeadersOfCompressedBatches() throws Exception {
+        create(admin, "fair", 1);
+        try (var producer = server.producer("compression.type=lz4", "linger.ms=100")) {
+            for (int i = 0; i < 700; i++) {
+                String tenant = i % 100 == 99 ? "small" : "big";
+                var record = new ProducerRecord<byte[], byte[]>("fair", (tenant + i).getBytes(UTF_8));
+                record.headers().add("schema", new byte[] {0, -1}).add("tenant", tenant.getBytes(UTF_8));
+                var unused = producer.send(record);
+            }
+        }
+        try (TernMQ tern = PatientClient.open(server.url());
+                var consumer = consumer(server, "fair")) {
+            tern.admin()
+                    .configureGroup(
+                            "fair",
+                            group -> group.fairBy("tenant")
+                                    .keyConcurrency("small", 2)
+                                    .keyPaused("big", true));
+            configure(admin, "fair", EARLIEST); // Kafka's tools must keep the fair keys
+            List<String> values = new ArrayList<>();
+            while (values.size() < 7) {
+                List<String> polled =
+                        next(consumer).stream().map(ConsumerRecord::value).toList();
+                assertThat(polled).hasSizeLessThanOrEqualTo(2).allMatch(value -> value.startsWith("small"));
+                values.addAll(polled);
+            }
+            assertThat(tern.admin().fairKeys("fair")).contains(new FairKey("big", 693, 0));
+
+            tern.admin().configureGroup("fair", group -> group.keyPaused("big", false));
+            while (values.size() < 700) {
+                next(consumer).forEach(record -> values.add(record.value()));
+            }
+            assertThat(values).hasSize(700).doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    void recordsThatTakeTurnsAllArriveAtTheirFirstAttempt() throws Exception {
+        create(admin, "turns", 1, EARLIEST);
+        try (var producer = server.producer()) {
+            for (int i = 0; i < 900; i++) {
+                var record = new ProducerRecord<byte[], byte[]>("turns", new byte[1]);
+                record.headers().add("tenant", ("t" + i / 300).getBytes(UTF_8));
+                var unused = producer.send(record);
+            }
+        }
+        try (TernMQ tern = PatientClient.open(server.url());
+                var consumer = consumer(server, "turns", "max.poll.records=30")) {
+            tern.admin().configureGroup("turns", group -> group.fairBy("tenant"));
+            List<ConsumerRecord<String, String>> records = new ArrayList<>();
+            while (records.size() < 900) {
+                records.addAll(next(consumer));
+            }
+            assertThat(records)
+                    .allMatch(record -> record.deliveryCount().orElseThrow() == 1)
+                    .map(ConsumerRecord::offset)
+                    .doesNotHaveDuplicates()
+                    .containsSubsequence(600L, 299L);
         }
     }
 

@@ -35,6 +35,7 @@ enum Contract {
     SQL_FILTER(DeliveryScenarios::sqlFilter, "only matches"),
     INVALID_SQL_FILTER(DeliveryScenarios::invalidFilter, codes("23", CLOSED_STREAM, "-", "400", "InvalidRequest")),
 
+    FAIR_KEYS(DeliveryScenarios::fairKeys, "a paused key waits alone"),
     LARGEST_BODY(LimitScenarios::largestBody, "intact"),
     OVERSIZED_BODY(LimitScenarios::oversizedBody, codes("13", CLIENT_CHECK, "0x83", "413", "InvalidRequest")),
     OVERSIZED_PROPERTY(
@@ -78,6 +79,7 @@ enum Contract {
             new Difference(DEAD_LETTER, MQTT, "never"),
             new Difference(SQL_FILTER, MQTT, UNSUPPORTED),
             new Difference(INVALID_SQL_FILTER, MQTT, UNSUPPORTED),
+            new Difference(FAIR_KEYS, REMOTING, "ignored, and reported as a problem"),
             new Difference(EMPTY_BODY, REMOTING, rejected("13")),
             new Difference(EMPTY_BODY, GRPC, rejected(CLIENT_CHECK)),
             new Difference(WRONG_MESSAGE_TYPE, GRPC, rejected("40014")),

@@ -62,6 +62,36 @@ final class DeliveryScenarios {
         return deliveries.size() == 2 ? "delivered" : "skipped";
     }
 
+    static String fairKeys(ContractCase test) throws Exception {
+        Subscription group = test.group();
+        String keys = test.path(group) + "/fair-keys";
+        test.operator.call(
+                "PUT", test.path(group), "{'attributes': {'fair.header': 'region', 'fair.concurrency': '1'}}");
+        test.operator.call("POST", keys, "{'key': 'Zürich', 'paused': true}");
+        List<Incoming> deliveries = test.consume(group);
+        for (String region : List.of("Zürich", "Zürich", "Zürich", "Bern", "Bern", "Bern")) {
+            test.sender().send(test.message("job").withRegion(region));
+        }
+        eventually(() -> assertThat(deliveries)
+                .filteredOn(message -> "Bern".equals(message.region()))
+                .hasSize(3));
+        String problem = test.protocol.groupOf(group) + " has fair keys";
+        if (test.protocol == Protocol.REMOTING) { // its client pulls by offset
+            awaitBodies(deliveries, 6);
+            eventually(() -> assertThat(test.operator.text("problems")).contains(problem));
+            return "ignored, and reported as a problem";
+        }
+        eventually(() -> assertThat(test.operator.call("GET", keys).objects("items"))
+                .map(key -> key.text("key", "") + key.number("lagMessages", -1))
+                .containsExactly("Zürich3"));
+        assertThat(deliveries).hasSize(3);
+        assertThat(test.operator.text("problems")).doesNotContain(problem);
+        test.operator.call("POST", keys, "{'key': 'Zürich', 'reset': true}");
+        assertThat(awaitBodies(deliveries, 6)).hasSize(6);
+        test.awaitNoLag(group);
+        return "a paused key waits alone";
+    }
+
     static String twoGroups(ContractCase test) throws Exception {
         List<Incoming> first = test.consume(test.group("first", false, null, null));
         List<Incoming> second = test.consume(test.group("second", false, null, null));

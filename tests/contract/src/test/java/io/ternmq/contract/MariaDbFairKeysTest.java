@@ -1,0 +1,12 @@
+package io.ternmq.contract;
+
+import io.ternmq.TernMQBuilder;
+import io.ternmq.jdbc.server.DatabaseKind;
+
+/** Fair keys of a queue in MariaDB. */
+class MariaDbFairKeysTest extends FairKeysContract {
+    @Override
+    TernMQBuilder queue() {
+        return DatabaseQueue.of(DatabaseKind.MARIADB, "fair_");
+    }
+}
