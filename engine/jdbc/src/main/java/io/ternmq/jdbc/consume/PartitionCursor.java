@@ -32,31 +32,15 @@ import org.jspecify.annotations.Nullable;
  *   … acked ┃ unacked window: in flight, awaiting retry, acked out of order ┃ prefetched ┃ in the log …
  *           committed                                                       next         limit
  * </pre>
- * The delivery limit is checkpointed; nothing at or beyond it is delivered. The backlog of an ordering key that
- * fills the window waits in the log ({@link ParkedKeys}).
+ * The delivery limit is checkpointed; nothing at or beyond it is delivered. The {@link DeliveryWindow} decides which
+ * unacknowledged message is next, and whose backlog waits in the log.
  */
 final class PartitionCursor {
 
     /** The maximum number of unacknowledged messages. At this count, the partition delivers no new messages. */
     static final int UNACKED_MAX = 4_096;
 
-    /** The maximum number of messages that one checkpoint allows to be delivered, unless the partition is busy. */
-    private static final int FETCHED_MAX = 256;
-
-    /**
-     * The delivery rate, in messages per second, at or above which a partition counts as busy.
-     *
-     * <p>After a crash, any message below the delivery limit may have been delivered, so its redelivery must wait for a
-     * lease to expire. The limit therefore normally covers only messages that are already prefetched. In a busy
-     * partition, storing a new limit before every delivery would cost too much, so the limit also covers messages that
-     * are expected soon.
-     */
-    private static final int BUSY_PER_SECOND = 20;
-
     static final int UNORDERED = -1;
-
-    private static final long SECOND_MS = 1_000;
-    private static final int AHEAD_MAX = 16_384;
 
     /** A failover loses the latest commits, so the latest dead letters show whether it has lost any. */
     private static final int DEAD_LETTERED_MAX = 64;
@@ -73,6 +57,7 @@ final class PartitionCursor {
     private final TreeMap<Long, UnackedMessage> unacked = new TreeMap<>();
     private final DeliveryWindow<UnackedMessage> window = new DeliveryWindow<>(this::freeCount);
     private final ParkedKeys parked = window.parked();
+    private final DeliveryPace pace = new DeliveryPace();
     private final Deque<MessageRow> prefetched = new ArrayDeque<>();
     private final Deque<Long> deadLettered = new ArrayDeque<>(0);
 
@@ -86,13 +71,6 @@ final class PartitionCursor {
     private long checkpointedNext;
     private long hiddenMs;
     private long leases;
-
-    /** The delivery rate is measured from this time and offset on. */
-    private long rateSinceMs;
-
-    private long rateSinceNext;
-    private long lastPerSecond;
-    private int expectedMin;
 
     /**
      * The messages from this offset on are not in the window yet. They are added in order as they are loaded, because a
@@ -153,7 +131,6 @@ final class PartitionCursor {
         }
         this.limit = next;
         this.checkpointedNext = next;
-        this.rateSinceNext = next;
         updateCommitted();
         this.isChanged = true;
         setRules(text.isOrdered());
@@ -311,7 +288,6 @@ final class PartitionCursor {
             return;
         }
         if (rows.get(0).pos() != from && prefetched.isEmpty()) {
-            rateSinceNext += rows.get(0).pos() - next;
             next = rows.get(0).pos();
             limit = Math.max(limit, next);
             updateCommitted();
@@ -340,7 +316,6 @@ final class PartitionCursor {
             prefetchedBytes -= prefetched.remove().heapBytes();
         }
         if (next < begin) {
-            rateSinceNext += begin - next;
             next = begin;
             limit = Math.max(limit, next);
             isChanged = true;
@@ -355,7 +330,9 @@ final class PartitionCursor {
 
     /** Returns whether more than half of the messages that the last checkpoint allowed have been delivered. */
     boolean isNearLimit() {
-        return next > checkpointedNext && limit - next < next - checkpointedNext && (isBusy() || !prefetched.isEmpty());
+        return next > checkpointedNext
+                && limit - next < next - checkpointedNext
+                && (pace.isBusy() || !prefetched.isEmpty());
     }
 
     /**
@@ -372,7 +349,7 @@ final class PartitionCursor {
             hiddenMs = Math.max(hiddenMs, invisibleMs);
         }
         setRules(perKeyMax != UNORDERED);
-        if (mayHoldUnfiltered && (dueMs <= nowMs || nextDeliverable() != null)) {
+        if (mayHoldUnfiltered && (dueMs <= nowMs || window.isFair() || nextDeliverable() != null)) {
             dropUnwanted(nowMs, wanted);
         }
 
@@ -533,6 +510,7 @@ final class PartitionCursor {
             }
         }
         prefetchedBytes -= prefetched.remove().heapBytes();
+        pace.onAdvanced(row.pos() + 1 - next);
         next = row.pos() + 1;
         isChanged = true;
         return true;
@@ -849,15 +827,7 @@ final class PartitionCursor {
      */
     @Nullable
     PendingCheckpoint nextCheckpoint(long nowMs, long aheadMs) {
-        long elapsedMs = nowMs - rateSinceMs;
-        if (elapsedMs >= SECOND_MS || elapsedMs < 0) {
-            lastPerSecond = (next - rateSinceNext) * SECOND_MS / Math.max(SECOND_MS, elapsedMs);
-            rateSinceMs = nowMs;
-            rateSinceNext = next;
-        }
-        long byRate = isBusy() ? Math.min(AHEAD_MAX, perSecond() * aheadMs / SECOND_MS) : 0;
-        long expected = aheadMs == 0 ? 0 : Math.max(byRate, expectedMin);
-        long newLimit = next + Math.max(expected, Math.min(Math.max(FETCHED_MAX, expectedMin), prefetched.size()));
+        long newLimit = next + pace.allowedCount(prefetched.size(), nowMs, aheadMs);
         if (!isChanged && newLimit == limit) {
             return null;
         }
@@ -867,21 +837,15 @@ final class PartitionCursor {
         return checkpoint(newLimit);
     }
 
-    /** Lets the following checkpoints allow this many messages, so that the delivery limit cuts no large batch. */
+    /** See {@link DeliveryPace#expect}. */
     void expect(int count) {
-        expectedMin = count;
-    }
-
-    private long perSecond() {
-        return Math.max(lastPerSecond, next - rateSinceNext);
-    }
-
-    private boolean isBusy() {
-        return perSecond() >= BUSY_PER_SECOND;
+        pace.expect(count);
     }
 
     /** Returns the checkpoint to store when delivery has stopped. */
     PendingCheckpoint finalCheckpoint() {
+        // The next owner must not suspect the messages that were only read ahead of having crashed this one.
+        unacked.values().forEach(each -> each.isReleased |= each.isUndelivered() && !each.mayBeDelivered);
         return checkpoint(next);
     }
 

@@ -252,6 +252,20 @@ class PartitionCursorTest {
     }
 
     @Test
+    void aMessageThatWasOnlyReadAheadIsNoSuspectAfterAHandOver() {
+        PartitionCursor giving = noted("a", "a");
+        giving.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, 1);
+        giving.ack(0);
+        PartitionCursor taking = new PartitionCursor(giving.finalCheckpoint().checkpoint(), 0, 2, nowMs);
+        taking.load(taking.unacked(1), rows(1, "a").get(0));
+        taking.unacked(1).isForeign = false;
+
+        assertThat(taking.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, 1))
+                .extracting(PartitionCursor.Delivery::hasExpired)
+                .containsExactly(false);
+    }
+
+    @Test
     void aFailoverThatLostCommitsPutsItAtTheEnd() {
         PartitionCursor next =
                 new PartitionCursor(new ClaimCheckpoint(1, 1, 1, 90, 400, "95/60000 90+2@5*1"), 0, 50, nowMs);
