@@ -93,7 +93,7 @@ public final class KeysLoad {
     private static String backlog(TernMQ mq, int size, Supplier<String> key) {
         String topic = "keys-" + UUID.randomUUID();
         mq.admin().putTopic(topic, ThroughputClient.PARTITIONS);
-        Backlog.send(mq, size, () -> job(topic, key.get()));
+        TopicFill.send(mq, size, () -> job(topic, key.get()));
         return topic;
     }
 

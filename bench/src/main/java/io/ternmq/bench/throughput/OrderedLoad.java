@@ -63,7 +63,7 @@ public final class OrderedLoad {
     private void sendBacklog(TernMQ mq) {
         Random random = new Random(1);
         int[] sequences = new int[keys];
-        Backlog.send(mq, count, () -> {
+        TopicFill.send(mq, count, () -> {
             int key = random.nextInt(keys);
             ByteBuffer body = ByteBuffer.allocate(BODY_BYTES).putInt(key).putInt(sequences[key]++);
             return Message.to(topic).orderingGroup("k" + key).body(body.array());

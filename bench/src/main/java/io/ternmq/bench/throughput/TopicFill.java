@@ -10,10 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Fills a topic before its consumers start. */
-final class Backlog {
+final class TopicFill {
     private static final int SENDS_IN_FLIGHT = 8_192;
 
-    private Backlog() {}
+    private TopicFill() {}
 
     static void send(TernMQ mq, int count, Supplier<Message> messages) {
         List<CompletableFuture<?>> sends = new ArrayList<>();
