@@ -49,7 +49,7 @@ final class DeliveryRules {
         });
     }
 
-    private static boolean isVisibleAtOnce(Operation send) {
+    static boolean isVisibleAtOnce(Operation send) {
         return send.type() == Type.SEND && send.isOk() && send.value() == 0;
     }
 
@@ -151,14 +151,14 @@ final class DeliveryRules {
         return CLOCK_ERROR_MICROS + new Impact(history, shard, sampledMicros, toMicros).skippedMicros();
     }
 
-    /** Leaves out other copies of the message, and dead letters that were resent. */
+    /** Leaves out other copies of the message, such as a resent dead letter. */
     static Stream<Operation> redeliveries(History history, Operation first) {
-        if (first.offset() < 0
-                || !history.ofMessage(Type.DEAD_LETTER, first.id()).isEmpty()) {
+        if (first.offset() < 0) {
             return Stream.empty();
         }
         return history.deliveries(first.group(), first.id()).stream()
-                .filter(again -> again.partition().equals(first.partition()) && again.offset() == first.offset());
+                .filter(again -> again.partition().equals(first.partition()) && again.offset() == first.offset())
+                .filter(again -> !Resends.maySeparate(history, first, again));
     }
 
     static Stream<Violation> shareOffsets(History history) {

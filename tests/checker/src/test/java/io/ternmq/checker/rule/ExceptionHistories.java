@@ -25,7 +25,65 @@ final class ExceptionHistories {
     private ExceptionHistories() {}
 
     static Stream<Arguments> all() {
-        return Stream.concat(clocks(), outages());
+        return Stream.of(clocks(), outages(), resends(), recoveries()).flatMap(rows -> rows);
+    }
+
+    private static Stream<Arguments> resends() {
+        return Stream.of(
+                row(
+                        Rule.LEASES,
+                        "an acknowledged message returns before it is resent",
+                        s -> handled(s.subscribe().send("a", OK))
+                                .deadLetter("a", 0)
+                                .deliver("a", OK),
+                        s -> handled(s.subscribe().send("a", OK))
+                                .deliver("a", OK)
+                                .deadLetter("a", 0)),
+                row(
+                        Rule.LEASES,
+                        "a resent dead letter returns after its acknowledgement",
+                        s -> handled(resent(s.subscribe()).deadLetter("a", 0)).deliver("a", OK),
+                        s -> handled(resent(s.subscribe())).deliver("a", OK)),
+                row(
+                        Rule.DUPLICATES,
+                        "one resend stores two copies",
+                        s -> resent(s).read("a", "a"),
+                        s -> resent(s).read("a", "a", "a")),
+                row(
+                        Rule.DUPLICATES,
+                        "the leader crashes long after a resend",
+                        s -> resent(s).pass(2).crash(LEADER).read("a", "a", "a"),
+                        s -> resent(s).pass(10).crash(LEADER).read("a", "a", "a")));
+    }
+
+    private static Script resent(Script script) {
+        return script.send("a", OK).deadLetter("a", 0);
+    }
+
+    private static Script handled(Script script) {
+        return script.deliver("a", OK).of("a", Type.ACK, OK);
+    }
+
+    private static Stream<Arguments> recoveries() {
+        return Stream.of(row(
+                Rule.RECOVERY,
+                "a group resumes in only one of its partitions",
+                s -> secondPartitionResumes(s, 55),
+                s -> secondPartitionResumes(s, 65)));
+    }
+
+    private static void secondPartitionResumes(Script script, int seconds) {
+        var second = Operation.of("client", Type.SEND).topic("orders").id("b").at("shard/1", 0);
+        script.subscribe()
+                .during(
+                        Type.RECOVERY,
+                        s -> s.add(Type.IN_SYNC, OK)
+                                .sendAt("a", 0)
+                                .add(second, OK)
+                                .deliver("a", OK)
+                                .pass(seconds)
+                                .deliver("b", OK)
+                                .pass(10));
     }
 
     private static Stream<Arguments> clocks() {

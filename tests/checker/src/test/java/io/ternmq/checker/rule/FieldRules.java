@@ -21,12 +21,12 @@ final class FieldRules {
     /** Covers what the sender does not choose, such as the time. Each send and each resend chooses that again. */
     private static Stream<Violation> unlikeEachOther(History history) {
         return history.stream(Type.DELIVER, Type.STORED)
-                .filter(seen -> seen.offset() >= 0)
+                .filter(seen ->
+                        seen.offset() >= 0 && Resends.before(history, seen).isEmpty())
                 .collect(groupingBy(seen -> List.of(seen.id(), seen.partition(), seen.offset())))
                 .values()
                 .stream()
-                .filter(same -> history.sendsOf(same.get(0).id()).size() == 1
-                        && history.ofMessage(Type.DEAD_LETTER, same.get(0).id()).isEmpty())
+                .filter(same -> history.sendsOf(same.get(0).id()).size() == 1)
                 .flatMap(same -> same.stream().flatMap(seen -> differences(same.get(same.size() - 1), seen)));
     }
 

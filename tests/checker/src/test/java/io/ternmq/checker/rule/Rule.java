@@ -80,7 +80,7 @@ public enum Rule {
     NAMED_FAULTS(true, ProblemRules::unnamedFaults),
     /** After the last recovery, every server is up again. */
     CLEARED_PROBLEMS(true, ProblemRules::remainingProblems),
-    /** Senders, consumers and replicas resume within 30 s of healing. */
+    /** Senders, consumers and replicas resume within 30 s of healing, and each of a group's partitions within 60 s. */
     RECOVERY(true, Recovery::violations),
     /** Every delayed message that was not cancelled, and every committed transaction, reaches its topic. */
     PENDING_MESSAGES(false, PendingRules::pendingMessages),

@@ -195,8 +195,7 @@ final class StorageRules {
         return finalReads(history)
                 .flatMap(read -> history.results(read).stream().collect(groupingBy(Operation::id)).values().stream())
                 .filter(copies -> copies.size() > 1)
-                .filter(copies ->
-                        history.ofMessage(Type.DEAD_LETTER, copies.get(0).id()).isEmpty())
+                .filter(copies -> !Resends.mayExplain(history, copies))
                 .filter(copies -> !mayBeRetried(history, copies))
                 .map(copies -> Violation.of(
                         "a message is stored twice",
