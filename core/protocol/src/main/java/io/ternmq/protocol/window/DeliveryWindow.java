@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In an ordered window, the messages of an ordering key form a chain, of which only the first may be delivered,
  * together with its direct successors. In a fair group, the keys take turns ({@link FairKeys}), the window
- * {@linkplain ReadAhead reads ahead} to find them all, and a chain holds the messages of one fair key only. Not
+ * {@linkplain FairReadAhead reads ahead} to find them all, and a chain holds the messages of one fair key only. Not
  * thread-safe.
  */
 public final class DeliveryWindow<M extends WindowEntry<M>> {
@@ -39,7 +39,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
     private @Nullable FairKeys fairKeys;
 
     /** Null until the group is fair, or has parked fair keys. */
-    private @Nullable ReadAhead readAhead;
+    private @Nullable FairReadAhead readAhead;
 
     /** What happens to a new message. */
     public enum Admission {
@@ -81,14 +81,14 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         isOrdered = newIsOrdered;
         fairKeys = newFairKeys;
         if (readAhead == null && readsHeaders()) {
-            readAhead = new ReadAhead(parked);
+            readAhead = new FairReadAhead(parked);
             return true;
         }
         return isChanged;
     }
 
-    public MessageKeys keysOf(@Nullable String orderingKey, Function<String, @Nullable String> headers) {
-        MessageKeys keys = MessageKeys.of(orderingKey, parked.header(), headers);
+    public DeliveryKeys keysOf(@Nullable String orderingKey, Function<String, @Nullable String> headers) {
+        DeliveryKeys keys = DeliveryKeys.of(orderingKey, parked.header(), headers);
         return fairKeys == null || parksFairKeys()
                 ? keys
                 : keys.withFairKey(
@@ -101,7 +101,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
     }
 
     /** Parks a message if it follows parked messages of its keys, and returns whether it does. */
-    public boolean parkIfFollowing(MessageKeys keys, long offset) {
+    public boolean parkIfFollowing(DeliveryKeys keys, long offset) {
         return parked.append(keys.backlogKey(), offset) || parked.append(keys.chainKey(), offset);
     }
 
@@ -111,13 +111,13 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
      * @param isDry whether the window has nothing for the consumer that asks
      */
     public boolean wantsNew(long nowMs, boolean isDry) {
-        ReadAhead rules = Objects.requireNonNull(readAhead);
+        FairReadAhead rules = Objects.requireNonNull(readAhead);
         rules.observe(nowMs, isDry);
         return rules.wantsNew(freeCount.getAsInt());
     }
 
     /** Decides on the partition's next message. Unless the group is fair, the caller checks that there is room. */
-    public Admission offer(MessageKeys keys, long offset) {
+    public Admission offer(DeliveryKeys keys, long offset) {
 
         if (parkIfFollowing(keys, offset) || parkIfLongChain(keys, offset)) {
             return Admission.PARKED;
@@ -126,7 +126,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         if (fair == null) {
             return Admission.ADMITTED;
         }
-        ReadAhead rules = Objects.requireNonNull(readAhead);
+        FairReadAhead rules = Objects.requireNonNull(readAhead);
         int free = freeCount.getAsInt();
         boolean exceedsShare = parksFairKeys() && rules.exceedsShare(keys.backlogKey(), free);
         if (exceedsShare && parked.parkFrom(keys.backlogKey(), offset)) {
@@ -139,7 +139,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         return isKeyAdmitted && rules.admit(free) ? Admission.ADMITTED : Admission.REFUSED;
     }
 
-    private boolean parkIfLongChain(MessageKeys keys, long offset) {
+    private boolean parkIfLongChain(DeliveryKeys keys, long offset) {
         return isOrdered
                 && isFair()
                 && chain(keys.chainKey()).size() >= FAIR_CHAIN_MAX
@@ -156,7 +156,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
     }
 
     /** Adds a message as hidden. It must be later than the others of its ordering key. */
-    public void add(M message, MessageKeys keys) {
+    public void add(M message, DeliveryKeys keys) {
         update(message, Status.HIDDEN);
         message.orderingKey = keys.orderingKey();
         message.chainKey = keys.chainKey();
@@ -184,7 +184,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         if (readAhead != null && message.backlog != null) {
             readAhead.onUpdated(message.backlog, waitingChange, readyChange);
         }
-        FairKey key = message.fairKey;
+        FairKeyState key = message.fairKey;
         if (key != null) {
             key.readyCount += readyChange + throttledChange;
             key.leasedCount += leasedChange;
@@ -201,7 +201,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
 
     /** Marks a message as leased, and charges its fair key with a turn. */
     public void deliver(M message) {
-        FairKey key = message.fairKey;
+        FairKeyState key = message.fairKey;
         if (key != null) {
             key.keys.onDelivered(key, message.list != null);
             if (message.list != null) {
@@ -217,7 +217,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
      * that sends faster than its rate would spend all of that rate on expired messages.
      */
     public void refund(M message) {
-        FairKey key = message.fairKey;
+        FairKeyState key = message.fairKey;
         if (key != null) {
             key.refund();
         }
@@ -358,7 +358,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         }
 
         /** Returns whether the caller must add the message to the window. Call for every message, in order. */
-        public boolean unpark(MessageKeys keys, long offset) {
+        public boolean unpark(DeliveryKeys keys, long offset) {
             // A message that leaves its fair key's backlog may still have to join that of its ordering key.
             boolean isUnparked = (parked.isBacklogKey(keys.backlogKey())
                             && scan.unpark(keys.backlogKey(), offset)

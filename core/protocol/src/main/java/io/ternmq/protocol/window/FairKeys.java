@@ -26,7 +26,7 @@ public final class FairKeys {
     private static final long ROUND = 100L * KeyRule.WEIGHT_MAX;
 
     private final Listener listener;
-    private final Map<String, FairKey> byName = new HashMap<>();
+    private final Map<String, FairKeyState> byName = new HashMap<>();
     private final PriorityQueue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::dueMs));
     private FairPolicy policy;
     private @Nullable PermitHolder permits;
@@ -47,7 +47,7 @@ public final class FairKeys {
         void onTooManyKeys();
     }
 
-    private record Timer(long dueMs, FairKey key) {}
+    private record Timer(long dueMs, FairKeyState key) {}
 
     public FairKeys(FairPolicy policy, Listener listener) {
         this.policy = policy;
@@ -66,7 +66,7 @@ public final class FairKeys {
         if (!newPolicy.equals(policy)) {
             policy = newPolicy;
             timers.clear();
-            for (FairKey key : List.copyOf(byName.values())) {
+            for (FairKeyState key : List.copyOf(byName.values())) {
                 key.hasTimer = false;
                 key.setRule(policy.rule(key.name));
                 updateLoan(key);
@@ -94,24 +94,24 @@ public final class FairKeys {
         List.copyOf(byName.values()).forEach(this::onChanged);
     }
 
-    boolean hasPermit(FairKey key) {
+    boolean hasPermit(FairKeyState key) {
         return permits == null || !key.rule.isLimited() || permits.allows(key.name);
     }
 
     /** Called when the key's leased or ready messages have changed. */
-    void onCounted(FairKey key) {
+    void onCounted(FairKeyState key) {
         if (key.rule.isLimited()) {
             updateLoan(key);
         }
     }
 
-    void onRefunded(FairKey key) {
+    void onRefunded(FairKeyState key) {
         if (permits != null) {
             permits.refund(key.name);
         }
     }
 
-    private void updateLoan(FairKey key) {
+    private void updateLoan(FairKeyState key) {
         if (permits != null) {
             boolean isLimited = key.rule.isLimited();
             permits.update(
@@ -123,7 +123,7 @@ public final class FairKeys {
     }
 
     private void onLoanChanged(String name) {
-        FairKey key = byName.get(name);
+        FairKeyState key = byName.get(name);
         if (key != null && !key.suspended.isEmpty()) {
             onChanged(key);
         } else if (key != null && key.readyCount > 0 && key.mayDeliver()) {
@@ -135,7 +135,7 @@ public final class FairKeys {
     public void advanceTo(long newNowMs) {
         nowMs = newNowMs;
         while (!timers.isEmpty() && timers.element().dueMs <= nowMs) {
-            FairKey key = timers.remove().key;
+            FairKeyState key = timers.remove().key;
             key.hasTimer = false;
             onChanged(key);
         }
@@ -167,8 +167,8 @@ public final class FairKeys {
         listener.onTooManyKeys();
     }
 
-    FairKey onAdded(String name) {
-        FairKey key = byName.computeIfAbsent(name, any -> new FairKey(this, name, policy.rule(name)));
+    FairKeyState onAdded(String name) {
+        FairKeyState key = byName.computeIfAbsent(name, any -> new FairKeyState(this, name, policy.rule(name)));
         if (key.messageCount++ == 0) {
             activeCount++;
             key.turn = turn + ROUND / key.rule.weight() - 1; // before the keys that have just been served
@@ -176,7 +176,7 @@ public final class FairKeys {
         return key;
     }
 
-    void onRemoved(FairKey key) {
+    void onRemoved(FairKeyState key) {
         if (--key.messageCount == 0) {
             activeCount--;
             onChanged(key);
@@ -184,7 +184,7 @@ public final class FairKeys {
     }
 
     /** @param isItsTurn false for a message that only follows another one of its ordering key */
-    void onDelivered(FairKey key, boolean isItsTurn) {
+    void onDelivered(FairKeyState key, boolean isItsTurn) {
         turn = isItsTurn ? Math.max(turn, key.turn) : turn;
         key.turn = Math.max(turn, key.turn) + ROUND / key.rule.weight();
         key.onDelivered();
@@ -194,7 +194,7 @@ public final class FairKeys {
     }
 
     /** Resumes a key that may deliver again, forgets an idle one, or sets a timer for either. */
-    void onChanged(FairKey key) {
+    void onChanged(FairKeyState key) {
         if (key.messageCount == 0) {
             forgetIfExpired(key);
         } else if (!key.suspended.isEmpty() && key.mayDeliver()) {
@@ -206,8 +206,8 @@ public final class FairKeys {
         }
     }
 
-    private void forgetIfExpired(FairKey key) {
-        long expiryMs = key.allowedMs() + FairKey.BURST_MS;
+    private void forgetIfExpired(FairKeyState key) {
+        long expiryMs = key.allowedMs() + FairKeyState.BURST_MS;
         if (expiryMs > nowMs) {
             schedule(key, expiryMs);
         } else if (byName.remove(key.name, key) && byName.size() - activeCount == IDLE_MAX - 1) {
@@ -215,7 +215,7 @@ public final class FairKeys {
         }
     }
 
-    private void schedule(FairKey key, long dueMs) {
+    private void schedule(FairKeyState key, long dueMs) {
         if (!key.hasTimer) {
             key.hasTimer = true;
             timers.add(new Timer(dueMs, key));

@@ -18,7 +18,7 @@ import java.util.function.LongPredicate;
  *   parked         └───── a ─────┘
  * </pre>
  * Parked messages are read again, so ordering keys are parked only while the window {@linkplain #isStalled stalls}. A
- * fair group also parks the backlogs of its fair keys, as {@link ReadAhead} decides. Not thread-safe.
+ * fair group also parks the backlogs of its fair keys, as {@link FairReadAhead} decides. Not thread-safe.
  */
 public final class ParkedKeys {
     /** With this many parked keys, further ones stay in the window. */
@@ -51,7 +51,7 @@ public final class ParkedKeys {
     private long stallEndOffset;
 
     /**
-     * Returns the header whose values are part of the {@linkplain MessageKeys hashes}, or empty. It must be stored with the
+     * Returns the header whose values are part of the {@linkplain DeliveryKeys hashes}, or empty. It must be stored with the
      * parked keys, because their messages could not be found by another one.
      */
     public String header() {

@@ -18,13 +18,13 @@ final class ReadyLists<M extends WindowEntry<M>> {
 
     /** The lists of one audience. A list is in the queue unless its key has suspended it. */
     private record Turns<M>(
-            Object audience, Map<@Nullable FairKey, ReadyList<M>> byKey, TurnQueue<ReadyList<M>> queue) {
+            Object audience, Map<@Nullable FairKeyState, ReadyList<M>> byKey, TurnQueue<ReadyList<M>> queue) {
 
         /** Other windows change a key's turn and use up its limits, so a list is checked once it is the first. */
         @Nullable
         M next() {
             for (ReadyList<M> list = queue.peek(); list != null; list = queue.peek()) {
-                FairKey key = list.key;
+                FairKeyState key = list.key;
                 if (key == null || (list.turn == key.turn && key.mayDeliver())) {
                     return list.first;
                 }
@@ -42,7 +42,7 @@ final class ReadyLists<M extends WindowEntry<M>> {
 
     static final class ReadyList<M> extends TurnQueue.Element<ReadyList<M>> {
         private final Turns<M> turns;
-        private final @Nullable FairKey key;
+        private final @Nullable FairKeyState key;
         private final long number;
         private long turn;
         private @Nullable M first;
@@ -51,7 +51,7 @@ final class ReadyLists<M extends WindowEntry<M>> {
         /** The key's count of deliveries when this list was last served, so that its partitions take turns too. */
         long servedAt;
 
-        private ReadyList(Turns<M> turns, @Nullable FairKey key, long number) {
+        private ReadyList(Turns<M> turns, @Nullable FairKeyState key, long number) {
             this.turns = turns;
             this.key = key;
             this.number = number;

@@ -26,9 +26,9 @@ public abstract class WindowEntry<M extends WindowEntry<M>> {
     boolean isChainedByFairKey;
 
     @Nullable
-    FairKey fairKey;
+    FairKeyState fairKey;
 
-    ReadAhead.@Nullable Backlog backlog;
+    FairReadAhead.@Nullable Backlog backlog;
 
     @Nullable
     Deque<M> chain;
@@ -54,7 +54,7 @@ public abstract class WindowEntry<M extends WindowEntry<M>> {
         return orderingKey;
     }
 
-    /** See {@link MessageKeys#chainKey}. */
+    /** See {@link DeliveryKeys#chainKey}. */
     public final long chainKey() {
         return chainKey;
     }

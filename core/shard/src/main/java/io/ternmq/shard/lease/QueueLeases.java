@@ -4,7 +4,7 @@ import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.receive.LeaseExpiry;
 import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.window.DeliveryWindow;
-import io.ternmq.protocol.window.MessageKeys;
+import io.ternmq.protocol.window.DeliveryKeys;
 import io.ternmq.protocol.window.ParkedKey;
 import io.ternmq.protocol.window.ParkedKeys;
 import io.ternmq.protocol.window.WindowEntry;
@@ -539,7 +539,7 @@ final class QueueLeases implements LeasedQueue {
                 readEnd = readFrom + reader.readKeys(this, readFrom, countConsecutive(all, i));
             }
             int index = (int) (lease.offset() - readFrom);
-            MessageKeys keys = reader.isKnown(index) ? reader.key(index) : MessageKeys.of(0);
+            DeliveryKeys keys = reader.isKnown(index) ? reader.key(index) : DeliveryKeys.of(0);
             // A restart restores a lease for every offset that may have been delivered, whatever its key.
             if (window.parkIfFollowing(keys, lease.offset())) {
                 evict(lease);
@@ -586,7 +586,7 @@ final class QueueLeases implements LeasedQueue {
     }
 
     /** Decides whether a new message may be in flight, and passes over it if it is parked. */
-    DeliveryWindow.Admission offer(long offset, MessageKeys keys) {
+    DeliveryWindow.Admission offer(long offset, DeliveryKeys keys) {
         int keyCount = parked.keyCount();
         DeliveryWindow.Admission admission = window.offer(keys, offset);
         if (parked.keyCount() > keyCount) {
@@ -612,7 +612,7 @@ final class QueueLeases implements LeasedQueue {
     }
 
     /** Starts tracking a message that was parked, unless an unordered consumer has leased it. */
-    void unpark(long offset, MessageKeys key) {
+    void unpark(long offset, DeliveryKeys key) {
         if (open.get(offset) == null) {
             MessageLease messageLease = new MessageLease(this, offset);
             put(messageLease);

@@ -1,7 +1,7 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.log.index.Holes;
-import io.ternmq.protocol.window.MessageKeys;
+import io.ternmq.protocol.window.DeliveryKeys;
 import io.ternmq.protocol.window.ParkedKeys;
 
 /** Moves the messages of one queue between its leases and its {@link ParkedKeys}. Shard thread only. */
@@ -77,7 +77,7 @@ final class QueueParking {
                 break;
             }
             for (int i = 0; i < count; i++, offset++) {
-                MessageKeys key = reader.key(i);
+                DeliveryKeys key = reader.key(i);
                 if (reader.isKnown(i) && scan.unpark(key, offset)) {
                     queue.unpark(offset, key);
                 }

@@ -3,7 +3,7 @@ package io.ternmq.shard.lease;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.window.DeliveryWindow;
-import io.ternmq.protocol.window.MessageKeys;
+import io.ternmq.protocol.window.DeliveryKeys;
 import io.ternmq.shard.delivery.Deadlines;
 import java.util.Iterator;
 import java.util.List;
@@ -120,7 +120,7 @@ final class QueueSelection {
             if (window.isOrdered()) {
                 // This delivery is unordered. Use the offset as a unique ordering key, so that the message blocks no
                 // other.
-                window.add(messageLease, MessageKeys.of(messageLease.offset()));
+                window.add(messageLease, DeliveryKeys.of(messageLease.offset()));
             }
         }
         return true;
@@ -384,7 +384,7 @@ final class QueueSelection {
                 : routingReader.readKeys(queue, fromOffset, count);
     }
 
-    private void admit(MessageLease messageLease, Audience audience, MessageKeys key) {
+    private void admit(MessageLease messageLease, Audience audience, DeliveryKeys key) {
         audiences.assign(messageLease, audience);
 
         window.add(messageLease, key);

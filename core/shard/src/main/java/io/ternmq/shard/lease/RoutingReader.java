@@ -11,7 +11,7 @@ import io.ternmq.protocol.message.OrderingKey;
 import io.ternmq.protocol.message.PropertiesSink;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.RecordSink;
-import io.ternmq.protocol.window.MessageKeys;
+import io.ternmq.protocol.window.DeliveryKeys;
 import java.util.Arrays;
 import java.util.function.Function;
 import org.agrona.DirectBuffer;
@@ -35,7 +35,7 @@ final class RoutingReader {
     private final UnsafeBuffer properties = new UnsafeBuffer(0, 0);
 
     private final Function<String, @Nullable String> headers = this::find;
-    private final MessageKeys[] keys = new MessageKeys[COUNT_MAX];
+    private final DeliveryKeys[] keys = new DeliveryKeys[COUNT_MAX];
     private final String[] lanes = new String[COUNT_MAX];
     private final @Nullable String[] originalTopics = new @Nullable String[COUNT_MAX];
     private final boolean[] known = new boolean[COUNT_MAX];
@@ -107,7 +107,7 @@ final class RoutingReader {
         return readBytes;
     }
 
-    MessageKeys key(int i) {
+    DeliveryKeys key(int i) {
         return keys[i];
     }
 

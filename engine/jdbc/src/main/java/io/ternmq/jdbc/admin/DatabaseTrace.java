@@ -9,7 +9,7 @@ import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.protocol.window.MessageKeys;
+import io.ternmq.protocol.window.DeliveryKeys;
 import io.ternmq.protocol.window.ParkedKey;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -128,7 +128,7 @@ final class DatabaseTrace implements TraceRules.Storage {
         return !parked.isEmpty()
                 && context.rows()
                         .entry(lag.range(), offset)
-                        .map(entry -> MessageKeys.of(
+                        .map(entry -> DeliveryKeys.of(
                                 entry.row().orderingGroup(),
                                 lag.position().header(),
                                 entry.row().all()::get))

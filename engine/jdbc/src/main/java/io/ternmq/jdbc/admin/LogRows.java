@@ -5,7 +5,7 @@ import io.ternmq.admin.common.SearchRules;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.sql.Statements;
-import io.ternmq.protocol.window.MessageKeys;
+import io.ternmq.protocol.window.DeliveryKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -236,7 +236,7 @@ record LogRows(AdminSql sql) {
         private static HashedKey of(MessageRow row, String fairHeader) {
             String key = row.orderingGroup();
             return new HashedKey(
-                    MessageKeys.of(key, fairHeader, row.all()::get).chainKey(),
+                    DeliveryKeys.of(key, fairHeader, row.all()::get).chainKey(),
                     key.length() > KEY_CHARS_SHOWN ? key.substring(0, KEY_CHARS_SHOWN) + "…" : key);
         }
     }

@@ -12,7 +12,7 @@ import io.ternmq.protocol.partition.Fences;
 import io.ternmq.protocol.partition.OrderGate;
 import io.ternmq.protocol.partition.Unfinished;
 import io.ternmq.protocol.window.GateKeys;
-import io.ternmq.protocol.window.MessageKeys;
+import io.ternmq.protocol.window.DeliveryKeys;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -47,7 +47,7 @@ final class OrderChecks {
     private static final int OUTDATED = -1;
 
     /** Stands for the key of a message that retention has deleted. */
-    private static final MessageKeys DELETED = MessageKeys.of(0);
+    private static final DeliveryKeys DELETED = DeliveryKeys.of(0);
 
     private final GroupTopic topic;
     private final GroupTopic.Context context;
@@ -59,7 +59,7 @@ final class OrderChecks {
     private boolean isRunning;
     private boolean isPaused;
     /** The key hashes of the unacknowledged messages before the last fence. Confined to the session thread. */
-    private final Map<Address, MessageKeys> keys = new HashMap<>();
+    private final Map<Address, DeliveryKeys> keys = new HashMap<>();
 
     /** The fair header that {@link #keys} are based on, or empty. Confined to the session thread. */
     private String header = "";
@@ -191,7 +191,7 @@ final class OrderChecks {
                     if (wanted.containsKey(new Address(address.part, row.pos()))) {
                         keys.put(
                                 new Address(address.part, row.pos()),
-                                MessageKeys.of(row.orderingGroup(), header, row.all()::get));
+                                DeliveryKeys.of(row.orderingGroup(), header, row.all()::get));
                     }
                 }
                 keys.putIfAbsent(address, DELETED);
@@ -215,7 +215,7 @@ final class OrderChecks {
                         .forEach(key -> found.add(key.key()));
             }
             for (long offset : unacked(fence, part, progress)) {
-                MessageKeys key = keys.get(new Address(part.id(), offset));
+                DeliveryKeys key = keys.get(new Address(part.id(), offset));
                 if (key == null) {
                     return Unfinished.ANY_KEY;
                 }

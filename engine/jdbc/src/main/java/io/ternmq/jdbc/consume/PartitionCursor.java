@@ -7,7 +7,7 @@ import io.ternmq.protocol.partition.Unfinished;
 import io.ternmq.protocol.window.DeliveryWindow;
 import io.ternmq.protocol.window.FairKeys;
 import io.ternmq.protocol.window.GateKeys;
-import io.ternmq.protocol.window.MessageKeys;
+import io.ternmq.protocol.window.DeliveryKeys;
 import io.ternmq.protocol.window.ParkedKeys;
 import io.ternmq.protocol.window.WindowEntry.Status;
 import java.util.ArrayDeque;
@@ -162,8 +162,8 @@ final class PartitionCursor {
                 return;
             } else {
                 UnackedMessage message = first.getValue();
-                MessageKeys key = message.row == null
-                        ? MessageKeys.of(Unfinished.hash(message.orderingGroup))
+                DeliveryKeys key = message.row == null
+                        ? DeliveryKeys.of(Unfinished.hash(message.orderingGroup))
                         : keysOf(message.row);
                 // A new owner tracks every offset that may have been delivered, whatever its key.
                 if (window.parkIfFollowing(key, message.pos)) {
@@ -181,7 +181,7 @@ final class PartitionCursor {
         return window.readsHeaders() ? message.row == null : window.isOrdered() && message.orderingGroup == null;
     }
 
-    private MessageKeys keysOf(MessageRow row) {
+    private DeliveryKeys keysOf(MessageRow row) {
         return window.keysOf(row.orderingGroup(), row.all()::get);
     }
 
@@ -492,7 +492,7 @@ final class PartitionCursor {
     /** Tracks, parks or skips the next prefetched row. Returns false if the window refuses it. */
     private boolean advance(Predicate<MessageRow> wanted, long nowMs) {
         MessageRow row = prefetched.element();
-        MessageKeys keys = keysOf(row);
+        DeliveryKeys keys = keysOf(row);
         // a message of a canary lane is filtered later, because the lane has its own filter
         boolean isUnwanted = row.lane().isEmpty() && !wanted.test(row);
         if (!isUnwanted || wantedElsewhere.test(row) || window.parkIfFollowing(keys, row.pos())) {
@@ -516,7 +516,7 @@ final class PartitionCursor {
         return true;
     }
 
-    private UnackedMessage track(MessageRow row, MessageKeys keys, long nowMs) {
+    private UnackedMessage track(MessageRow row, DeliveryKeys keys, long nowMs) {
         UnackedMessage message = new UnackedMessage(row.pos(), 0, 0);
         load(message, row);
         unacked.put(message.pos, message);
@@ -572,7 +572,7 @@ final class PartitionCursor {
         hasMemory = mayGrow;
         var scan = window.refill(from);
         for (MessageRow row : rows) {
-            MessageKeys keys = keysOf(row);
+            DeliveryKeys keys = keysOf(row);
             if (scan.unpark(keys, row.pos()) && !unacked.containsKey(row.pos())) {
                 markUnfiltered(track(row, keys, nowMs));
             }

@@ -14,18 +14,18 @@ import org.jspecify.annotations.Nullable;
  * @param backlogKey the hash of the header's value; odd, if there is a header
  * @param fairKey empty unless the group is fair
  */
-public record MessageKeys(long orderingKey, long chainKey, long backlogKey, String fairKey) {
+public record DeliveryKeys(long orderingKey, long chainKey, long backlogKey, String fairKey) {
 
     private static final long FNV_BASIS = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;
 
     /** Returns the keys of a message in a group that is not fair. */
-    public static MessageKeys of(long orderingKey) {
-        return new MessageKeys(orderingKey, orderingKey, orderingKey, "");
+    public static DeliveryKeys of(long orderingKey) {
+        return new DeliveryKeys(orderingKey, orderingKey, orderingKey, "");
     }
 
     /** @param header the header by which keys are parked, or empty */
-    public static MessageKeys of(
+    public static DeliveryKeys of(
             @Nullable String orderingKey, String header, Function<String, @Nullable String> headers) {
         long orderingHash = Unfinished.hash(orderingKey);
         if (header.isEmpty()) {
@@ -36,11 +36,11 @@ public record MessageKeys(long orderingKey, long chainKey, long backlogKey, Stri
         for (int i = 0; i < value.length(); i++) {
             hash = (hash ^ value.charAt(i)) * FNV_PRIME;
         }
-        return new MessageKeys(orderingHash, (hash * FNV_PRIME + orderingHash) << 1, (hash << 1) | 1, value);
+        return new DeliveryKeys(orderingHash, (hash * FNV_PRIME + orderingHash) << 1, (hash << 1) | 1, value);
     }
 
-    MessageKeys withFairKey(String key) {
-        return new MessageKeys(orderingKey, chainKey, backlogKey, key);
+    DeliveryKeys withFairKey(String key) {
+        return new DeliveryKeys(orderingKey, chainKey, backlogKey, key);
     }
 
     public boolean isIn(ParkedKey parked, long offset) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * again, together with all messages between them. A key is therefore normally parked only if it floods the window.
  * If many keys together fill half of the window, and it also moves slowly, then smaller backlogs are parked too.
  */
-final class ReadAhead {
+final class FairReadAhead {
 
     private static final int SHARE_MAX = 256;
     private static final int SHARE_MIN = 4;
@@ -51,10 +51,10 @@ final class ReadAhead {
     /** A crowded window admits one message for each delivery, so that it moves although refills keep it busy. */
     private int admissionCredit;
 
-    /** The messages of one {@linkplain MessageKeys#backlogKey backlog key} in the window. */
+    /** The messages of one {@linkplain DeliveryKeys#backlogKey backlog key} in the window. */
     static final class Backlog {
         final long key;
-        private @Nullable FairKey fairKey;
+        private @Nullable FairKeyState fairKey;
         private int count;
         private int waitingCount;
         private int readyCount;
@@ -68,11 +68,11 @@ final class ReadAhead {
         }
     }
 
-    ReadAhead(ParkedKeys parked) {
+    FairReadAhead(ParkedKeys parked) {
         this.parked = parked;
     }
 
-    Backlog onAdded(long backlogKey, @Nullable FairKey fairKey) {
+    Backlog onAdded(long backlogKey, @Nullable FairKeyState fairKey) {
         Backlog backlog = backlogs.computeIfAbsent(backlogKey, Backlog::new);
         backlog.fairKey = fairKey;
         backlog.count++;
@@ -185,7 +185,7 @@ final class ReadAhead {
         scansOldest = !scansOldest;
     }
 
-    void onScanned(MessageKeys keys, boolean isUnparked) {
+    void onScanned(DeliveryKeys keys, boolean isUnparked) {
         scanCredit = Math.max(-SCAN_CREDIT_MAX, scanCredit - 1);
         if (isUnparked) {
             starving.remove(keys.backlogKey());

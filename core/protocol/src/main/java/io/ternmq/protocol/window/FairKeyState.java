@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The state of one fair key across the windows that share its {@link FairKeys}. */
-final class FairKey {
+final class FairKeyState {
 
     /** A key may catch up on this much of its rate at once, because timers fire late and consumers take batches. */
     static final long BURST_MS = 100;
@@ -36,7 +36,7 @@ final class FairKey {
     /** The lists that wait until the key may deliver again. */
     final List<ReadyLists.ReadyList<?>> suspended = new ArrayList<>(0);
 
-    FairKey(FairKeys keys, String name, KeyRule rule) {
+    FairKeyState(FairKeys keys, String name, KeyRule rule) {
         this.keys = keys;
         this.name = name;
         this.rule = rule;
