@@ -1,5 +1,7 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.protocol.window.FairKeys;
+import io.ternmq.protocol.window.GateKeys;
 import io.ternmq.log.index.Holes;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.partition.Fences;
@@ -99,7 +101,7 @@ final class OrderBarriers {
             queue.window().firsts().stream()
                     .filter(first -> first.offset() < end)
                     .forEach(first -> first.listKeys(keys));
-            queue.parked().all().stream().filter(key -> key.fromOffset() < end).forEach(key -> keys.add(key.key()));
+            FairKeys fair = queue.topic().fairKeys(); String header = fair == null ? "" : fair.policy().header(); queue.parked().all().stream().filter(key -> key.fromOffset() < end).forEach(key -> GateKeys.listParked(key, queue.parked().header(), header, keys));
         }
         return Unfinished.of(keys);
     }

@@ -212,7 +212,7 @@ final class OrderChecks {
                         .filter(key -> !key.within(
                                         part.begin(), fence.end(part.partition().id()))
                                 .isEmpty())
-                        .forEach(key -> found.add(key.key()));
+                        .forEach(key -> GateKeys.listParked(key, text.header(), header, found));
             }
             for (long offset : unacked(fence, part, progress)) {
                 DeliveryKeys key = keys.get(new Address(part.id(), offset));
