@@ -14,16 +14,21 @@ import java.util.function.LongPredicate;
  */
 public final class GateKeys {
     /** Stands for parked messages whose ordering keys are unknown to the windows that use another header. */
-private static final long PARKED = Long.MIN_VALUE;
+    private static final long PARKED = Long.MIN_VALUE;
 
-/** Stands for messages that are parked by an earlier header, whose keys no other window can be sure to recognize. */
-private static final long PARKED_EARLIER = Long.MIN_VALUE + 1;
+    /** Stands for messages that are parked by an earlier header, whose keys no other window can be sure to recognize. */
+    private static final long PARKED_EARLIER = Long.MIN_VALUE + 1;
 
-private GateKeys() {}
+    private GateKeys() {}
 
-/** @param groupHeader empty unless the group is fair */
-public static void listParked(ParkedKey parked, String parkedHeader, String groupHeader, Set<Long> listed) { listed.add(parked.key());
- if (!parkedHeader.isEmpty()) { listed.add(parkedHeader.equals(groupHeader) ? PARKED : PARKED_EARLIER); listed.add(hash(parkedHeader)); } }
+    /** @param groupHeader empty unless the group is fair */
+    public static void listParked(ParkedKey parked, String parkedHeader, String groupHeader, Set<Long> listed) {
+        listed.add(parked.key());
+        if (!parkedHeader.isEmpty()) {
+            listed.add(parkedHeader.equals(groupHeader) ? PARKED : PARKED_EARLIER);
+            listed.add(hash(parkedHeader));
+        }
+    }
 
     /** @param header the group's header if the chain's hash is based on it, or else empty */
     public static void list(long orderingKey, long chainKey, String header, Set<Long> listed) {
@@ -43,7 +48,9 @@ public static void listParked(ParkedKey parked, String parkedHeader, String grou
      */
     public static boolean holdsOrderingKey(long orderingKey, String header, LongPredicate listed) {
         return listed.test(orderingKey)
-                || listed.test(PARKED_EARLIER) || ((listed.test(~orderingKey) || listed.test(PARKED)) && (header.isEmpty() || !listed.test(hash(header))));
+                || listed.test(PARKED_EARLIER)
+                || ((listed.test(~orderingKey) || listed.test(PARKED))
+                        && (header.isEmpty() || !listed.test(hash(header))));
     }
 
     private static long hash(String header) {

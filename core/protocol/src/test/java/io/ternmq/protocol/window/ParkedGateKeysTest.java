@@ -9,8 +9,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ParkedGateKeysTest {
 
-@ParameterizedTest @CsvSource({"'', '', '', false", "'', tenant, tenant, false", "tenant, tenant, tenant, false", "tenant, tenant, '', true", "tenant, '', '', true", "tenant, region, region, true"})
-void aParkedBacklogHoldsAllKeysOfAWindowThatCannotRecognizeIt(String parkedHeader, String groupHeader, String windowHeader, boolean holds) {
-Set<Long> listed = new HashSet<>(); GateKeys.listParked(new ParkedKey(1, 0, 10, 10), parkedHeader, groupHeader, listed);
+    @ParameterizedTest
+    @CsvSource({
+        "'', '', '', false",
+        "'', tenant, tenant, false",
+        "tenant, tenant, tenant, false",
+        "tenant, tenant, '', true",
+        "tenant, '', '', true",
+        "tenant, region, region, true"
+    })
+    void aParkedBacklogHoldsAllKeysOfAWindowThatCannotRecognizeIt(
+            String parkedHeader, String groupHeader, String windowHeader, boolean holds) {
+        Set<Long> listed = new HashSet<>();
+        GateKeys.listParked(new ParkedKey(1, 0, 10, 10), parkedHeader, groupHeader, listed);
 
-assertThat(GateKeys.holdsOrderingKey(2, windowHeader, listed::contains)).isEqualTo(holds); } }
+        assertThat(GateKeys.holdsOrderingKey(2, windowHeader, listed::contains)).isEqualTo(holds);
+    }
+}

@@ -1,11 +1,11 @@
 package io.ternmq.shard.lease;
 
-import io.ternmq.protocol.window.FairKeys;
-import io.ternmq.protocol.window.GateKeys;
 import io.ternmq.log.index.Holes;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.partition.Fences;
 import io.ternmq.protocol.partition.Unfinished;
+import io.ternmq.protocol.window.FairKeys;
+import io.ternmq.protocol.window.GateKeys;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.record.ControlRecord;
@@ -101,7 +101,11 @@ final class OrderBarriers {
             queue.window().firsts().stream()
                     .filter(first -> first.offset() < end)
                     .forEach(first -> first.listKeys(keys));
-            FairKeys fair = queue.topic().fairKeys(); String header = fair == null ? "" : fair.policy().header(); queue.parked().all().stream().filter(key -> key.fromOffset() < end).forEach(key -> GateKeys.listParked(key, queue.parked().header(), header, keys));
+            FairKeys fair = queue.topic().fairKeys();
+            String header = fair == null ? "" : fair.policy().header();
+            queue.parked().all().stream()
+                    .filter(key -> key.fromOffset() < end)
+                    .forEach(key -> GateKeys.listParked(key, queue.parked().header(), header, keys));
         }
         return Unfinished.of(keys);
     }

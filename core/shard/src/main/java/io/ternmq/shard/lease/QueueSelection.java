@@ -2,8 +2,8 @@ package io.ternmq.shard.lease;
 
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.window.DeliveryWindow;
 import io.ternmq.protocol.window.DeliveryKeys;
+import io.ternmq.protocol.window.DeliveryWindow;
 import io.ternmq.shard.delivery.Deadlines;
 import java.util.Iterator;
 import java.util.List;

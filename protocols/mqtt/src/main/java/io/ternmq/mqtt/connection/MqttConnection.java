@@ -482,13 +482,21 @@ final class MqttConnection implements SessionConnection {
                 later(0, reader::resume); // Deferred, to avoid running inside a flush.
             }
 
-        } else if (unread == null && channel.isActive()) {
+        } else {
+            watchUnread();
+        }
+    }
+
+    /** Most devices never fall behind, so a connection is watched only once it has. */
+    private void watchUnread() {
+        if (unread == null && channel.isActive()) {
             unread = UnreadResponses.watch(channel, connections.readers(), this::name);
         }
     }
 
+    /** A client that has stopped is behind even if its window is not full. */
     private long unreadMs() {
-        return unread == null ? 0 : unread.unreadMs();
+        return unread == null ? 0 : Math.max(unread.unreadMs(), unread.stoppedMs());
     }
 
     // Closing
@@ -498,6 +506,9 @@ final class MqttConnection implements SessionConnection {
         long nowMs = connections.pubSub().nowMs();
         if (isEnded) {
             return;
+        }
+        if (writer.heldBytes() > 0) {
+            watchUnread(); // many windows that are half full can take all memory, and then none of them fills
         }
         if (writer.hasTooManyUnreadReplies()) {
             hit(LimitKind.RESPONSE_MEMORY);

@@ -92,6 +92,23 @@ class BystanderTest {
         }
     }
 
+    /** The groups leave so little memory that routing pauses before any subscriber's window is full. */
+    @Tag("soak")
+    @Test
+    void stoppedSubscribersBesideAFullBudget() throws Exception {
+        List<Neighbour> pair = List.of(named("remoting groups"), named("MQTT subscribers with QoS 0 that never read"));
+        try (Testbed testbed = Testbed.server(folder)) {
+            check(testbed, pair, new Random(0));
+        }
+    }
+
+    private static Neighbour named(String description) {
+        return NEIGHBOURS.stream()
+                .filter(neighbour -> neighbour.description().equals(description))
+                .findFirst()
+                .orElseThrow();
+    }
+
     static LongStream seeds() {
         return Seeds.range(2);
     }
