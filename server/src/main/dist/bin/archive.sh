@@ -9,11 +9,17 @@ make_archives() { # role: server, or node for a server of a cluster
     fi
     mkdir -p "$cds" 2>/dev/null && [ -w "$cds" ] || return 0
     archives_are_of_here || rm -f "$cds"/*.jsa
-    local work role
+    local work role signal
     become_maker || return 0
     work=$(mktemp -d "$cds/making.XXXXXX" 2>/dev/null) || return 0
+    for signal in HUP INT TERM; do
+        # shellcheck disable=SC2064 # the signal's name is meant to be expanded now
+        trap "abandon_archives $signal \"\$work\"" "$signal"
+    done
     echo "tern: preparing fast starts (once for each version of Java) …" >&2
-    (rehearse "$1" "$work") >"$work/output" 2>&1 </dev/null || true
+    # In the background, because bash runs no trap until a command in the foreground has ended.
+    rehearse "$1" "$work" >"$work/output" 2>&1 </dev/null &
+    wait "$!" || true
     for role in command "$1"; do
         [ -e "$(archive_of "$role")" ] && continue
         [ -e "$work/$role.jsa" ] || : >"$work/$role.jsa"
@@ -21,6 +27,22 @@ make_archives() { # role: server, or node for a server of a cluster
     done
     echo "$home" >"$cds/made-in"
     rm -rf "$work" "$cds/maker"
+    trap - HUP INT TERM
+}
+
+# Ends the rehearsal, and then the launcher. The next start makes the archives.
+abandon_archives() { # signal, work folder
+    end_jobs TERM
+    rm -rf "$2" "$cds/maker"
+    trap - "$1"
+    kill -"$1" "$$"
+    exit $((128 + $(kill -l "$1"))) # the first process of a container ignores that signal
+}
+
+end_jobs() { # signal
+    # shellcheck disable=SC2046 # one argument for each process
+    kill -"$1" $(jobs -p) 2>/dev/null || true
+    wait
 }
 
 # Several nodes may be started from one folder at once: one of them makes the archives, the others start without.
@@ -37,6 +59,7 @@ become_maker() {
 rehearse() { # role, work folder
     local role=$1 work=$2 port server_pid i
     set +eu
+    trap 'end_jobs KILL; exit' HUP TERM
     port=$(free_port)
     local arguments=(server --data "$work/data" --port "$port")
     [ "$role" = server ] || arguments+=(--cluster "127.0.0.1:$port")
@@ -47,7 +70,8 @@ rehearse() { # role, work folder
         kill -0 "$server_pid" 2>/dev/null || break
         sleep 0.1
     done
-    (rehearsed command "$work" pub rehearsal --connect "127.0.0.1:$port" --body hello) # it becomes the JVM
+    rehearsed command "$work" pub rehearsal --connect "127.0.0.1:$port" --body hello &
+    wait "$!"
     # TERM, so that the server stops as it does in service; what does not stop is killed.
     kill -TERM "$server_pid" 2>/dev/null
     for ((i = 0; i < 600; i++)); do

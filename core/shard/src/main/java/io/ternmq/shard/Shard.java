@@ -424,6 +424,7 @@ public final class Shard implements AutoCloseable {
                 log.isDiskFull(),
                 log.diskSpace().usableBytes(),
                 log.quorumFreeBytes(),
+                log.replicaDisks().address(),
                 log.reservedBytes(),
                 loop.deadBytes(),
                 log.trimmedBytes(),

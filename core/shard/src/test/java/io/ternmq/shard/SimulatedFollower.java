@@ -135,7 +135,7 @@ final class SimulatedFollower {
         }
         follower.publish();
         long fullPosition = log.endPosition() + log.diskSpace().usableBytes();
-        shard.log().replicaDisks().setQuorum(new ReplicaDisks.Follower(fullPosition, log.trimmedBytes()));
+        shard.log().replicaDisks().setQuorum(new ReplicaDisks.Follower(fullPosition, log.trimmedBytes(), ""));
     }
 
     private void copyFiles(CommitLog leader) throws IOException {

@@ -33,9 +33,9 @@ public interface Client {
     /** Returns the remote address, as stored in message records. Callable from any thread. */
     HostAddress address();
 
-    /** Returns the name under which a limit reports this client. Callable from any thread. */
+    /** Returns the name under which a limit reports this client. */
     default String name() {
-        return address().nameOf(id());
+        return address().nameOf(principal().name(), id());
     }
 
     /** Returns the owner of the memory that the current request takes. */

@@ -88,7 +88,9 @@ public final class FollowerDiskMonitor implements AutoCloseable {
             RaftPeerId id = Peers.find(group, follower.address());
             try {
                 if (id != null && follower.silentMs() <= SILENT_MS_MAX) {
-                    responses.add(rounds.peers(group).status(id).disk());
+                    responses.add(rounds.peers(group)
+                            .status(id)
+                            .disk(follower.address().toString()));
                 }
             } catch (IOException e) {
                 LOG.debug("{} has not reported its free space", follower.address(), e);

@@ -79,10 +79,10 @@ public record NodeStatus(
         return Math.max(0, end.position() - startPosition - gaps.bytes);
     }
     /** Returns its disk as a leader sees it. The oldest versions report neither their free space nor their time. */
-    public ReplicaDisks.Follower disk() {
+    public ReplicaDisks.Follower disk(String address) {
         return timeMs == 0
                 ? ReplicaDisks.Follower.UNKNOWN
-                : new ReplicaDisks.Follower(applied.position() + freeBytes, machine.keptBytes);
+                : new ReplicaDisks.Follower(applied.position() + freeBytes, machine.keptBytes, address);
     }
 
     /** Whether the node is a suitable leader. */

@@ -24,7 +24,7 @@ class FollowerDiskMonitorTest {
     void theLimitIsTheFullestDiskOfTheQuorumWithTheMostSpace(int voters, String responses, @Nullable Long limit) {
         List<ReplicaDisks.Follower> disks = Stream.of(responses.split(" "))
                 .filter(position -> !position.isEmpty())
-                .map(position -> new ReplicaDisks.Follower(Long.parseLong(position), 0))
+                .map(position -> new ReplicaDisks.Follower(Long.parseLong(position), 0, ""))
                 .toList();
 
         assertThat(FollowerDiskMonitor.neededForQuorum(voters, disks)

@@ -23,9 +23,10 @@ public final class ReplicaDisks {
      * @param fullPosition the log position at which it is full. Unlike a number of free bytes, this stays valid while
      *     the log grows, and includes the follower's lag
      * @param keptBytes the files of freed segments, which the follower deletes when it needs their space
+     * @param address its host and port in this shard; empty if not known
      */
-    public record Follower(long fullPosition, long keptBytes) {
-        public static final Follower UNKNOWN = new Follower(UNLIMITED, 0);
+    public record Follower(long fullPosition, long keptBytes, String address) {
+        public static final Follower UNKNOWN = new Follower(UNLIMITED, 0, "");
     }
 
     public ReplicaDisks(EpochClock clock) {
@@ -46,6 +47,11 @@ public final class ReplicaDisks {
     /** Returns that follower's {@link Follower#keptBytes}. */
     public long keptBytes() {
         return quorum.keptBytes;
+    }
+
+    /** Returns that follower's {@link Follower#address}. */
+    public String address() {
+        return quorum.address;
     }
 
     /** Call when a replica cannot catch up, because its disk holds a log of at most this size. */

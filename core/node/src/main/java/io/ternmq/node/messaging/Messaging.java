@@ -240,7 +240,9 @@ public final class Messaging {
             if (problem != null) {
                 node.memory()
                         .limits()
-                        .hit(LimitKind.MESSAGE_SIZE, caller.address().nameOf(caller.id()));
+                        .hit(
+                                LimitKind.MESSAGE_SIZE,
+                                caller.address().nameOf(caller.principal().name(), caller.id()));
                 throw new RejectedException(ErrorCode.TOO_LARGE, problem);
             }
             if (local != null) {

@@ -147,7 +147,7 @@ final class RpcLink implements FrameStream.Listener {
         long before = pendingBytes.getAndAdd(call.bytes);
         if (before > 0 && before + call.bytes > PENDING_BYTES_MAX) {
             pendingBytes.addAndGet(-call.bytes);
-            forwarded.hit(caller.address().nameOf(caller.id()));
+            forwarded.hit(caller.address().nameOf(caller.principal().name(), caller.id()));
             throw RejectedException.busy();
         }
         pending.put(call.id, call);

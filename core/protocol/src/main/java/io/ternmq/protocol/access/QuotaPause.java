@@ -12,10 +12,13 @@ public final class QuotaPause {
     /** Also bounds how long a timer keeps a closed connection in memory. */
     private static final long STEP_MS = 1_000;
 
+    private static final long DISCONNECTED_MS_MAX = 10_000;
+
     private final LongSupplier waitMs;
     private final BiConsumer<Long, Runnable> timer;
     private final Runnable onEnd;
     private boolean isActive;
+    private long remainingMs;
 
     /**
      * @param waitMs returns how far the user is ahead of its rate; 0 once the connection has closed
@@ -38,6 +41,7 @@ public final class QuotaPause {
     }
 
     private void waitFor(long totalMs) {
+        remainingMs = totalMs;
         long stepMs = Math.min(totalMs, STEP_MS);
         timer.accept(stepMs, () -> {
             long leftMs = Math.min(totalMs - stepMs, waitMs.getAsLong());
@@ -48,6 +52,14 @@ public final class QuotaPause {
                 onEnd.run();
             }
         });
+    }
+
+    /**
+     * Returns whether the rest of the pause is too long to keep the unacknowledged messages of a client that has
+     * disconnected. Clients that give up and reconnect would otherwise pile up connections and memory.
+     */
+    public boolean isTooLongAfterDisconnect() {
+        return isActive && remainingMs > DISCONNECTED_MS_MAX;
     }
 
     public boolean isActive() {

@@ -157,6 +157,7 @@ public final class Quotas {
             }
         });
         active.forEach((name, quota) -> {
+            quota.reportDebt(table.value(quota.key().id()), table.value(DEFAULT.id()));
             UsageReport report = quota.takeReport(connections.getOrDefault(name, 0));
             if (report != null) {
                 reports.put(name, report);

@@ -31,6 +31,9 @@ public final class UserQuota {
     /** If the clock is set back by more than this, the buckets are reset, or they would not refill for that long. */
     private static final long CLOCK_STEP_MS_MAX = 1_000;
 
+    /** Less than the minute for which a limit is listed as a problem after a hit. */
+    private static final long DEBT_REPORT_MS = 20_000;
+
     private final StateKey<Quota> key;
     private final String user;
     private final EpochClock clock;
@@ -43,6 +46,7 @@ public final class UserQuota {
     private Throttle deliveries = Throttle.UNLIMITED;
     private long storedBytes;
     private long usedMs;
+    private long debtReportedMs;
     private long unreportedIn;
     private long unreportedOut;
     private Map<String, Long> unreportedStored = new HashMap<>();
@@ -175,6 +179,24 @@ public final class UserQuota {
         return new RejectedException(
                 code,
                 what + " of user '" + user + "': " + amount + " (expected: at most " + amountMax + ", its quota)");
+    }
+
+    /** Keeps the user in the list of problems while it is ahead of a rate. Its waiting clients cause no hits. */
+    synchronized void reportDebt(@Nullable StateValue own, @Nullable StateValue defaults) {
+        long nowMs = clock.time();
+        if (role == null
+                || Math.abs(nowMs - debtReportedMs) < DEBT_REPORT_MS
+                || (sendWaitMs() == 0 && deliveryWaitMs() == 0)) {
+            return;
+        }
+        debtReportedMs = nowMs;
+        update(own, defaults, role); // the quota may have been raised since the user's last request
+        if (sendWaitMs() > 0) {
+            limits.hit(LimitKind.USER_BYTES_IN, user);
+        }
+        if (deliveryWaitMs() > 0) {
+            limits.hit(LimitKind.USER_BYTES_OUT, user);
+        }
     }
 
     /** Returns null if the user has neither sent nor consumed since the last call. */

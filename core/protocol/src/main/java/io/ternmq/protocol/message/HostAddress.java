@@ -112,6 +112,18 @@ public final class HostAddress {
         return clientId.isEmpty() ? ip().getHostAddress() : clientId;
     }
 
+    /** Returns the {@linkplain #fullNameOf full name} of a client that has logged in, and else the short one. */
+    public String nameOf(String user, String clientId) {
+        return user.isEmpty() ? nameOf(clientId) : fullNameOf(user, clientId);
+    }
+
+    /** Returns a name such as {@code shop at 10.0.0.7 (rdkafka)}, without the parts that are empty. */
+    public String fullNameOf(String user, String clientId) {
+        return (user.isEmpty() ? "" : user + " at ")
+                + ip().getHostAddress()
+                + (clientId.isEmpty() ? "" : " (" + clientId + ")");
+    }
+
     /** Returns a string such as {@code 10.0.0.1:10911}. */
     @Override
     public String toString() {

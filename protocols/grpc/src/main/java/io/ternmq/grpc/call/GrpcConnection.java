@@ -38,6 +38,7 @@ public final class GrpcConnection {
     private final Limits limits;
     private final CountedConnection counted;
     private boolean isCounted;
+    private volatile String latestUser = "";
 
     public GrpcConnection(
             Channel channel,
@@ -47,7 +48,7 @@ public final class GrpcConnection {
             Authenticator authentication,
             UnreadResponses.Settings readers) {
         this.limits = readers.memory().limits();
-        this.unread = UnreadResponses.watch(channel, readers);
+        this.unread = UnreadResponses.watch(channel, readers, () -> name(""));
         if (ShardDialer.Origin.of(channel) != null) {
             unread.markAsTunnel();
         }
@@ -77,7 +78,11 @@ public final class GrpcConnection {
 
     /** @param clientId empty if not known */
     public void hit(LimitKind limit, String clientId) {
-        limits.hit(limit, clientId.isEmpty() ? ProxyProtocol.clientName(channel) : clientId);
+        limits.hit(limit, name(clientId));
+    }
+
+    private String name(String clientId) {
+        return peer().nameOf(latestUser, clientId);
     }
 
     public Channel channel() {
@@ -104,6 +109,7 @@ public final class GrpcConnection {
                         signature.signature(),
                         mac -> mac.update(signature.dateTime().getBytes(StandardCharsets.UTF_8)));
         principal.requireAuthenticated();
+        latestUser = principal.name();
         count(principal);
         return principal;
     }

@@ -84,7 +84,8 @@ public final class HttpCall {
         this.writer = new ResponseWriter(
                 context,
                 client.memory(),
-                limit -> admin.limits().hit(limit, client.address().nameOf("")));
+                limit -> admin.limits()
+                        .hit(limit, client.address().nameOf(client.principal().name(), "")));
     }
 
     /** Runs the operation's handler. Exceptions become problem responses. */

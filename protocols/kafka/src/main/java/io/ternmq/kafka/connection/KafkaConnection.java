@@ -44,6 +44,9 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private static final long SWEEP_MS = 1_000;
     private static final int CLIENT_ID_CHARS_MAX = 255;
 
+    /** A client with a certificate may still log in as another user with SASL, so it is not counted at once. */
+    private static final long UNCOUNTED_IDLE_MS_MAX = 5_000;
+
     /**
      * How long the requests in progress stay authorized after their token has expired. The connection closes at the
      * expiry, which makes clients reconnect, whereas an authorization error from another node would stop them.
@@ -81,6 +84,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private boolean isDisconnected;
     private boolean isReleased;
     private boolean isJavaClient;
+    private boolean hasProduced;
     private long idleMs;
     private long incompleteMs;
 
@@ -261,6 +265,19 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         return (int) Math.min(sendPause.begin(), Integer.MAX_VALUE);
     }
 
+    /**
+     * Returns false if the next Produce request must wait, and mutes the connection until then. A connection normally
+     * waits after it has sent, which a client could avoid by reconnecting. So its first request waits beforehand if the
+     * user is far ahead of its rate.
+     */
+    boolean admitsProduce() {
+        if (hasProduced) {
+            return true;
+        }
+        hasProduced = true;
+        return context.authenticator.quotas().sendWaitMs(principal) <= UserQuota.AHEAD_MS_MAX || throttleSends() == 0;
+    }
+
     /** Like {@link #throttleSends}, for consuming. */
     public int throttleFetches() {
         return (int) Math.min(fetchPause.begin(), Integer.MAX_VALUE);
@@ -276,13 +293,26 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         counted.admit(principal);
     }
 
+    /**
+     * Counts the connection for the user who has just logged in. If it is one too many, it closes only after the
+     * login's response, because clients give up after a failed login.
+     */
+    public void countLogin() {
+        try {
+            requireAdmission();
+        } catch (RejectedException tooMany) {
+            closeAfterResponses(tooMany.detail());
+        }
+    }
+
     /** Reports that a limit has rejected or paused this client. */
     public void hit(LimitKind limit) {
         context.memory.limits().hit(limit, name());
     }
 
+    /** Always includes the address, because most clients keep the default id of their library. */
     String name() {
-        return address.nameOf(clientId);
+        return address.fullNameOf(login.name(), clientId);
     }
 
     /** Logs a problem of this client, rate-limited by category. */
@@ -425,6 +455,9 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
             close("request incomplete after " + incompleteMs + " ms (see connection.stall-timeout)");
         } else if (idleMs >= KafkaLimits.IDLE_MS || !context.isAvailable.getAsBoolean()) {
             close();
+        } else if (isDisconnected && sendPause.isTooLongAfterDisconnect()) {
+            close("dropped the requests that waited for the bytes-in quota of user '" + login.name()
+                    + "', because the client has disconnected");
         } else if (hasTokenExpired()) {
             close(); // routine for an idle client, which renews its token only when it sends a request
         } else if (login.secretChanges() != null && !pipeline.isBusy() && !refreshLogin()) {
@@ -432,6 +465,8 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
                     principal == Principal.SECRET_EXPIRED
                             ? loginAdvice()
                             : "user '" + login.name() + "' is disabled or deleted");
+        } else if (idleMs >= UNCOUNTED_IDLE_MS_MAX) {
+            requireAdmission();
         }
     }
 }

@@ -171,6 +171,9 @@ final class RequestPipeline {
                     request.length,
                     "at most " + KafkaLimits.OTHER_REQUEST_BYTES_MAX + " bytes, except for Produce");
         }
+        if (tokenHandler == null && isPipelined(request) && !connection.admitsProduce()) {
+            return false;
+        }
         ApiHandler<byte[], byte[]> handler = tokenHandler;
         tokenHandler = null;
         if (handler == null) {

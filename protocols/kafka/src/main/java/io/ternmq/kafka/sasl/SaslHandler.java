@@ -179,6 +179,7 @@ public final class SaslHandler {
                             } else {
                                 login.renewable = user.isOfProvider() ? user : null;
                                 client.logIn(user);
+                                client.countLogin();
                             }
                             accepted.accept(step);
                         })));

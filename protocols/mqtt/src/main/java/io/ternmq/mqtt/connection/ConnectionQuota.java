@@ -38,6 +38,10 @@ final class ConnectionQuota {
         return !sends.isActive() && sends.begin() == 0;
     }
 
+    QuotaPause sendPause() {
+        return sends;
+    }
+
     void onDelivered(UserQuota quota, int bytes) {
         quota.onDelivered(bytes);
         long unused = deliveries.begin();

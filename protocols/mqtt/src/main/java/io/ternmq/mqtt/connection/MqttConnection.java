@@ -239,6 +239,11 @@ final class MqttConnection implements SessionConnection {
                 || quota().admitsPublish();
     }
 
+    /** Returns whether a PUBLISH is waiting for the user's rate. */
+    boolean holdsPublish() {
+        return quota != null && quota.sendPause().isActive();
+    }
+
     private boolean holdsDeliveries() {
         return quota != null && quota.holdsDeliveries();
     }
@@ -434,7 +439,7 @@ final class MqttConnection implements SessionConnection {
     }
 
     String name() {
-        return address.nameOf(id);
+        return address.nameOf(login.name(), id);
     }
 
     private String describe() {
@@ -513,7 +518,18 @@ final class MqttConnection implements SessionConnection {
         if (writer.hasTooManyUnreadReplies()) {
             hit(LimitKind.RESPONSE_MEMORY);
         }
-        if (reader.isPaused() && (channel.isWritable() || (unread != null && unread.isReadingSlowly()))) {
+        if (holdsPublish() && hasGivenUp(nowMs)) {
+            connections.warn(
+                    "bytes-in",
+                    "Closed " + describe(),
+                    "it disconnected or timed out while its messages waited for the bytes-in quota of user '"
+                            + login.name() + "'");
+            close();
+            return;
+        }
+        if (reader.isPaused()
+                && !holdsPublish()
+                && (channel.isWritable() || (unread != null && unread.isReadingSlowly()))) {
             // Reading is paused, so the client's pings go unseen. Restart the keep-alive timeout.
             lastPacketMs = nowMs;
         }
@@ -525,7 +541,7 @@ final class MqttConnection implements SessionConnection {
                     "mqtt.connect-timeout",
                     isAdmitted ? "CONNECT: not processed by this server" : "CONNECT: incomplete",
                     limits.connectMs());
-        } else if (keepAliveS > 0 && nowMs - lastPacketMs > keepAliveS * TIMEOUT_MS_PER_KEEP_ALIVE_S) {
+        } else if (hasKeepAliveExpired(nowMs)) {
             String see = keepAliveS == limits.keepAliveSMax() ? "; see mqtt.keep-alive-max" : "";
             reject(
                     ReasonCode.KEEP_ALIVE_TIMEOUT,
@@ -544,6 +560,16 @@ final class MqttConnection implements SessionConnection {
             }
             reader.sweep(nowMs, requestsWait);
         }
+    }
+
+    private boolean hasKeepAliveExpired(long nowMs) {
+        return keepAliveS > 0 && nowMs - lastPacketMs > keepAliveS * TIMEOUT_MS_PER_KEEP_ALIVE_S;
+    }
+
+    /** A socket that is not read may not show that it was closed, but a client whose pings go unanswered leaves. */
+    private boolean hasGivenUp(long nowMs) {
+        return hasKeepAliveExpired(nowMs)
+                || (isDraining() && quota().sendPause().isTooLongAfterDisconnect());
     }
 
     /** Call while memory is tight. A client that has stopped reading then gets no QoS 0 messages until it reads. */

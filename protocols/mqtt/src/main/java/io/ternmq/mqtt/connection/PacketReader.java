@@ -41,6 +41,12 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
     /** A DISCONNECT without properties. No PUBLISH is as short. */
     private static final int DISCONNECT_BYTES_MAX = 4;
 
+    /** While a PUBLISH waits for its user's rate, reading goes on until this much is buffered, to find pings. */
+    private static final int LOOK_AHEAD_BYTES = 32 * 1024;
+
+    /** The two bytes of a PINGREQ. */
+    private static final int PING = 0xC000;
+
     private static final long RETRY_MS = 50;
 
     private final MqttConnections connections;
@@ -51,6 +57,10 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
     private final Charge charge;
     private final PacketDecoder decoder = new PacketDecoder();
     private ByteBuf buffer = Unpooled.EMPTY_BUFFER;
+
+    /** The size of the packets at the start of the buffer among which all pings have been answered. */
+    private int scannedBytes;
+
     private long admittedBytes;
     private long admittedMs;
     private long readMs;
@@ -191,7 +201,8 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
             }
             if (!isRateChecked && PacketType.of(buffer.getUnsignedByte(buffer.readerIndex())) == PacketType.PUBLISH) {
                 if (!client.admitsPublish()) {
-                    return true;
+                    answerPings();
+                    return isInputClosed || buffer.readableBytes() >= LOOK_AHEAD_BYTES;
                 }
                 isRateChecked = true;
             }
@@ -204,6 +215,13 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
             admittedBytes = 0;
             isRateChecked = false;
             connections.traffic().packetReceived(header.packetBytes());
+            if (scannedBytes > 0) {
+                scannedBytes -= header.packetBytes();
+                if (buffer.getUnsignedShort(buffer.readerIndex()) == PING) {
+                    buffer.skipBytes(header.packetBytes());
+                    continue;
+                }
+            }
             ClientPacket packet = decoder.decode(buffer.readSlice(header.packetBytes()));
             client.setOptions(decoder.options());
             if (isFirst) {
@@ -213,6 +231,23 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
             handler.handle(packet, header.heapBytes());
         }
         return true;
+    }
+
+    /** Answers the pings behind a PUBLISH that waits, so that the client does not take the server for dead. */
+    private void answerPings() {
+        while (client.isOpen() && scannedBytes < buffer.readableBytes()) {
+            ByteBuf rest = buffer.slice().skipBytes(scannedBytes);
+            int packetBytes = PacketSizeEstimate.peek(rest, client.isV5()).packetBytes();
+            if (packetBytes == PacketSizeEstimate.INCOMPLETE
+                    || packetBytes == PacketSizeEstimate.MALFORMED
+                    || packetBytes > rest.readableBytes()) {
+                return;
+            }
+            scannedBytes += packetBytes;
+            if (rest.getUnsignedShort(rest.readerIndex()) == PING) {
+                client.reply(Packets.pingResponse());
+            }
+        }
     }
 
     private void checkLimits(PacketSizeEstimate header) {
@@ -295,7 +330,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
      */
     void sweep(long nowMs, boolean othersWait) {
         long stalledMs = connections.limits().stalledMs();
-        boolean isHolding = othersWait && charge.bytes() > FREE_BUFFER_BYTES && !isPaused();
+        boolean isHolding = othersWait && charge.bytes() > FREE_BUFFER_BYTES && !isPaused() && !client.holdsPublish();
         boolean isStalled =
                 nowMs - readMs > DeliveryMemory.LAG_MS_MAX || (admittedBytes > 0 && nowMs - admittedMs > stalledMs);
         if (nowMs - waitingSinceMs > stalledMs || (isHolding && isStalled)) {

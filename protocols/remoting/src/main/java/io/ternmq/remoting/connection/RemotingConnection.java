@@ -123,7 +123,7 @@ public final class RemotingConnection implements Caller {
         this.outbound = loop.admission().outbound().newShare();
         this.sender = Owner.of(peer);
         this.unread = UnreadResponses.watch(
-                channel, loop.admission().readers(), () -> address().nameOf(id));
+                channel, loop.admission().readers(), () -> address().nameOf(principal.name(), id));
         if (origin != null) {
             unread.markAsTunnel();
         }
@@ -283,7 +283,7 @@ public final class RemotingConnection implements Caller {
     }
 
     void hit(LimitKind limit) {
-        loop.admission().hit(limit, peer.nameOf(id));
+        loop.admission().hit(limit, peer.nameOf(principal.name(), id));
     }
 
     /** Returns whether outbound memory is available. If not, no more records should be read for this client. */

@@ -160,7 +160,7 @@ final class KafkaProbe implements RequestProbe {
                 : element;
     }
 
-    private static Socket logIn(SecuredServer server, Credentials user) throws IOException {
+    static Socket logIn(SecuredServer server, Credentials user) throws IOException {
         var socket = new Socket(
                 InetAddress.getLoopbackAddress(), server.fixture.server().kafkaPort());
         socket.setSoTimeout((int) SecuredServer.TIMEOUT.toMillis());

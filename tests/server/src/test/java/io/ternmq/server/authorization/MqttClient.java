@@ -24,6 +24,7 @@ final class MqttClient implements AutoCloseable {
     private final Socket socket;
     private final DataInputStream in;
     private final StringBuilder received = new StringBuilder();
+    private int keepAliveS;
 
     MqttClient(SecuredServer server) throws IOException {
         socket = new Socket(
@@ -34,10 +35,16 @@ final class MqttClient implements AutoCloseable {
         in = new DataInputStream(socket.getInputStream());
     }
 
+    /** Call before {@link #connect}. */
+    MqttClient keepAlive(int seconds) {
+        keepAliveS = seconds;
+        return this;
+    }
+
     /** @param will topic and payload, or nothing */
     MqttClient connect(Credentials user, String clientId, boolean isPersistent, String... will) throws IOException {
         int flags = 0xC0 | (isPersistent ? 0 : 0x02) | (will.length == 0 ? 0 : 0x0C);
-        send(0x10, "MQTT", 4, flags, 0, 0, clientId, will, user.accessKey(), user.secretKey());
+        send(0x10, "MQTT", 4, flags, 0, keepAliveS, clientId, will, user.accessKey(), user.secretKey());
         readUntil(CONNACK);
         return this;
     }
@@ -61,6 +68,19 @@ final class MqttClient implements AutoCloseable {
             return false;
         }
         return readUntil(PUBACK);
+    }
+
+    void startPublish(String topic, String payload) throws IOException {
+        send(0x32, topic, 0, 1, payload.getBytes(UTF_8));
+    }
+
+    /** Returns false if the server closes the connection first. */
+    boolean awaitPubAck() throws IOException {
+        return readUntil(PUBACK);
+    }
+
+    void write(byte[] bytes) throws IOException {
+        socket.getOutputStream().write(bytes);
     }
 
     void disconnect() throws IOException {

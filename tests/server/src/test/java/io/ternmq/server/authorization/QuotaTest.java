@@ -19,6 +19,7 @@ import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.server.ServerFixture;
 import io.ternmq.server.cli.CommandRun;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -211,6 +212,111 @@ class QuotaTest {
             setQuota(scene, "{}");
 
             await().until(() -> messages(scene) == 2);
+        }
+    }
+
+    @Test
+    void aNewKafkaProducerWaitsForItsUsersDebt() throws Exception {
+        try (Scene scene = scene("{'bytesIn': 100}")) {
+            assertThat(post(scene, scene.topic, LARGE).statusCode()).isEqualTo(201);
+            Map<String, Object> settings = kafka(scene.user);
+            settings.put("acks", "0");
+            try (var leaving = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+                leaving.send(new ProducerRecord<>(scene.topic, "abandoned")).get();
+                await().until(() -> used(scene, "connections") > 0);
+            }
+            await().until(() -> used(scene, "connections") == 0);
+
+            var sent = producer(scene).send(new ProducerRecord<>(scene.topic, "held"));
+            await().during(Duration.ofSeconds(1)).until(() -> !sent.isDone() && messages(scene) == 1);
+            setQuota(scene, "{}");
+
+            assertThat(sent.get().offset()).isOne();
+        }
+    }
+
+    @Test
+    void anMqttPublisherThatWaitsGetsItsPingsAnswered() throws Exception {
+        try (Scene scene = scene("{'bytesIn': 100}")) {
+            MqttClient device = mqtt(scene, "pinging");
+            device.publish(scene.topic, LARGE, false);
+            for (String payload : List.of("second", "third")) {
+                device.startPublish(scene.topic, payload);
+                device.drain();
+            }
+            assertThat(messages(scene)).isOne();
+
+            setQuota(scene, "{}");
+
+            assertThat(device.awaitPubAck()).isTrue();
+            assertThat(device.awaitPubAck()).isTrue();
+            device.drain();
+            device.disconnect();
+            await().until(() -> messages(scene) == 3);
+        }
+    }
+
+    @Test
+    void mqttPublishersThatGiveUpWaitingFreeTheirConnections() throws Exception {
+        try (Scene scene = scene("{'bytesIn': 100}")) {
+            MqttClient closing = mqtt(scene, "closing");
+            closing.publish(scene.topic, LARGE, false);
+            await().until(() -> used(scene, "connections") == 1);
+
+            closing.startPublish(scene.topic, "abandoned");
+            closing.close();
+            MqttClient unread =
+                    scene.closeLater(new MqttClient(server)).keepAlive(1).connect(scene.user, "unread", false);
+
+            assertThat(unread.tryPublish(scene.topic, LARGE)).isFalse();
+            await().until(() -> used(scene, "connections") == 0);
+            assertThat(messages(scene)).isOne();
+        }
+    }
+
+    @Test
+    void aUserIsListedForAsLongAsItsDebtLasts(@TempDir Path other) throws Exception {
+        try (var own = new SecuredServer(other);
+                var client = new RemotingClient(own, new Credentials("shop", "secret-of-shop"))) {
+            own.admin("PUT", "/users/shop", "{'role': 'operator', 'secret': 'secret-of-shop'}");
+            own.admin("PUT", "/users/shop/quota", "{'bytesIn': 100}");
+            assertThat(send(client, "orders", LARGE)).isZero();
+            Callable<String> problems = () -> own.admin("GET", "/problems", "").toString();
+
+            own.clockAheadMs.addAndGet(90_000);
+            await().during(Duration.ofSeconds(1)).until(problems, text -> text.contains("by shop: the bytes per"));
+
+            own.admin("PUT", "/users/shop/quota", "{'bytesIn': 1000000}");
+            own.clockAheadMs.addAndGet(90_000);
+            await().during(Duration.ofSeconds(1)).until(problems, text -> !text.contains("user-bytes-in"));
+        }
+    }
+
+    @Test
+    void aKafkaConnectionCountsFromItsLogin() throws Exception {
+        try (Scene scene = scene("{'connections': 1}")) {
+            Socket idle = scene.closeLater(KafkaProbe.logIn(server, scene.user));
+            Socket excess = scene.closeLater(KafkaProbe.logIn(server, scene.user));
+
+            assertThat(excess.getInputStream().read()).isNegative();
+            await().until(() -> used(scene, "connections") == 1);
+            idle.close();
+            await().until(() -> used(scene, "connections") == 0);
+        }
+    }
+
+    @Test
+    void aLimitNamesTheUserAndTheAddressOfAClient() throws Exception {
+        try (Scene scene = scene("{}");
+                Socket kafka = KafkaProbe.logIn(server, scene.user)) {
+            kafka.getOutputStream().write(new byte[] {0x7F, 0, 0, 0}); // the size of a huge request
+            mqtt(scene, "huge").write(new byte[] {0x30, -1, -1, -1, 0x7F});
+
+            String name = "by " + scene.user.accessKey() + " at 127.0.0.1 (";
+            await().untilAsserted(() -> assertThat(
+                            server.admin("GET", "/problems", "").findValuesAsText("detail"))
+                    .filteredOn(detail -> detail.contains(name))
+                    .hasSize(2));
         }
     }
 

@@ -112,6 +112,20 @@ class ClusterProblemsTest {
     }
 
     @Test
+    void theLeaderNamesTheFollowerWhoseDiskLimitsTheQuorum() throws Exception {
+        startAll(tern());
+        nodes[1].kill();
+        disk.leaveFree(24);
+
+        patiently()
+                .untilAsserted(() -> assertThat(
+                                views(0).http().json("GET", "problems", "").path("items"))
+                        .filteredOn(problem -> Entry.of(problem).kind().startsWith("disk-"))
+                        .allMatch(problem -> Entry.of(problem).node().equals(address(2)))
+                        .anyMatch(problem -> problem.toString().contains("on " + address(2) + ", a follower")));
+    }
+
+    @Test
     void aFollowerCannotPassItsClientsOnToTheLeader() throws Exception {
         int mqttPort = FreePorts.take();
         start(0, tern());

@@ -45,6 +45,8 @@ class LimitsDocTest {
         limit reached 12 times by 10.0.0.7: connections of one protocol, 4,096 of 4,096 in use (Kafka)
         ```
 
+        A client that has logged in is named by its user, address and client id: `shop at 10.0.0.7 (rdkafka)`.
+
         A limit counts as reached until it has gone a minute without a hit. A limit that the server measures is also reported
         before that, from 90 %. The size of a single message or a client's rate cannot be measured in advance.
 

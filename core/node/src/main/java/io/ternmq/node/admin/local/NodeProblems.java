@@ -70,7 +70,7 @@ public final class NodeProblems {
     public List<HealthProblem> conditions() {
         List<HealthProblem> conditions = Merges.concat(
                 node.problems().current().stream()
-                        .map(problem -> problem.onNode(others.ownAddress()))
+                        .map(problem -> problem.node().isEmpty() ? problem.onNode(others.ownAddress()) : problem)
                         .toList(),
                 ofLedShards.current());
         lastConditions = conditions;

@@ -78,11 +78,15 @@ record ShardConditions(LocalShard shard, AdminSettings settings) {
         if (!space.isFull() && freeBytes - space.reservedBytes() >= settings.reserveBytes()) {
             return Optional.empty();
         }
-        if (space.freeBytes() - space.reservedBytes() >= settings.reserveBytes() && freeBytes < space.freeBytes()) {
-            String use = " (on a follower that the quorum needs; the log takes "
+        if (space.freeBytes() - space.reservedBytes() >= settings.reserveBytes()
+                && freeBytes < space.freeBytes()
+                && !space.quorumFollower().isEmpty()) {
+            String follower = nodeAddress(space.quorumFollower());
+            String use = " (on " + follower + ", a follower that the quorum needs; the log takes "
                     + broker.stats().logBytes() / MIB + " MiB, of which " + space.deadBytes() / MIB
                     + " MiB can be freed)";
-            return Optional.of(NodeRules.space(space.isFull(), freeBytes, space.reservedBytes(), use));
+            return Optional.of(NodeRules.space(space.isFull(), freeBytes, space.reservedBytes(), use)
+                    .onNode(follower));
         }
         long logBytes = broker.stats().logBytes() + space.graceBytes();
         long usedBytes = broker.diskUse().totalBytes() - space.freeBytes();
