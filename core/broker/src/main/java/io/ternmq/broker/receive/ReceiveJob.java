@@ -327,7 +327,7 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
     private DeliveryMode mode() {
         GroupConfig group = shard().catalog().group(request.group());
         return new DeliveryMode(
-                request.isOrdered(), group != null && group.attributes().containsKey(FairPolicy.HEADER));
+                request.isOrdered(), group == null ? "" : group.attributes().getOrDefault(FairPolicy.HEADER, ""));
     }
 
     private void onNoMatch() {

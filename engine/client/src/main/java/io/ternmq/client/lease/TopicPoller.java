@@ -23,6 +23,7 @@ import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -252,7 +253,8 @@ final class TopicPoller {
                     ordersByKey = false;
                 }
                 deliveryMode = new DeliveryMode(
-                        context.member().ordered(), response.getBoolean(DeliveryMode.FAIR_FIELD, false));
+                        context.member().ordered(),
+                        Objects.requireNonNullElse(response.get(DeliveryMode.FAIR_FIELD), ""));
                 int bytes = Math.max(1, response.body().readableBytes());
                 List<LeasedMessage> leases = PopResponseDecoder.read(
                         topic, broker, response, context.clock().time());

@@ -240,7 +240,7 @@ final class JdbcMember implements GroupMember {
 
     @Override
     public DeliveryMode deliveryMode(String topic) {
-        return new DeliveryMode(isOrdered(), failed.current(group).attributes().containsKey(FairPolicy.HEADER));
+        return new DeliveryMode(isOrdered(), failed.current(group).attributes().getOrDefault(FairPolicy.HEADER, ""));
     }
 
     @Override

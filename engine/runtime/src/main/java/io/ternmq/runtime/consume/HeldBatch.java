@@ -7,11 +7,16 @@ import io.ternmq.engine.LeasedMessage;
 import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.receive.DeliveryMode;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** The messages of one receive, tracked until all have been handled. Thread-safe. */
 final class HeldBatch {
+
+    private static final int SAMPLED_MAX = 32;
 
     private final Engine engine;
     private final GroupMember member;
@@ -68,6 +73,15 @@ final class HeldBatch {
     /** Returns whether any message has an expiry time. */
     boolean mayExpire() {
         return mayExpire;
+    }
+
+    /** Estimates how many fair keys share this batch, from the share of the most frequent one in its first messages. */
+    int fairKeyCount() {
+        List<HeldMessage> sample = messages.subList(0, Math.min(SAMPLED_MAX, messages.size()));
+        Map<String, Integer> counts = new HashMap<>();
+        sample.forEach(
+                each -> counts.merge(each.message().properties().getOrDefault(mode.fairHeader(), ""), 1, Integer::sum));
+        return sample.size() / Collections.max(counts.values());
     }
 
     long contentBytes() {

@@ -40,6 +40,10 @@ final class KeyRuns {
         return batchSize * Math.max(1, (int) fitting / batchSize);
     }
 
+    long messageNs() {
+        return messageNs;
+    }
+
     void onHandled(int count, long elapsedNs) {
         if (count > 0) {
             long sampleNs = Math.max(1, elapsedNs / count);

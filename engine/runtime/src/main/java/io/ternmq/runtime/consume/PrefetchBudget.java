@@ -46,6 +46,9 @@ final class PrefetchBudget {
     /** In a fair group, each receive that comes in time takes one part in this many off the adaptive part. */
     private static final int FAIR_DECAY = 8;
 
+    /** The most work of one fair key that the adaptive part holds for each handler, however slow the receives are. */
+    private static final long FAIR_AHEAD_NS = 4_000_000;
+
     private final int handlerCapacity;
     private final int countMin;
     private final int adaptiveMax;
@@ -84,6 +87,16 @@ final class PrefetchBudget {
         boolean isTooSmall = count.get() < handlerCapacity && 2 * received >= requested;
         int adaptive = countMax - countMin;
         fairAdaptive = isTooSmall ? adaptive + adaptive / 4 + 2 : Math.max(0, adaptive - adaptive / FAIR_DECAY - 1);
+    }
+
+    /**
+     * Limits the adaptive part of a fair group. Call it after {@link #onReceived}.
+     *
+     * @param messageNs a handler's time for one message; 0 if it is not known yet
+     */
+    synchronized void limitPerKey(int keyCount, int handlerCount, long messageNs) {
+        long fitting = messageNs == 0 ? 0 : FAIR_AHEAD_NS * keyCount * handlerCount / messageNs;
+        fairAdaptive = (int) Math.min(fairAdaptive, fitting);
     }
 
     synchronized void add(int messages, long contentBytes) {

@@ -249,6 +249,9 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
             DeliveryMode mode = member.deliveryMode(topic.topic());
             HeldBatch batch = new HeldBatch(engine, member, leases, mode, settlements);
             budget.onReceived(requested, leases.size(), mode.isFair());
+            if (mode.isFair()) {
+                budget.limitPerKey(batch.fairKeyCount(), plan.concurrency(), keyRuns.messageNs());
+            }
             hold.add(batch);
             ended(open, leases.size(), batch.contentBytes());
             dispatch(batch.messages());
@@ -493,7 +496,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
             int counted = Math.min(messages.size(), topic.countMax());
             Runnable ended = engine.handling();
             try {
-                if (plan.ordered()) {
+                if (plan.ordered() || budget.isFair()) { // both need the time that a message takes
                     handleRun(messages, counted);
                 } else {
                     int unused = handlers.handle(messages);

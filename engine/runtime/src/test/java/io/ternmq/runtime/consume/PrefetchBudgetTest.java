@@ -105,6 +105,9 @@ class PrefetchBudgetTest {
         receiveFairly(50);
         assertThat(budget.limit()).as("the handlers were idle each time").isEqualTo(LEAST + 1_000);
 
+        budget.limitPerKey(1, HANDLED, 4_000_000);
+        assertThat(room()).as("all messages have one key").isEqualTo(LEAST + HANDLED);
+
         budget.add(HANDLED, 0);
         receiveFairly(50);
         assertThat(budget.limit()).as("the handlers were busy each time").isEqualTo(LEAST);

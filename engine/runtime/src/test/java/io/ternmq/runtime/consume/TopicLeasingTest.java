@@ -320,7 +320,7 @@ class TopicLeasingTest {
     @ParameterizedTest
     @CsvSource({"false, false, 0", "true, false, 1", "false, true, 1"})
     void aTimedOutHandlerKeepsItsLeaseOnlyInAnOrderedOrAFairGroup(boolean isOrdered, boolean isFair, int renewals) {
-        member.mode = new DeliveryMode(isOrdered, isFair);
+        member.mode = new DeliveryMode(isOrdered, isFair ? "tenant" : "");
         begin(isOrdered, threads::add, Optional.of(Duration.ofSeconds(1)), message -> {
             Runnable renewal = engine.scheduled.remove();
             engine.scheduled.remove().run(); // the timeout

@@ -186,7 +186,7 @@ final class PopResponseBuilder implements ReceiveCollector {
             response.field("hasRetries", Boolean.toString(offsetFields.hasRetries()));
 
             if (end.mode().isFair()) {
-                response.field(DeliveryMode.FAIR_FIELD, "true");
+                response.field(DeliveryMode.FAIR_FIELD, end.mode().fairHeader());
             }
             if (!offsetFields.expiries().isEmpty()) {
                 response.field("expiredInfo", offsetFields.expiries());
