@@ -22,7 +22,8 @@ make_archives() { # role: server, or node for a server of a cluster
     wait "$!" || true
     for role in command "$1"; do
         [ -e "$(archive_of "$role")" ] && continue
-        [ -e "$work/$role.jsa" ] || : >"$work/$role.jsa"
+        # A launcher in another container cannot see this process, and may have removed the folder.
+        touch "$work/$role.jsa" 2>/dev/null || true
         mv -f "$work/$role.jsa" "$(archive_of "$role")" 2>/dev/null || true
     done
     echo "$home" >"$cds/made-in"
