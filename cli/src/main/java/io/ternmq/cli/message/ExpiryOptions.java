@@ -1,5 +1,6 @@
 package io.ternmq.cli.message;
 
+import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.Message;
 import io.ternmq.cli.argument.Amounts;
 import io.ternmq.cli.argument.TimeArgument;
@@ -33,7 +34,7 @@ final class ExpiryOptions {
      * Checks the options, and returns a function that adds the expiry time to a message's properties. A time to live
      * starts anew for each message, because standard input may stay open for days.
      */
-    UnaryOperator<Map<String, String>> parse(EpochClock clock) {
+    UnaryOperator<Map<String, String>> parse(EpochClock clock, long waitMsMax) {
         if (after != null && at != null) {
             throw new UsageException("--expire-after and --expire-at together (expected: one of them)");
         }
@@ -44,7 +45,7 @@ final class ExpiryOptions {
         if (after != null) {
             long timeToLiveMs = Amounts.duration("--expire-after", after, Duration.ofMillis(1), Message.DELAY_MAX)
                     .toMillis();
-            return properties -> with(properties, dueMs(properties, clock.time()) + timeToLiveMs);
+            return properties -> with(properties, MessageExpiry.startMs(dueMs(properties, clock.time()), clock.time(), waitMsMax) + timeToLiveMs);
         }
         return UnaryOperator.identity();
     }

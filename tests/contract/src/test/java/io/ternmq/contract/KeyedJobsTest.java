@@ -7,6 +7,7 @@ import static io.ternmq.JobResult.REPLACED;
 import static io.ternmq.JobResult.SKIPPED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.JobResult;
@@ -98,6 +99,19 @@ class KeyedJobsTest {
         return mq.admin().delayed(topic).next(100).stream()
                 .map(entry -> entry.message().text())
                 .toList();
+    }
+
+    @Test
+    void theLongestWaitAlsoShortensTheTimeUntilAJobExpires() {
+        TernMQ mq = queue(Setup.MEMORY);
+        mq.send(later.replacing("doc").atMost(Duration.ofMillis(1)).expireAfter(Duration.ofMinutes(10)));
+
+        try (Receiver receiver = mq.receiver("g" + topic, topic).open()) {
+            var job = await().until(() -> receiver.receive(1, Duration.ofMinutes(1)), leases -> !leases.isEmpty())
+                    .get(0)
+                    .message();
+            assertThat(job.expiresAt().orElseThrow()).isBefore(job.storedAt().plus(Duration.ofMinutes(11)));
+        }
     }
 
     @ParameterizedTest

@@ -580,7 +580,7 @@ abstract class LeaseContract extends TopicContract {
         assertThat(letters)
                 .map(DeadLetter::failure)
                 .hasSize(count)
-                .containsOnly(Optional.of("the message expired before it was delivered"));
+                .containsOnly(Optional.of("the message expired before it was handled"));
         return letters;
     }
 }

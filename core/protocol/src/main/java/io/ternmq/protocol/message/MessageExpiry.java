@@ -15,7 +15,7 @@ public final class MessageExpiry {
     public static final long NEVER = Long.MAX_VALUE;
 
     /** The reason in the dead letter of an expired message. */
-    public static final String FAILURE = "the message expired before it was delivered";
+    public static final String FAILURE = "the message expired before it was handled";
 
     /** The field of a topic's route with which a server announces that it lets messages expire. */
     public static final String ROUTE_FIELD = "messageExpiry";
@@ -49,4 +49,11 @@ public final class MessageExpiry {
                     PropertyNames.EXPIRES_AT_MS, "'" + value + "'", "milliseconds since 1970");
         }
     }
+
+/**
+     * Returns when a message's time to live begins: when the message is due at the latest.
+     *
+     * @param waitMsMax a keyed job's longest wait, or 0
+     */
+public static long startMs(long wantedMs, long nowMs, long waitMsMax) { return waitMsMax == 0 ? wantedMs : Math.min(wantedMs, nowMs + waitMsMax); }
 }

@@ -40,7 +40,7 @@ final class ReadyLists<M extends WindowEntry<M>> {
         }
     }
 
-    static final class ReadyList<M> extends TurnQueue.Element<ReadyList<M>> {
+    static final class ReadyList<M> extends TurnQueue.Element<ReadyList<M>> implements Comparable<ReadyList<M>> {
         private final Turns<M> turns;
         private final @Nullable FairKeyState key;
         private final long number;

@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
  * been served. Those are linked in a list at constant cost, and only the others are sorted into a tree. An element is in
  * at most one queue, and its rank must not change while it is there.
  */
-final class TurnQueue<E extends TurnQueue.Element<E>> {
+final class TurnQueue<E extends TurnQueue.Element<E> & Comparable<E>> {
     private final TreeSet<E> outOfOrder = new TreeSet<>();
     private @Nullable E head;
     private @Nullable E tail;
 
-    abstract static class Element<E> implements Comparable<E> {
+    abstract static class Element<E> {
         boolean isLinked;
 
         @Nullable

@@ -232,7 +232,7 @@ final class MessageSelector {
         }
         boolean byLane = topic.usesLanes();
         for (QueueLeases queue : queues) {
-            boolean hasSeenAll = byLane || queue.window().readsHeaders()
+            boolean hasSeenAll = (byLane || queue.window().readsHeaders())
                     ? queue.selection().chooseByLane(batch, search)
                     : queue.selection().chooseNew(batch, search);
             if (!hasSeenAll) {

@@ -1,5 +1,6 @@
 package io.ternmq.runtime.send;
 
+import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.KeyedJob;
 import io.ternmq.Message;
 import io.ternmq.SendInterceptor;
@@ -70,9 +71,10 @@ public final class MessagePreparer {
         if (!message.expires()) {
             return Map.of();
         }
-        long dueMs = Math.max(
+        long wantedMs = Math.max(
                 clock.millis() + message.delay().map(Duration::toMillis).orElse(0L),
                 message.deliverAt().map(EpochMillis::ms).orElse(0L));
+        long waitMsMax = message.job().flatMap(KeyedJob::atMost).map(Duration::toMillis).orElse(0L); long dueMs = MessageExpiry.startMs(wantedMs, clock.millis(), waitMsMax);
         long expiresAtMs = message.expireAt()
                 .map(EpochMillis::ms)
                 .orElseGet(() -> dueMs + message.expireAfter().orElseThrow().toMillis());

@@ -1,5 +1,6 @@
 package io.ternmq.http.messaging;
 
+import java.util.function.BiFunction;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.http.call.HttpCall;
@@ -40,11 +41,11 @@ final class KeyedJobResource {
 
     private final HttpMessaging messaging;
     private final ShardNames shards;
-    private final Function<HttpCall, Outgoing> messages;
+    private final BiFunction<HttpCall, Long, Outgoing> messages;
 
     record KeyedJobResult(String topic, String job, JobOutcome result) {}
 
-    KeyedJobResource(HttpMessaging messaging, Function<HttpCall, Outgoing> messages) {
+    KeyedJobResource(HttpMessaging messaging, BiFunction<HttpCall, Long, Outgoing> messages) {
         this.messaging = messaging;
         this.shards = new ShardNames(messaging);
         this.messages = messages;
@@ -74,7 +75,7 @@ final class KeyedJobResource {
         }
         JobRequest job = request(
                 call, call.get(UNLESS_PENDING, false) ? JobRequest.Action.SKIP : JobRequest.Action.REPLACE, waitMsMax);
-        Outgoing message = messages.apply(call);
+        Outgoing message = messages.apply(call, waitMsMax);
         Map<String, String> properties = new LinkedHashMap<>(message.properties());
         if (message.routingKey() == null) {
             properties.put(PropertyNames.KEYS, MessageKeys.join(List.of(job.key())));

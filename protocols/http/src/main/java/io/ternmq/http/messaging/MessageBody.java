@@ -1,5 +1,6 @@
 package io.ternmq.http.messaging;
 
+import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.http.call.BinaryFieldsJson;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.MessageJson;
@@ -38,13 +39,13 @@ record MessageBody(
             new MessageBody(null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
 
     /** Converts this to a message; rejects conflicting properties. */
-    Outgoing message(long nowMs) {
+    Outgoing message(long nowMs, long waitMsMax) {
         byte[] bytes = BodyText.bytes(body, encoding);
         return new Outgoing(
-                bytes, binary == null ? propertiesMap(nowMs) : binary.addTo(propertiesMap(nowMs), bytes), 0, nowMs);
+                bytes, binary == null ? propertiesMap(nowMs, waitMsMax) : binary.addTo(propertiesMap(nowMs, waitMsMax), bytes), 0, nowMs);
     }
 
-    private Map<String, String> propertiesMap(long nowMs) {
+    private Map<String, String> propertiesMap(long nowMs, long waitMsMax) {
         Map<String, String> all = new LinkedHashMap<>();
         if (properties != null) {
             all.putAll(properties);
@@ -70,12 +71,12 @@ record MessageBody(
         if (deliverAt != null) {
             all.put(PropertyNames.TIMER_DELIVER_MS, Long.toString(deliverAt.toEpochMilli()));
         }
-        putExpiry(all, nowMs);
+        putExpiry(all, nowMs, waitMsMax);
         return all;
     }
 
     /** A time to live counts from the delivery time, which the properties must already have. */
-    private void putExpiry(Map<String, String> all, long nowMs) {
+    private void putExpiry(Map<String, String> all, long nowMs, long waitMsMax) {
         if (expireAt != null && expireAfter != null) {
             throw ProblemException.invalid("expireAfter", expireAfter, "none, as an expiry time is given");
         }
@@ -90,7 +91,7 @@ record MessageBody(
             long dueMs = Math.max(
                     nowMs + MessageProperties.number(all.get(PropertyNames.TIMER_DELAY_MS), 0),
                     MessageProperties.number(all.get(PropertyNames.TIMER_DELIVER_MS), 0));
-            all.put(PropertyNames.EXPIRES_AT_MS, Long.toString(dueMs + timeToLive.toMillis()));
+            all.put(PropertyNames.EXPIRES_AT_MS, Long.toString(MessageExpiry.startMs(dueMs, nowMs, waitMsMax) + timeToLive.toMillis()));
         }
     }
 

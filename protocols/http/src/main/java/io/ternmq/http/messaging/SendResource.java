@@ -140,7 +140,7 @@ public final class SendResource {
     }
 
     private void send(HttpCall call) {
-        send(call, call.path("topic"), List.of(message(call)), false);
+        send(call, call.path("topic"), List.of(message(call, 0)), false);
     }
 
     /** Adds the parameters and the body that {@link #message} reads. */
@@ -153,7 +153,7 @@ public final class SendResource {
                 .orRawBody();
     }
 
-    Outgoing message(HttpCall call) {
+    Outgoing message(HttpCall call, long waitMsMax) {
         boolean isEnvelope =
                 isEnvelope(Objects.requireNonNullElse(call.request().getHeader("Content-Type"), ""));
         MessageBody envelope = isEnvelope ? call.body(MessageBody.class) : MessageBody.EMPTY;
@@ -173,7 +173,7 @@ public final class SendResource {
                         envelope.lane(),
                         either(call, PRIORITY, envelope.priority()),
                         binary(call, envelope.binary()))
-                .message(clock.time());
+                .message(clock.time(), waitMsMax);
         return isEnvelope ? message : new Outgoing(call.bodyBytes(), message.properties(), 0, message.bornMs());
     }
 
@@ -228,7 +228,7 @@ public final class SendResource {
         }
         long nowMs = clock.time();
         List<Outgoing> bodies =
-                messages.stream().map(message -> message.message(nowMs)).toList();
+                messages.stream().map(message -> message.message(nowMs, 0)).toList();
         send(call, call.path("topic"), bodies, true);
     }
 
