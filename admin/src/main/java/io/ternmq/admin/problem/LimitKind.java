@@ -254,7 +254,7 @@ public enum LimitKind {
             Effect.SHARED,
             Unit.BYTES,
             "the size of a shard's internal table",
-            new Size("", followHeap(8, 32 << 20, 1 << 30), "an eighth of the heap, from 32 MiB to 1 GiB"),
+            new Size("", followHeap(16, 32 << 20, 1 << 30), "a sixteenth of the heap, from 32 MiB to 1 GiB"),
             "No entry is added or enlarged. The last tenth is reserved for users, schedules and other settings.",
             "raise TERN_HEAP, or delete groups, users and MQTT sessions that are no longer needed"),
     INDEX_ROWS(

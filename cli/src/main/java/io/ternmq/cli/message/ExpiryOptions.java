@@ -1,11 +1,11 @@
 package io.ternmq.cli.message;
 
-import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.Message;
 import io.ternmq.cli.argument.Amounts;
 import io.ternmq.cli.argument.TimeArgument;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.client.lease.RetryDelayLevels;
+import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Duration;
@@ -45,7 +45,9 @@ final class ExpiryOptions {
         if (after != null) {
             long timeToLiveMs = Amounts.duration("--expire-after", after, Duration.ofMillis(1), Message.DELAY_MAX)
                     .toMillis();
-            return properties -> with(properties, MessageExpiry.startMs(dueMs(properties, clock.time()), clock.time(), waitMsMax) + timeToLiveMs);
+            return properties -> with(
+                    properties,
+                    MessageExpiry.startMs(dueMs(properties, clock.time()), clock.time(), waitMsMax) + timeToLiveMs);
         }
         return UnaryOperator.identity();
     }

@@ -160,7 +160,8 @@ final class PubCommand extends QueueCommand {
         Ranges.check("--delay-level", delayLevel, 0, DELAY_LEVEL_MAX);
         Map<String, String> allProperties = messageProperties();
         BinaryFields fields = binaryFields();
-        JobRequest job = jobOptions.request(); UnaryOperator<Map<String, String>> expiring = expiry.parse(context.clock(), job == null ? 0 : job.waitMsMax());
+        JobRequest job = jobOptions.request();
+        UnaryOperator<Map<String, String>> expiring = expiry.parse(context.clock(), job == null ? 0 : job.waitMsMax());
         if (job != null) {
             return publishJob(job, expiring.apply(FieldEdits.with(allProperties, fields)));
         }

@@ -50,10 +50,12 @@ public final class MessageExpiry {
         }
     }
 
-/**
+    /**
      * Returns when a message's time to live begins: when the message is due at the latest.
      *
      * @param waitMsMax a keyed job's longest wait, or 0
      */
-public static long startMs(long wantedMs, long nowMs, long waitMsMax) { return waitMsMax == 0 ? wantedMs : Math.min(wantedMs, nowMs + waitMsMax); }
+    public static long startMs(long wantedMs, long nowMs, long waitMsMax) {
+        return waitMsMax == 0 ? wantedMs : Math.min(wantedMs, nowMs + waitMsMax);
+    }
 }

@@ -1,10 +1,10 @@
 package io.ternmq.runtime.send;
 
-import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.KeyedJob;
 import io.ternmq.Message;
 import io.ternmq.SendInterceptor;
 import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.send.JobRequest;
 import io.ternmq.runtime.message.ContextPropagation;
@@ -74,7 +74,9 @@ public final class MessagePreparer {
         long wantedMs = Math.max(
                 clock.millis() + message.delay().map(Duration::toMillis).orElse(0L),
                 message.deliverAt().map(EpochMillis::ms).orElse(0L));
-        long waitMsMax = message.job().flatMap(KeyedJob::atMost).map(Duration::toMillis).orElse(0L); long dueMs = MessageExpiry.startMs(wantedMs, clock.millis(), waitMsMax);
+        long waitMsMax =
+                message.job().flatMap(KeyedJob::atMost).map(Duration::toMillis).orElse(0L);
+        long dueMs = MessageExpiry.startMs(wantedMs, clock.millis(), waitMsMax);
         long expiresAtMs = message.expireAt()
                 .map(EpochMillis::ms)
                 .orElseGet(() -> dueMs + message.expireAfter().orElseThrow().toMillis());

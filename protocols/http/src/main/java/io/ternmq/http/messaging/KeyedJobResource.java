@@ -1,6 +1,5 @@
 package io.ternmq.http.messaging;
 
-import java.util.function.BiFunction;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.http.call.HttpCall;
@@ -21,7 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /** REST resource for keyed jobs. They have routes of their own, so that an older server cannot ignore the key. */
 final class KeyedJobResource {

@@ -1,6 +1,5 @@
 package io.ternmq.http.messaging;
 
-import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.http.call.BinaryFieldsJson;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.MessageJson;
@@ -8,6 +7,7 @@ import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RawJson;
 import io.ternmq.http.call.TimeText;
 import io.ternmq.node.messaging.Outgoing;
+import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Duration;
@@ -42,7 +42,10 @@ record MessageBody(
     Outgoing message(long nowMs, long waitMsMax) {
         byte[] bytes = BodyText.bytes(body, encoding);
         return new Outgoing(
-                bytes, binary == null ? propertiesMap(nowMs, waitMsMax) : binary.addTo(propertiesMap(nowMs, waitMsMax), bytes), 0, nowMs);
+                bytes,
+                binary == null ? propertiesMap(nowMs, waitMsMax) : binary.addTo(propertiesMap(nowMs, waitMsMax), bytes),
+                0,
+                nowMs);
     }
 
     private Map<String, String> propertiesMap(long nowMs, long waitMsMax) {
@@ -91,7 +94,9 @@ record MessageBody(
             long dueMs = Math.max(
                     nowMs + MessageProperties.number(all.get(PropertyNames.TIMER_DELAY_MS), 0),
                     MessageProperties.number(all.get(PropertyNames.TIMER_DELIVER_MS), 0));
-            all.put(PropertyNames.EXPIRES_AT_MS, Long.toString(MessageExpiry.startMs(dueMs, nowMs, waitMsMax) + timeToLive.toMillis()));
+            all.put(
+                    PropertyNames.EXPIRES_AT_MS,
+                    Long.toString(MessageExpiry.startMs(dueMs, nowMs, waitMsMax) + timeToLive.toMillis()));
         }
     }
 
