@@ -74,7 +74,12 @@ final class KeyAccount {
 
     void record(Share share, KeyReport report, long nowMs) {
         tokenNs = report.limit().tokenNs();
-        spend(share.tokens.held() - report.tokens().held() - report.returnedTokens(), nowMs);
+        int spent = share.tokens.held() - report.tokens().held() - report.returnedTokens();
+        spend(spent, nowMs);
+        // A known holder with more than it was lent has had a refund. A new one brings the tokens of an earlier ledger.
+        if (spent < 0 && !share.tokens.equals(PermitDemand.NONE)) {
+            fullNs += spent * tokenNs;
+        }
         // A raised rate, or a clock that was set back, must not leave the bucket emptier than empty.
         fullNs = Math.min(fullNs, ns(nowMs) + report.limit().burst() * tokenNs);
         share.permits = report.permits();

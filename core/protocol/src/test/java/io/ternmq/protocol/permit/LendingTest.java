@@ -130,4 +130,27 @@ class LendingTest {
     private static int delivered(LendingSimulation simulation) {
         return simulation.shards.stream().mapToInt(Shard::deliveredCount).sum();
     }
+
+    @Test
+    void aTokenThatWasReportedAsSpentCanBeRefunded() {
+        var ledger = new PermitLedger(0);
+        var holder = new PermitHolder(key -> {}, () -> {});
+        long nowMs = 1_000_000;
+        Runnable exchange = () -> {
+            PermitReport report = holder.report(nowMs).orElseThrow();
+            assertThat(holder.onGrant(report, ledger.exchange("one", report, nowMs), nowMs))
+                    .isTrue();
+        };
+        holder.onReceive(nowMs);
+        holder.update("key", PermitLimit.of(0, 0.01), 0, 2);
+        exchange.run();
+        holder.onDelivered("key");
+        exchange.run();
+        assertThat(holder.allows("key")).isFalse();
+
+        holder.refund("key");
+        exchange.run();
+
+        assertThat(holder.allows("key")).isTrue();
+    }
 }
