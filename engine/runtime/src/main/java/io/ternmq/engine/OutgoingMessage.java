@@ -3,7 +3,6 @@ package io.ternmq.engine;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.JobResult;
 import io.ternmq.Message;
-import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.send.JobOutcome;
@@ -11,7 +10,6 @@ import io.ternmq.protocol.send.JobRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,7 +83,7 @@ public record OutgoingMessage(
     /** @param outcome null if the request is deferred until a commit */
     public static SendReceipt jobReceipt(String id, String topic, @Nullable JobOutcome outcome) {
         JobResult result = outcome == null ? JobResult.DEFERRED : JobResult.valueOf(outcome.name());
-        return new SendReceipt(id, new Partition(topic, "", -1), -1, Optional.empty(), Optional.of(result));
+        return SendReceipt.ofJob(id, topic, result);
     }
 
     /** Returns the timestamp to store: the original's, or else the given time. */

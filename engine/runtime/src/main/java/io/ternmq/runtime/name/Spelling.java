@@ -64,12 +64,7 @@ public record Spelling(Map<String, String> written) {
     }
 
     SendReceipt shown(SendReceipt receipt) {
-        return new SendReceipt(
-                receipt.id(),
-                shown(receipt.partition()),
-                receipt.offset(),
-                receipt.recallHandle(),
-                receipt.jobResult());
+        return new SendReceipt(receipt.id(), shown(receipt.partition()), receipt.offset(), receipt.recallHandle());
     }
 
     /** Returns the message with its topic name as the application sees it. */
