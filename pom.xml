@@ -24,7 +24,7 @@
     <module>admin</module>
     <module>engine/runtime</module>
     <module>support/json</module>
-    <module>core/protocol</module>
+    <module>core/common</module>
     <module>core/pem</module>
     <module>integrations/registry</module>
     <module>engine/client</module>
@@ -35,7 +35,7 @@
     <module>core/broker</module>
     <module>core/node</module>
     <module>core/backup</module>
-    <module>core/pubsub</module>
+    <module>core/mqtt-store</module>
     <module>core/coordinator</module>
     <module>engine/embedded</module>
     <module>engine/jdbc</module>
@@ -46,14 +46,14 @@
     <module>spring/cloud-stream</module>
     <module>integrations/alert</module>
     <module>integrations/s3</module>
-    <module>protocols/tls</module>
+    <module>support/tls</module>
     <module>protocols/remoting</module>
     <module>protocols/grpc</module>
     <module>protocols/kafka</module>
     <module>protocols/mqtt</module>
     <module>protocols/http</module>
-    <module>protocols/console</module>
-    <module>protocols/web</module>
+    <module>console/ui</module>
+    <module>console/web</module>
     <module>cli</module>
     <module>server</module>
     <!-- These take longest, so they start first. -->

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 public final class MainSources {
     private static final Path ROOT = Path.of("..", "..");
     private static final List<String> SOURCE_FOLDERS =
-            List.of("admin", "core", "engine", "integrations", "protocols", "server");
+            List.of("admin", "console", "core", "engine", "integrations", "protocols", "server", "support/tls");
 
     private MainSources() {}
 

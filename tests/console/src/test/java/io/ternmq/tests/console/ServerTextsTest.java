@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** The console translates texts that the server sends in English. These tests keep both sides in step. */
 class ServerTextsTest {
     private static final Path ROOT = Path.of("../..");
-    private static final Path CONSOLE = ROOT.resolve("protocols/console/src/main/resources/io/ternmq/console");
+    private static final Path CONSOLE = ROOT.resolve("console/ui/src/main/resources/io/ternmq/console");
     private static final Pattern KEY = Pattern.compile("(?m)^  '(.+)': '.+',$");
     private static final String PLACEHOLDER = "\\{\\w+}";
 
