@@ -381,7 +381,7 @@ public final class Message {
     /**
      * Lets the message expire at a point in time, replacing any time to live. From then on no attempt starts, not even
      * a retry: when the message's turn comes in a group, it becomes a dead letter of that group. A handler that is
-     * already running goes on.
+     * already running continues.
      *
      * <p>A broadcast consumer skips the message. A reader still gets it, and can check
      * {@link ReceivedMessage#expiresAt}.

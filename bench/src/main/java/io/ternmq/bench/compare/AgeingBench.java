@@ -230,7 +230,7 @@ public final class AgeingBench {
         return true;
     }
 
-    /** Returns the Kafka port of the node that leads a topic's first partition. */
+    /** Returns the Kafka port of the leader of a topic's first partition. */
     static int leaderPort(Admin admin, String topic) throws InterruptedException, ExecutionException {
         return admin.describeTopics(List.of(topic))
                 .allTopicNames()

@@ -32,7 +32,7 @@ final class ExpiryOptions {
 
     /**
      * Checks the options, and returns a function that adds the expiry time to a message's properties. A time to live
-     * starts anew for each message, because standard input may stay open for days.
+     * restarts for each message, because standard input may stay open for days.
      */
     UnaryOperator<Map<String, String>> parse(EpochClock clock, long waitMsMax) {
         if (after != null && at != null) {

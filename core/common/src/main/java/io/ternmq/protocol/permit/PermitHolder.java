@@ -56,7 +56,7 @@ public final class PermitHolder {
     private long obstacleSinceMs;
 
     /**
-     * @param listener is told the keys for which a report or a grant has changed the result of {@link #allows}
+     * @param listener gets the keys for which a report or a grant has changed the result of {@link #allows}
      * @param onDue runs when an {@link #update} has shortened {@link #delayMs}
      */
     public PermitHolder(Consumer<String> listener, Runnable onDue) {

@@ -51,7 +51,7 @@ final class LendingSimulation {
         return shard;
     }
 
-    /** Without a rate, the former ledger goes on answering the reports that still reach it. */
+    /** Without a rate, the former ledger keeps answering the reports that still reach it. */
     void replaceLedger() {
         var next = new CensusLedger(nowMs);
         deposed = limit.burst() == 0 ? ledger : next;

@@ -33,7 +33,7 @@ final class JdbcMember implements GroupMember {
 
     private static final Logger LOG = LoggerFactory.getLogger(JdbcMember.class);
 
-    /** How long beyond its wait a receive goes on looking for a message behind expired ones. */
+    /** How long beyond its wait a receive keeps looking for a message behind expired ones. */
     private static final Duration OVERTIME_MAX = Duration.ofSeconds(1);
 
     private final String name;

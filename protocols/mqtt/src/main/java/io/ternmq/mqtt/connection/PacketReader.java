@@ -41,7 +41,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
     /** A DISCONNECT without properties. No PUBLISH is as short. */
     private static final int DISCONNECT_BYTES_MAX = 4;
 
-    /** While a PUBLISH waits for its user's rate, reading goes on until this much is buffered, to find pings. */
+    /** While a PUBLISH waits for its user's rate, reading continues until this much is buffered, to find pings. */
     private static final int LOOK_AHEAD_BYTES = 32 * 1024;
 
     /** The two bytes of a PINGREQ. */
