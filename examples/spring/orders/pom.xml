@@ -11,7 +11,7 @@
 
   <groupId>io.ternmq</groupId>
   <artifactId>ternmq-example-orders</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <name>TernMQ example: orders</name>
   <description>Takes orders over HTTP, and keeps them and the queue in one database.</description>
 
