@@ -71,8 +71,7 @@ final class DirectoryLock implements Closeable {
                 throw lockedBy(file, ownerOf(channel));
             }
             channel.truncate(0);
-            String pid = ProcessHandle.current().pid() + "\n";
-            channel.write(ByteBuffer.wrap(pid.getBytes(StandardCharsets.US_ASCII)), 0);
+            writeOwner(channel);
             return channel;
         } catch (OverlappingFileLockException e) {
             NEVER_CLOSED.add(channel);
@@ -80,6 +79,18 @@ final class DirectoryLock implements Closeable {
         } catch (IOException e) {
             channel.close();
             throw e;
+        }
+    }
+
+    private static void writeOwner(FileChannel channel) throws IOException {
+        String pid = ProcessHandle.current().pid() + "\n";
+        try {
+            channel.write(ByteBuffer.wrap(pid.getBytes(StandardCharsets.US_ASCII)), 0);
+        } catch (IOException e) {
+            // The lock holds without the id. A log must open on a full disk, because only then can it free space.
+            if (!channel.isOpen()) {
+                throw e;
+            }
         }
     }
 

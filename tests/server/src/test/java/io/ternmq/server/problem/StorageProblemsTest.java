@@ -16,6 +16,7 @@ import io.ternmq.server.cli.CommandRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,31 @@ class StorageProblemsTest {
             disk.makeRoom();
             views.awaitEnd(DISK_FULL);
             views.tern("pub orders --body accepted");
+        }
+    }
+
+    @Test
+    void aServerStartsOnAFullDiskAfterAPowerLoss() throws Exception {
+        try (var disk = new SmallDisk(folder.resolve("disk"))) {
+            try (var lines = new ProblemLines();
+                    var server = start(disk.data())) {
+                ProblemViews.of(server, lines).tern("pub orders --body before");
+            }
+            // The lock file is never fsynced, and a young server has no checkpoint yet.
+            SmallDisk.run("find", disk.data(), "-name", "checkpoint-*", "-delete");
+            Files.write(disk.data().resolve("shard-0/lock"), new byte[0], StandardOpenOption.TRUNCATE_EXISTING);
+            disk.fill();
+
+            try (var lines = new ProblemLines();
+                    var server = start(disk.data())) {
+                ProblemViews views = ProblemViews.of(server, lines);
+                views.awaitBegin(DISK_FULL);
+                assertThat(views.tern("list orders")).contains("before");
+
+                disk.makeRoom();
+                views.awaitEnd(DISK_FULL);
+                views.tern("pub orders --body after");
+            }
         }
     }
 
