@@ -1,6 +1,7 @@
 package io.ternmq.cli.text;
 
 import io.ternmq.Credentials;
+import io.ternmq.protocol.access.UserNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Properties;
@@ -18,7 +19,7 @@ public final class CredentialsFile {
     private static final Pattern SCALAR =
             Pattern.compile("^(?:([\"'])(.*?)\\1|(.*?))(?:\\s+#.*|\\s*)$", Pattern.DOTALL);
 
-    private static final Pattern NOT_IN_NAMES = Pattern.compile("[\"'\\h]");
+    private static final Pattern QUOTE_OR_SPACE = Pattern.compile("[\"'\\h]");
 
     private CredentialsFile() {}
 
@@ -31,9 +32,9 @@ public final class CredentialsFile {
             throw new IllegalArgumentException(file + ": no " + (user == null ? "user" : "secret")
                     + " (expected: the lines user=NAME and secret=SECRET)");
         }
-        if (NOT_IN_NAMES.matcher(user).find()) {
+        if (QUOTE_OR_SPACE.matcher(user).find() && !UserNames.isValid(user)) {
             throw new IllegalArgumentException(
-                    file + ": user '" + user + "' (expected: a name without quotes or spaces)");
+                    file + ": user '" + user + "' (expected: a name without quotes or a comment)");
         }
         return new Credentials(user, secret);
     }
@@ -54,9 +55,7 @@ public final class CredentialsFile {
      * @throws IOException if it exists or cannot be written
      */
     public static void write(Path file, Credentials credentials) throws IOException {
-        OwnerOnlyFile.create(
-                file,
-                "user=" + credentials.accessKey() + "\nsecret="
-                        + credentials.secretKey().replace("\\", "\\\\") + "\n");
+        String text = "user=" + credentials.accessKey() + "\nsecret=" + credentials.secretKey() + "\n";
+        OwnerOnlyFile.create(file, text.replace("\\", "\\\\"));
     }
 }

@@ -82,6 +82,15 @@ class UserFilesTest {
                 .hasMessageNotContaining("hidden");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"Order Service", "订单", "CN=shop,O=O'Neil\\, Inc."})
+    void everySavedUserNameCanBeRead(String name) throws IOException {
+        var credentials = new Credentials(name, "shop-secret");
+        CredentialsFile.write(directory.resolve("saved"), credentials);
+
+        assertThat(CredentialsFile.read(directory.resolve("saved"))).isEqualTo(credentials);
+    }
+
     @Test
     void quotesInAPropertiesFileAreRejected() throws IOException {
         Path settings = Files.writeString(directory.resolve("settings"), "data.dir=\"/var/lib/tern\"");
