@@ -51,6 +51,9 @@ final class PendingFetch {
     /** The first version of Fetch that names topics by their ids. */
     static final int TOPIC_ID_VERSION = 13;
 
+    /** The first version of Fetch whose clients retry after the storage error. */
+    private static final int STORAGE_ERROR_VERSION = 6;
+
     private final Messaging messaging;
     private final KafkaTopics topics;
     private final Request request;
@@ -304,7 +307,9 @@ final class PendingFetch {
         OffsetReadResult result = part.result();
         ErrorCode error = part.error();
         if (error != null) {
-            return withoutRange(source.partition, KafkaError.ofRead(error));
+            KafkaError code = KafkaError.ofRead(error);
+            boolean isKnown = code != KafkaError.KAFKA_STORAGE_ERROR || exchange.version() >= STORAGE_ERROR_VERSION;
+            return withoutRange(source.partition, isKnown ? code : KafkaError.NOT_LEADER_OR_FOLLOWER);
         }
         KafkaError fenced =
                 KafkaError.ofEpoch(source.clientEpoch, result.epochs().current());

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 /** Stores each partition's batch atomically. Whatever {@code acks} says, a response means that the batch is durable. */
 public final class ProduceHandler implements ApiHandler<Request, Response> {
 
+    private static final int STORAGE_ERROR_VERSION = 4;
+
     private final Messaging messaging;
     private final KafkaTopics topics;
 
@@ -62,7 +64,8 @@ public final class ProduceHandler implements ApiHandler<Request, Response> {
                 ProducerSequence sequence = ProducedBatch.sequenceOf(records);
                 boolean isRetry = sequence != null && rejected.onArrival(data.name(), index, sequence);
                 Consumer<PartitionResponse> slot = results.reserve(partitions);
-                Consumer<PartitionResponse> result = response -> slot.accept(limited(response, recordErrorsLeft));
+                Consumer<PartitionResponse> result =
+                        response -> slot.accept(forVersion(exchange.version(), limited(response, recordErrorsLeft)));
                 if (sequence != null) {
                     result = result.andThen(
                             response -> rejected.onResult(data.name(), index, sequence, response.errorCode()));
@@ -78,6 +81,13 @@ public final class ProduceHandler implements ApiHandler<Request, Response> {
         }
         results.whenComplete(() -> respond(exchange, request.acks(), responses));
         queue.advance();
+    }
+
+    /** An older producer does not know the storage error, and would not retry. */
+    private static PartitionResponse forVersion(int version, PartitionResponse response) {
+        return response.errorCode() == KafkaError.KAFKA_STORAGE_ERROR && version < STORAGE_ERROR_VERSION
+                ? ArrivedBatch.failed(response.index(), KafkaError.NOT_LEADER_OR_FOLLOWER, null)
+                : response;
     }
 
     /** Bounds the record errors of a request, which can be far larger than its compressed records. */

@@ -3,6 +3,7 @@ package io.ternmq.server.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ternmq.kafka.api.ApiVersionsApi;
 import io.ternmq.kafka.api.FetchApi;
@@ -227,6 +228,23 @@ class KafkaConnectionTest {
                         .as("offset %d", offset)
                         .isEqualTo(KafkaError.OFFSET_OUT_OF_RANGE);
             }
+        }
+    }
+
+    @Test
+    void aFullDiskIsAnErrorThatTheProducersVersionRetries(@TempDir Path folder) throws IOException {
+        assumeTrue(folder.toFile().getUsableSpace() < 1L << 40, "more space is free than the largest reserve");
+        try (KafkaSetup full = KafkaSetup.server(folder, 1, "log.reserve-size=1024GiB");
+                var client = new WireClient(full.kafkaPorts().get(0));
+                var older = new WireClient(full.kafkaPorts().get(0))) {
+            client.call(MetadataApi.API, METADATA, metadata("full"));
+
+            assertThat(only(client.call(ProduceApi.API, 4, produce("full", 0, 1, 1)))
+                            .errorCode())
+                    .isEqualTo(KafkaError.KAFKA_STORAGE_ERROR);
+            assertThat(only(older.call(ProduceApi.API, 3, produce("full", 0, 1, 1)))
+                            .errorCode())
+                    .isEqualTo(KafkaError.NOT_LEADER_OR_FOLLOWER);
         }
     }
 
