@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>In a fair group, a small key's message waits behind all prefetched messages of a large key. The adaptive part is
  * then only as large as it must be to bridge the time of a receive. It grows while messages arrive to find handlers
- * idle, and shrinks otherwise.
+ * idle. It shrinks otherwise, unless several keys share it, because none of them then has much of it.
  */
 final class PrefetchBudget {
 
@@ -59,6 +59,7 @@ final class PrefetchBudget {
     /** The size of the adaptive part that keeps the handlers of a fair group busy. */
     private int fairAdaptive;
 
+    private boolean isSharedByKeys;
     private long receivedCount;
     private long measuredDone;
     private long measuredNs;
@@ -86,7 +87,8 @@ final class PrefetchBudget {
         // If far fewer messages came than were requested, a larger request would not have helped.
         boolean isTooSmall = count.get() < handlerCapacity && 2 * received >= requested;
         int adaptive = countMax - countMin;
-        fairAdaptive = isTooSmall ? adaptive + adaptive / 4 + 2 : Math.max(0, adaptive - adaptive / FAIR_DECAY - 1);
+        int kept = isSharedByKeys ? fairAdaptive : 0;
+        fairAdaptive = Math.max(kept, isTooSmall ? adaptive + adaptive / 4 + 2 : adaptive - adaptive / FAIR_DECAY - 1);
     }
 
     /**
@@ -97,6 +99,7 @@ final class PrefetchBudget {
     synchronized void limitPerKey(int keyCount, int handlerCount, long messageNs) {
         long fitting = messageNs == 0 ? 0 : FAIR_AHEAD_NS * keyCount * handlerCount / messageNs;
         fairAdaptive = (int) Math.min(fairAdaptive, fitting);
+        isSharedByKeys = keyCount > 1;
     }
 
     synchronized void add(int messages, long contentBytes) {

@@ -113,6 +113,18 @@ class PrefetchBudgetTest {
         assertThat(budget.limit()).as("the handlers were busy each time").isEqualTo(LEAST);
     }
 
+    @Test
+    void aFairGroupKeepsItsPrefetchWhileSeveralKeysShareIt() {
+        handle(100, 10);
+        receiveFairly(50);
+        budget.limitPerKey(8, HANDLED, 4_000_000);
+
+        budget.add(HANDLED, 0);
+        receiveFairly(50);
+
+        assertThat(budget.limit()).isEqualTo(LEAST + 8 * HANDLED);
+    }
+
     private void receiveFairly(int times) {
         for (int i = 0; i < times; i++) {
             budget.onReceived(room(), room(), true);
