@@ -34,15 +34,11 @@ record ExportedMessage(Map<String, String> properties, byte[] body) {
             PropertyNames.LANE,
             PropertyNames.PRIORITY);
 
-    /** Returns the line's fields; empty if the line is anything but an exported message. */
+    /** Returns the line's fields; empty unless they include the topic and the id of an exported message. */
     static Optional<JsonObject> fields(byte[] line) {
         try {
             JsonObject fields = JsonObject.read(Unpooled.wrappedBuffer(line));
-            Set<String> names = fields.names();
-            return names.containsAll(List.of("topic", "offsetId"))
-                            && (names.contains("body") || names.contains("bodyBase64"))
-                    ? Optional.of(fields)
-                    : Optional.empty();
+            return fields.names().containsAll(List.of("topic", "offsetId")) ? Optional.of(fields) : Optional.empty();
         } catch (UnavailableException notJson) {
             return Optional.empty();
         }
@@ -53,7 +49,9 @@ record ExportedMessage(Map<String, String> properties, byte[] body) {
      * @throws IllegalArgumentException if the line is not a whole exported message
      */
     static ExportedMessage read(byte[] line, Map<String, String> overrides, BinaryFields added) {
-        JsonObject fields = fields(line).orElseThrow(() -> new IllegalArgumentException(NO_MESSAGE));
+        JsonObject fields = fields(line)
+                .filter(found -> found.names().contains("body") || found.names().contains("bodyBase64"))
+                .orElseThrow(() -> new IllegalArgumentException(NO_MESSAGE));
         if (fields.text("truncated", "").equals("true")) {
             throw new IllegalArgumentException("truncated: true (expected: a whole body)");
         }

@@ -39,6 +39,13 @@ class JsonInputTest {
     }
 
     @Test
+    void aFirstRecordWithoutABodyStartsAnExport() throws IOException {
+        String first = "{\"topic\":\"t\",\"offsetId\":\"6\"}";
+
+        assertThat(read(first + "\n" + RECORD)).containsExactly("export " + first, "export " + RECORD);
+    }
+
+    @Test
     void aTruncatedRecordIsRejectedWithItsLine() {
         for (int length = 1; length < RECORD.length(); length++) {
             String cut = RECORD.substring(0, length);
