@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.async.ByteArrayFeeder;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import io.ternmq.InvalidRequestException;
+import io.ternmq.protocol.request.ParserMessages;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -157,7 +158,9 @@ final class JsonInput implements MessageBodies {
 
     private static InvalidRequestException noMessage(long line, JsonProcessingException cause) {
         return new InvalidRequestException(
-                "line " + line + ": " + ExportedMessage.NO_MESSAGE + ": " + cause.getOriginalMessage(), cause);
+                "line " + line + ": " + ExportedMessage.NO_MESSAGE + ": "
+                        + ParserMessages.withoutAdvice(cause.getOriginalMessage()),
+                cause);
     }
 
     @Override

@@ -33,6 +33,7 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
+import io.ternmq.protocol.request.ParserMessages;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -212,7 +213,7 @@ public final class Json {
         JsonLocation at = e.getLocation();
         boolean isKnown = at != null && at.getLineNr() > 0;
         return (isKnown ? " in line " + at.getLineNr() + ", column " + at.getColumnNr() : "") + ": "
-                + e.getOriginalMessage();
+                + ParserMessages.withoutAdvice(e.getOriginalMessage());
     }
 
     /** Jackson's own detection cannot leave out message bodies. */

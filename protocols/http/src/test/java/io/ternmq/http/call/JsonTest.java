@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JsonTest {
     /** @param name of it */
@@ -16,5 +18,13 @@ class JsonTest {
                 .isInstanceOf(ProblemException.class)
                 .hasMessageStartingWith("body: invalid JSON")
                 .hasMessageEndingWith("(expected: a JSON document in UTF-8)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"name\": NaN}", "{\"name\": +1}", "// why\n{}", "{\"name\": \"a\"", "{\"name\": \"a\"]"})
+    void anErrorDoesNotNameTheParsersFeatures(String body) {
+        assertThatThrownBy(() -> Json.read(body.getBytes(StandardCharsets.UTF_8), Thing.class))
+                .hasMessageContaining("invalid JSON in line 1")
+                .hasMessageNotContaining("Feature");
     }
 }
