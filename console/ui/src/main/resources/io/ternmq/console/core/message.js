@@ -71,10 +71,11 @@ export const keyOf = (message) => message.decodedKey?.json ?? rawKeyOf(message);
 /** Like keyOf, for a key that is not decoded with its schema. */
 export const rawKeyOf = (message) => editedKey({ binary: message.binary, key: message.key ?? message.properties.__SHARDINGKEY });
 
-/** The headers for display, as pairs; null if the properties show them all. */
-export function headersOf(message) {
+/** The headers for display, as pairs. They are the own properties, unless those cannot show them all. */
+export function headersOf(message, own) {
   return message.binary?.headers.map(({ name, encoding, value }) =>
-    [name, value === undefined ? 'null' : encoding === 'base64' ? digitsOf(value) : value]) ?? null;
+    [name, value === undefined ? 'null' : encoding === 'base64' ? digitsOf(value) : value])
+    ?? own.map(([name, value]) => [name, hasControls(value.replace(/[\t\r\n]/g, '')) ? digitsOfText(value) : value]);
 }
 
 export function bytesOf(message) {

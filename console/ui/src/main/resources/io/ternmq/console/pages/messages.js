@@ -215,7 +215,7 @@ export function messageView(message, topic, { actions, more = [] } = {}) {
       [t('Schema of the key'), schemaOf(message.decodedKey)],
       [t('Tag'), message.tag && tag(message.tag)],
       [t('Retries'), message.attempts > 0 && number(message.attempts)],
-      ...(headersOf(message) ?? own).map(([name, value]) => [mono(name), mono(value)]),
+      ...headersOf(message, own).map(([name, value]) => [mono(name), mono(value)]),
     ]),
     h(Body, { message, loadAll: () => loadWhole(topic, message) }),
     noted.length > 0 && h('details', { style: { marginTop: '12px' } }, [

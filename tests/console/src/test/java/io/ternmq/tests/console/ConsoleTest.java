@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -129,7 +130,14 @@ class ConsoleTest extends ConsoleScenarios {
             var record = new ProducerRecord<byte[], byte[]>("tombstones", new byte[] {0, -1}, null);
             record.headers().add("attempt", new byte[] {0, 7}).add("attempt", new byte[] {'o', 'k'});
             producer.send(record).get();
+            var counted = new ProducerRecord<byte[], byte[]>("counters", "counted".getBytes(StandardCharsets.UTF_8));
+            counted.headers().add("attempt", new byte[] {3, 7});
+            producer.send(counted).get();
         }
+        page.go(console.page("topics/counters"));
+        page.clickInRow("counted");
+        page.sees("0x0307");
+
         page.go(console.page("topics/tombstones"));
         page.clickInRow("0x00ff");
         page.sees("0x0007");
