@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
+import io.ternmq.Lease;
 import io.ternmq.Message;
 import io.ternmq.MessageSelection;
 import io.ternmq.OutcomeUnknownException;
@@ -14,6 +15,7 @@ import io.ternmq.Producer;
 import io.ternmq.QueueSelectors;
 import io.ternmq.Reader;
 import io.ternmq.ReceivedMessage;
+import io.ternmq.Receiver;
 import io.ternmq.Retry;
 import io.ternmq.Schedule;
 import io.ternmq.SendReceipt;
@@ -247,6 +249,34 @@ class OrderTest {
                             .extracting(SendReceipt::offset)
                             .containsExactly(0L, 1L, 2L, 3L));
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MEMORY", "SERVER", "POSTGRESQL"})
+    void aRetriedDeadLetterStaysAcknowledgedBehindOneOfAnotherTopic(Setup setup) {
+        try (TernMQ mq = open(setup)) {
+            List<String> ids = Stream.of("invoices", "refunds")
+                    .map(topic -> mq.send(Message.to(topic).key("k").body("m")).id())
+                    .toList();
+            try (Receiver invoices =
+                            mq.receiver("booking", "invoices").ordered().open();
+                    Receiver refunds =
+                            mq.receiver("booking", "refunds").ordered().open()) {
+                next(invoices).deadLetter();
+                next(refunds).deadLetter();
+                await().until(() -> mq.admin().deadLetters("booking").unresolved() == 2);
+                ids.forEach(mq.admin().deadLetters("booking")::retry);
+
+                next(refunds).ack();
+                next(invoices).ack();
+
+                assertThat(refunds.receive(8, PATIENCE, Duration.ofMillis(500))).isEmpty();
+            }
+        }
+    }
+
+    private static Lease next(Receiver receiver) {
+        return receiver.receive(8, PATIENCE, Duration.ofSeconds(20)).get(0);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.log.index.QueueIndex;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.receive.LeaseExpiry;
 import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.window.DeliveryKeys;
@@ -315,9 +316,12 @@ final class QueueLeases implements LeasedQueue {
 
     // ---------------------------------------------------------------- state transitions
 
-    /** Acknowledges a message. In ordered mode, it is closed only after all earlier messages of its key. */
+    /**
+     * Acknowledges a message. In ordered mode, it is closed only after all earlier messages of its key. A retry does not
+     * wait, because those may be of another topic, whose delivery would repeat it.
+     */
     void acknowledge(MessageLease messageLease) {
-        if (messageLease.isFirstOfKey()) {
+        if (messageLease.isFirstOfKey() || Names.isRetryTopic(topic.name())) {
             close(messageLease);
         } else {
             messageLease.moveTo(MessageLease.State.ACKNOWLEDGED, topic.deadlines());
