@@ -8,7 +8,7 @@ import io.ternmq.cli.command.QueueCommand;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Ranges;
-import io.ternmq.cli.terminal.TextTable;
+import io.ternmq.protocol.message.PropertyNames;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
             "Lists the delayed messages that are due next, from all producers. Messages that use one "
                     + "of RocketMQ's 18 delay levels cannot be cancelled or moved; with --json their "
                     + "recallHandle is empty.",
-            "With --json it prints an array of objects: topic, id, dueMs, recallHandle."
+            "With --json it prints an array of objects: topic, id, dueMs, recallHandle, and job if "
+                    + "the list has a keyed job."
         },
         footer = {"  tern timer list", "  tern timer list orders --max 100 --json"})
 final class TimerListCommand extends QueueCommand {
@@ -58,19 +59,27 @@ final class TimerListCommand extends QueueCommand {
     }
 
     private void print(List<TimerAdmin.TimedMessage> messages) {
-        if (common.json()) {
-            var listing = new Listing("topic", "id", "dueMs", "recallHandle");
-            messages.forEach(one ->
-                    listing.row(one.topic(), one.message().id(), one.deliverAt().toEpochMilli(), one.handle()));
-            listing.print(true, context.out());
-        } else {
-            var table = new TextTable("DUE", "TOPIC", "ID");
-            long nowMs = context.clock().time();
-            messages.forEach(one -> table.row(
-                    TimeArgument.describe(one.deliverAt().toEpochMilli(), nowMs),
-                    one.topic(),
-                    one.message().id()));
-            table.print(context.out());
+        var listing = new Listing("due", "topic", "id", "dueMs", "recallHandle", "job");
+        (common.json() ? List.of("due") : List.of("dueMs", "recallHandle")).forEach(listing::omit);
+        if (messages.stream().allMatch(one -> jobKey(one).isEmpty())) {
+            listing.omit("job");
         }
+
+        long nowMs = context.clock().time();
+        for (TimerAdmin.TimedMessage one : messages) {
+            long dueMs = one.deliverAt().toEpochMilli();
+            listing.row(
+                    TimeArgument.describe(dueMs, nowMs),
+                    one.topic(),
+                    one.message().id(),
+                    dueMs,
+                    one.handle(),
+                    jobKey(one));
+        }
+        listing.print(common.json(), context.out());
+    }
+
+    private static String jobKey(TimerAdmin.TimedMessage timed) {
+        return timed.message().properties().getOrDefault(PropertyNames.JOB_KEY, "");
     }
 }

@@ -230,6 +230,8 @@ class DatabaseCommandsTest {
         assertThat(tern.json().text("result", "")).isEqualTo("replaced");
         tern.succeed("pub keyed --body 3 --unless-pending doc-42 --delay 1h");
         assertThat(tern.out()).isEqualTo("skipped job doc-42\n");
+        tern.succeed("timer list keyed");
+        assertThat(tern.out()).contains("JOB", "doc-42");
         tern.succeed("timer cancel keyed --job doc-42");
         tern.fail("timer cancel keyed --job doc-42");
         assertThat(tern.out()).isEqualTo("no job doc-42 is pending\n");
