@@ -54,6 +54,11 @@ final class LastingFaults {
     static void fillDisk(Injection fault) {
         Machine node = fault.impair(fault.server());
         List<Machine> others = fault.serversExcept(node);
+        // Only a running server has a list. One that recovers from a power loss may need space for its index.
+        boolean unused = Time.await(
+                LONGEST,
+                Duration.ofSeconds(1),
+                () -> fault.servers().problems().record(node).isPresent());
         Disk disk = node.disk();
         disk.fill();
         if (others.isEmpty()) {

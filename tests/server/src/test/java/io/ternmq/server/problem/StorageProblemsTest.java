@@ -55,13 +55,13 @@ class StorageProblemsTest {
     }
 
     @Test
-    void aServerStartsOnAFullDiskAfterAPowerLoss() throws Exception {
+    void aServerStartsOnAFullDiskWithAnEmptyLockFileAndNoCheckpoint() throws Exception {
         try (var disk = new SmallDisk(folder.resolve("disk"))) {
             try (var lines = new ProblemLines();
                     var server = start(disk.data())) {
                 ProblemViews.of(server, lines).tern("pub orders --body before");
             }
-            // The lock file is never fsynced, and a young server has no checkpoint yet.
+            // A power loss can leave a young server like this.
             SmallDisk.run("find", disk.data(), "-name", "checkpoint-*", "-delete");
             Files.write(disk.data().resolve("shard-0/lock"), new byte[0], StandardOpenOption.TRUNCATE_EXISTING);
             disk.fill();
