@@ -54,11 +54,7 @@ final class LastingFaults {
     static void fillDisk(Injection fault) {
         Machine node = fault.impair(fault.server());
         List<Machine> others = fault.serversExcept(node);
-        // Only a running server has a list. One that recovers from a power loss may need space for its index.
-        boolean unused = Time.await(
-                LONGEST,
-                Duration.ofSeconds(1),
-                () -> fault.servers().problems().record(node).isPresent());
+        awaitStarted(fault, node);
         Disk disk = node.disk();
         disk.fill();
         if (others.isEmpty()) {
@@ -72,9 +68,18 @@ final class LastingFaults {
     /** Only for a single server, because a cluster replaces a leader whose disk hangs. */
     static void hangDisk(Injection fault) {
         Machine server = fault.impair(fault.server());
+        awaitStarted(fault, server);
         server.faults().add(Setting.STALLS_DISK, 1);
         holdUntilNamed(fault, server, "writes-stalled", () -> {});
         server.faults().add(Setting.STALLS_DISK, -1);
+    }
+
+    /** Only a running server has a list, and the recovery from the previous round's crash needs a working disk. */
+    private static void awaitStarted(Injection fault, Machine server) {
+        boolean unused = Time.await(
+                LONGEST,
+                Duration.ofSeconds(1),
+                () -> fault.servers().problems().record(server).isPresent());
     }
 
     private static void holdUntilNamed(Injection fault, Machine witness, String problem, Runnable renew) {
