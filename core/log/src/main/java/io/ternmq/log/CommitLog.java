@@ -226,7 +226,8 @@ public final class CommitLog implements AutoCloseable {
             deferredDeletion = new DeferredDeletion(files, openPins, checkpoints, state, diskSpaceGuard::reservedBytes);
             backgroundFsync = new BackgroundFsync(flusher);
             scrubber = new Scrubber(files, flusher, corruptionTracker, settings.scrubBytesPerSecond());
-            checkpointWriter = new CheckpointWriter(checkpointProducer, checkpoints, indexes, flusher, listener);
+            checkpointWriter = new CheckpointWriter(
+                    checkpointProducer, checkpoints, indexes, flusher, openPins::isAnyOpen, listener);
             maintenance = new Maintenance(
                     clock,
                     logFailureLatch,

@@ -28,6 +28,10 @@ final class OpenPins {
         return closedCount.get();
     }
 
+    synchronized boolean isAnyOpen() {
+        return !pins.isEmpty();
+    }
+
     synchronized boolean needs(Segment segment) {
         return pins.stream().anyMatch(pin -> pin.needs(segment));
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class StorageModelTest {
     /** Each of these has once failed. */
     static LongStream fixedSeeds() {
-        return Seeds.isFirstGiven() ? Seeds.range(1) : LongStream.of(1, 2, 3, 4, 9);
+        return Seeds.isFirstGiven() ? Seeds.range(1) : LongStream.of(1, 2, 3, 4, 9, 96_125);
     }
 
     static LongStream manySeeds() {

@@ -10,6 +10,7 @@ import io.ternmq.log.checkpoint.Checkpoints;
 import io.ternmq.log.fault.LogListener;
 import io.ternmq.log.segment.LogFlusher;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,7 @@ public final class CheckpointWriter implements Maintenance.Task {
     private final Checkpoints checkpoints;
     private final Indexes indexes;
     private final LogFlusher flusher;
+    private final BooleanSupplier isBackupRunning;
     private final LogListener listener;
     private @Nullable CheckpointTask task;
     private @Nullable CheckpointOutput output;
@@ -30,11 +32,13 @@ public final class CheckpointWriter implements Maintenance.Task {
             Checkpoints checkpoints,
             Indexes indexes,
             LogFlusher flusher,
+            BooleanSupplier isBackupRunning,
             LogListener listener) {
         this.producer = producer;
         this.checkpoints = checkpoints;
         this.indexes = indexes;
         this.flusher = flusher;
+        this.isBackupRunning = isBackupRunning;
         this.listener = listener;
     }
 
@@ -89,6 +93,13 @@ public final class CheckpointWriter implements Maintenance.Task {
         out.writeEnd(current.endPosition());
         output = null;
         out.close();
+        if (current.endPosition() == checkpoints.newestPosition() && isBackupRunning.getAsBoolean()) {
+            // The backup may have the file of this name open, and Windows then cannot replace it. It has the same
+            // state.
+            checkpoints.discard();
+            current.end(false);
+            return;
+        }
         CheckpointSummary summary = checkpoints.commit(current.endPosition());
         current.end(true);
         listener.onCheckpointCompleted(summary.position(), summary.bytes());
