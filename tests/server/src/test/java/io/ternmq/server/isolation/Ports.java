@@ -1,7 +1,11 @@
 package io.ternmq.server.isolation;
 
 /** The ports of a node, at their default distances from the port for remoting. */
-record Ports(int remoting) {
+record Ports(int remoting, int kafka) {
+    Ports(int remoting) {
+        this(remoting, remoting - 5);
+    }
+
     int grpc() {
         return remoting - 1;
     }
@@ -12,9 +16,5 @@ record Ports(int remoting) {
 
     int mqtt() {
         return remoting - 4;
-    }
-
-    int kafka() {
-        return remoting - 5;
     }
 }

@@ -72,7 +72,7 @@ final class Testbed implements AutoCloseable {
         return testbed;
     }
 
-    /** Returns three nodes, which the clients reach through the two followers. */
+    /** Returns three nodes. Clients use the two followers, except for Kafka's, which a follower sends to the leader. */
     static Testbed cluster(Path folder) throws IOException {
         var testbed = new Testbed();
         List<Ports> nodes = NodePorts.find(3).stream().map(Ports::new).toList();
@@ -84,9 +84,13 @@ final class Testbed implements AutoCloseable {
                 .toList()
                 .forEach(CompletableFuture::join);
         Clusters.awaitLeaders(testbed.servers);
-        for (AutoCloseable server : testbed.servers) {
-            if (!Clusters.leadsFirstShard((ClusteredServer) server)) {
-                testbed.entries.add(new Ports(((ClusteredServer) server).kafkaPort() + 5));
+        List<ClusteredServer> started =
+                testbed.servers.stream().map(ClusteredServer.class::cast).toList();
+        ClusteredServer leader =
+                started.stream().filter(Clusters::leadsFirstShard).findFirst().orElseThrow();
+        for (ClusteredServer server : started) {
+            if (server != leader) {
+                testbed.entries.add(new Ports(server.kafkaPort() + 5, leader.kafkaPort()));
             }
         }
         return testbed;
