@@ -16,6 +16,7 @@ import static io.ternmq.mqtt.WireClient.props;
 import static io.ternmq.mqtt.WireScene.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.WireClient.Packet;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
@@ -244,16 +245,19 @@ class ConnectionLimitTest {
         assertLogged("mqtt.connect-timeout");
     }
 
+    /** The timeout runs on the event loop's time. Advancing the server's clock would only expire the Keep Alive. */
     @Test
-    void stallTimeout() throws IOException {
-        scene.client(5).subscribed(topic, 0);
-        WireClient publisher = scene.client(5);
-        until(() -> {
-            publisher.store(QOS_1, topic, "x".repeat(500_000)).store(QOS_1, topic, "x".repeat(500_000));
-            scene.server.clock.advance(1_000);
-            return scene.warnings.stream().anyMatch(line -> line.contains("connection.stall-timeout"));
-        });
-        assertCounted(LimitKind.CONNECTION_STALL);
+    void stallTimeout(@TempDir Path folder) throws IOException {
+        try (var impatient = new WireScene(folder, LIMITS.with(3, 1_000, 2))) {
+            impatient.client(5).subscribed(topic, 0);
+            WireClient publisher = impatient.client(5);
+            Limit stalls = impatient.server.broker().memory().limits().get(LimitKind.CONNECTION_STALL);
+            until(() -> {
+                publisher.store(QOS_1, topic, "x".repeat(500_000));
+                return stalls.hits() > 0;
+            });
+            assertLogged("connection.stall-timeout");
+        }
     }
 
     @Test
