@@ -35,6 +35,12 @@ if "%~1"=="copy" set "TERN_LIMITS="
 if "%~1"=="restore" set "TERN_LIMITS="
 if "%~1"=="backup" set "TERN_LIMITS=-Xmx512m -Xmn32m"
 if "%~1"=="bench" set "TERN_LIMITS=-Xmx1g"
+rem An initial heap that is meant for the server must not exceed a command's maximum.
+setlocal EnableDelayedExpansion
+set "TERN_ALL=. !TERN_JAVA_OPTS!"
+set "TERN_REST=!TERN_ALL:-Xms=!"
+if not "!TERN_REST!"=="!TERN_ALL!" set "TERN_LIMITS="
+setlocal DisableDelayedExpansion
 set TERN_OPTIONS=%TERN_OPTIONS% %TERN_LIMITS%
 goto run
 

@@ -142,6 +142,15 @@ class WindowsTest {
     }
 
     @Test
+    void aCommandStartsWithTheServersInitialHeap() throws IOException {
+        Map<String, String> variables = new HashMap<>(VARIABLES);
+        variables.put("TERN_JAVA_OPTS", "-Xms256m");
+        Program version = Program.start(driveC, variables, List.of("wine", "cmd", "/c", "tern", "version"));
+
+        assertThat(version.succeeds()).contains("feature level");
+    }
+
+    @Test
     void aServerDeletesOldSegments() throws IOException {
         String data = "short-lived";
         Files.writeString(driveC.resolve("large"), "x".repeat(300_000));
