@@ -8,7 +8,7 @@ public interface MemberAdmin {
     @Requires(Role.APPLICATION)
     List<MemberView> ofGroup(@Name(Name.Of.GROUP) String group);
 
-    /** @param group empty to list the members of all groups */
+    /** @param group empty for the members of all groups, and the producers that have sent in the last minute */
     Page<MemberView> list(@Name(Name.Of.GROUP) String group, Page.Request page);
 
     /** Asks a member for its runtime status. Throws if it is not connected or does not respond. */

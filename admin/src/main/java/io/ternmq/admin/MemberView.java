@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client in a group.
+ * A client in a group, or a producer without one. The latter has an empty group and language.
  *
  * @param address its remote host and port
  * @param language the language of its client library

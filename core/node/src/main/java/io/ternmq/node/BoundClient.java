@@ -93,6 +93,7 @@ abstract class BoundClient implements Client {
     @Override
     public void onSent(int messages, long bytes, long nowMs) {
         caller.onSent(messages, bytes, nowMs);
+        shard.broker().membership().recentProducers().onSent(caller.id(), caller.address(), nowMs);
     }
 
     @Override

@@ -412,6 +412,7 @@ final class HttpContract {
         if (has("members")) {
             assertThat(api.get("groups/polled/members").findValuesAsText("language"))
                     .containsExactly("HTTP");
+            assertThat(api.get("connections").findValuesAsText("role")).contains("producer");
             assertThat(api.get("connections?group=polled").findValuesAsText("role"))
                     .containsExactly("consumer");
             assertThat(api.text("GET", "/metrics", "")).containsPattern("consumer_connections.*\"polled\".*\"http\"");

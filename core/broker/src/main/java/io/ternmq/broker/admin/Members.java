@@ -14,6 +14,7 @@ import io.ternmq.broker.member.CoordinatedMember;
 import io.ternmq.broker.member.CoordinatedMembers;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.member.Pollers;
+import io.ternmq.broker.member.RecentProducers;
 import io.ternmq.protocol.member.Member;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.request.Callback;
@@ -56,8 +57,20 @@ public final class Members implements MemberAdmin {
         membership
                 .producerGroups()
                 .forEach((group, members) -> all.addAll(views(group, MemberView.Role.PRODUCER, members)));
+        all.addAll(producersWithoutGroup(all));
         all.removeIf(member -> !only.isEmpty() && !member.group().equals(only));
         return Page.byName(all, member -> member.key() + ' ' + member.address(), page);
+    }
+
+    private List<MemberView> producersWithoutGroup(List<MemberView> members) {
+        Set<String> listed = members.stream()
+                .filter(member -> member.role() == MemberView.Role.PRODUCER)
+                .map(MemberView::address)
+                .collect(Collectors.toSet());
+        return shard.membership().recentProducers().all(shard.timeMs()).stream()
+                .map(this::view)
+                .filter(producer -> !listed.contains(producer.address()))
+                .toList();
     }
 
     public int consumerCount(String group) {
@@ -82,6 +95,19 @@ public final class Members implements MemberAdmin {
 
     private List<Pollers.Active> pollers(String group) {
         return shard.membership().pollers().of(group);
+    }
+
+    private MemberView view(RecentProducers.Producer producer) {
+        String address = producer.address().toString();
+        return new MemberView(
+                "",
+                MemberView.Role.PRODUCER,
+                producer.clientId(),
+                address,
+                "",
+                0,
+                Instant.ofEpochMilli(producer.sinceMs()),
+                addresses(address));
     }
 
     private MemberView view(Pollers.Active active) {

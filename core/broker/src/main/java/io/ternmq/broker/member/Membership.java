@@ -53,6 +53,7 @@ public final class Membership {
     private final List<Consumer<String>> producerListeners = new CopyOnWriteArrayList<>();
     private final QueueLocks locks;
     private final Pollers pollers;
+    private final RecentProducers recentProducers = new RecentProducers();
     private final Owners owners = new Owners();
     private final MemberMemory memory;
     private final NanoClock clock;
@@ -70,6 +71,10 @@ public final class Membership {
         this.memory = memory;
         this.locks = new QueueLocks(clock, lockExpiryMs);
         this.pollers = new Pollers(clock);
+    }
+
+    public RecentProducers recentProducers() {
+        return recentProducers;
     }
 
     public Pollers pollers() {

@@ -162,7 +162,7 @@ public final class GroupResource {
                         .accepts(SkipBody.class)
                         .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.NOTHING, GroupResource::skip),
-                Operation.get(HttpCall.BASE + "/connections", "Lists connected clients by group.")
+                Operation.get(HttpCall.BASE + "/connections", "Lists group members and recent producers.")
                         .with(ONLY_GROUP)
                         .requires(RequiredRole.LOGIN)
                         .returnsPage(

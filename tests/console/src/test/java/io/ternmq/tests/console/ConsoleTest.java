@@ -61,6 +61,13 @@ class ConsoleTest extends ConsoleScenarios {
             assertThat(page.text()).contains("classic", "range").doesNotContain("Maximum retries", "Retry delays");
             page.click("Save");
             page.sees("Saved weighing");
+
+            page.go(console.page("clients"));
+            page.sees("scale-7");
+            assertThat(page.eval(
+                                    "[...document.querySelectorAll('tr')].some(row => /producer.*scale-7/.test(row.textContent))")
+                            .asBoolean())
+                    .isTrue();
         }
     }
 
