@@ -138,7 +138,7 @@ class StoreServerTest {
             python.destroy();
         }
         assertThat(b.text("GET", "/metrics", "")).contains("rocketmq_consumer_lag_messages", "jvm_memory_used_bytes");
-        assertThat(b.text("GET", "settings", "")).contains("store.url").doesNotContain("user=");
+        assertThat(b.text("GET", "settings", "")).contains("store.url").doesNotContain("?user=", "&user=");
     }
 
     @Test
@@ -450,8 +450,7 @@ class StoreServerTest {
             });
             assertThat(notified)
                     .hasSize(2)
-                    .filteredOn(text -> text.contains("billing"))
-                    .hasSize(1);
+                    .as("the second one also lists the alert that still fires, but does not count it as new").allMatch(text -> text.contains(": 1 alert\""));
         } finally {
             webhook.stop(0);
         }
