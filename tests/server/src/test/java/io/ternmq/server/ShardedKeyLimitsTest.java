@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.Filter;
 import io.ternmq.Lease;
+import io.ternmq.Receiver;
 import io.ternmq.TernMQ;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -59,6 +60,24 @@ class ShardedKeyLimitsTest {
             patiently().until(() -> jobs.peaks.get("acme") >= 4);
             jobs.awaitCount("acme", jobs.handled.size() + 200);
             assertThat(jobs.peaks).containsEntry("acme", 4);
+        }
+    }
+
+    /** The delay makes the receiver wait in all shards. Two of its long polls are still open when it has its job. */
+    @Test
+    void aBusyReceiverGivesBackWhatItsOtherLongPollsBring() throws Exception {
+        startServer(3);
+        try (TernMQ mq = openWithTopic();
+                Receiver busy = mq.receiver(GROUP, TOPIC).open()) {
+            limit(mq, 1);
+            mq.send(TenantJobs.job(TOPIC, "acme").delay(Duration.ofSeconds(1)));
+            assertThat(busy.receive(1, Duration.ofHours(1), Duration.ofMinutes(1)))
+                    .hasSize(1);
+            send(mq, TOPIC, "other", 24);
+            jobs.consume(mq, TOPIC);
+
+            jobs.awaitCount("other", 24);
+            assertThat(jobs.handled).allMatch(job -> job.attempt() == 1);
         }
     }
 

@@ -450,7 +450,8 @@ class StoreServerTest {
             });
             assertThat(notified)
                     .hasSize(2)
-                    .as("the second one also lists the alert that still fires, but does not count it as new").allMatch(text -> text.contains(": 1 alert\""));
+                    .as("the second one also lists the alert that still fires, but does not count it as new")
+                    .allMatch(text -> text.contains(": 1 alert\""));
         } finally {
             webhook.stop(0);
         }

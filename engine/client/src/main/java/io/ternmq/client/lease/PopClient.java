@@ -45,9 +45,15 @@ public final class PopClient {
     /** While quiesced, a receive that is already waiting has this long to take a message from the buffer. */
     private static final Duration QUIESCED_BUFFER_TIME = Duration.ofMillis(10);
 
+    /**
+     * A receive has this long to take a message from the buffer. Otherwise a busy member would keep the message from the
+     * other members for its whole lease, together with its ordering key or its permit.
+     */
+    private static final Duration BUFFER_TIME = Duration.ofSeconds(1);
+
     private final PopContext context;
     private final Map<String, TopicPoller> topics = new ConcurrentHashMap<>();
-    private final Map<String, Queue<LeasedMessage>> buffered = new ConcurrentHashMap<>();
+    private final Map<String, TopicBuffer> buffers = new ConcurrentHashMap<>();
 
     private final AckSender acks;
     private volatile boolean closed;
@@ -89,7 +95,7 @@ public final class PopClient {
         if (closed) {
             acks.flush(false); // closed concurrently, so stop delaying acks
         }
-        TopicBuffer buffer = new TopicBuffer(request.topic());
+        TopicBuffer buffer = buffers.computeIfAbsent(request.topic(), name -> new TopicBuffer(poller(name)));
         List<LeasedMessage> earlier = buffer.pollBuffered(request);
         if (!earlier.isEmpty()) {
             return CompletableFuture.completedFuture(earlier);
@@ -99,10 +105,14 @@ public final class PopClient {
 
     private final class TopicBuffer implements PendingReceive.Leftovers {
 
-        private final String topic;
+        private final TopicPoller poller;
+        private final Queue<LeasedMessage> queue = new ArrayDeque<>();
 
-        TopicBuffer(String topic) {
-            this.topic = topic;
+        /** Guarded by the queue. */
+        private boolean isWatched;
+
+        TopicBuffer(TopicPoller poller) {
+            this.poller = poller;
         }
 
         @Override
@@ -111,9 +121,9 @@ public final class PopClient {
                 release(messages);
                 return;
             }
-            Queue<LeasedMessage> queue = buffered.computeIfAbsent(topic, name -> new ArrayDeque<>());
             synchronized (queue) {
                 queue.addAll(messages);
+                watch();
             }
             if (isQuiesced) {
                 Runnable unused = context.connections().schedule(QUIESCED_BUFFER_TIME, () -> {
@@ -124,6 +134,35 @@ public final class PopClient {
             }
         }
 
+        /** Other servers would count a release as a failed attempt, so their messages stay. */
+        private void watch() {
+            LeasedMessage oldest = queue.peek();
+            if (oldest != null && !isWatched && !closed && poller.isTern()) {
+                isWatched = true;
+                Runnable unused = context.connections().schedule(BUFFER_TIME, () -> release(drainUnlessTaken(oldest)));
+            }
+        }
+
+        @SuppressWarnings("ReferenceEquality")
+        private List<LeasedMessage> drainUnlessTaken(LeasedMessage oldest) {
+            synchronized (queue) {
+                isWatched = false;
+                if (queue.peek() == oldest) {
+                    return drain();
+                }
+                watch();
+                return List.of();
+            }
+        }
+
+        List<LeasedMessage> drain() {
+            synchronized (queue) {
+                List<LeasedMessage> all = List.copyOf(queue);
+                queue.clear();
+                return all;
+            }
+        }
+
         /**
          * Returns buffered messages. A message with less than half of its lease left is released to the server instead
          * of being returned. So is the rest of an ordered response that does not fit: the next receive would let it
@@ -131,10 +170,7 @@ public final class PopClient {
          */
         @Override
         public List<LeasedMessage> pollBuffered(LeaseRequest request) {
-            Queue<LeasedMessage> queue = buffered.get(topic);
-            if (queue == null) {
-                return List.of();
-            }
+
             Instant fresh = Instant.ofEpochMilli(
                     context.clock().time() + request.invisible().toMillis() / 2);
             List<LeasedMessage> found = new ArrayList<>();
@@ -278,9 +314,9 @@ public final class PopClient {
         return poller(topic).deliveryMode();
     }
 
-    /** See {@link GroupMember#ordersByKey}. */
+    /** See {@link GroupMember#ordersByKey}. RocketMQ keeps order per partition. */
     public boolean ordersByKey() {
-        return topics.values().stream().allMatch(TopicPoller::ordersByKey);
+        return topics.values().stream().allMatch(TopicPoller::isTern);
     }
 
     /**
@@ -349,14 +385,9 @@ public final class PopClient {
     }
 
     private CompletableFuture<Void> releaseBuffered() {
-        List<LeasedMessage> messages = new ArrayList<>();
-        buffered.forEach((topic, queue) -> {
-            synchronized (queue) {
-                messages.addAll(queue);
-                queue.clear();
-            }
-        });
-        return Futures.all(messages.stream().map(this::release));
+        return Futures.all(buffers.values().stream()
+                .flatMap(buffer -> buffer.drain().stream())
+                .map(this::release));
     }
 
     private static ReceiptHandle handle(LeasedMessage lease) {

@@ -60,7 +60,7 @@ final class TopicPoller {
     private final Polls polls = new Polls();
     private final AtomicInteger turn = new AtomicInteger();
     private volatile boolean missing;
-    private volatile boolean ordersByKey = true;
+    private volatile boolean isTern = true;
     private volatile DeliveryMode deliveryMode = DeliveryMode.PLAIN;
 
     /** The maximum number of messages to request, estimated from the message sizes in the last response. */
@@ -89,9 +89,9 @@ final class TopicPoller {
         return missing;
     }
 
-    /** Returns false once a server other than TernMQ has sent messages. RocketMQ keeps order per partition. */
-    boolean ordersByKey() {
-        return ordersByKey;
+    /** Returns false once a server other than TernMQ has sent messages. */
+    boolean isTern() {
+        return isTern;
     }
 
     DeliveryMode deliveryMode() {
@@ -250,7 +250,7 @@ final class TopicPoller {
         return switch (response.code()) {
             case ResponseCode.SUCCESS -> {
                 if (response.get("hasRetries") == null) { // only a TernMQ server sets this field
-                    ordersByKey = false;
+                    isTern = false;
                 }
                 deliveryMode = new DeliveryMode(
                         context.member().ordered(),

@@ -69,7 +69,8 @@ class ProgramTest {
         assertThat(server.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(server.exitValue()).isEqualTo(ExitStatus.OK);
         // The server logs its advice, such as to take a backup, a moment after its start.
-assertThat(err().lines().filter(line -> !line.contains(" INFO problems: "))).containsExactly("tern server: stopping");
+        assertThat(err().lines().filter(line -> !line.contains(" INFO problems: ")))
+                .containsExactly("tern server: stopping");
         assertThat(tern.run("log", "dump", data)).isEqualTo(ExitStatus.OK);
         assertThat(tern.out()).contains("topic=T");
     }
