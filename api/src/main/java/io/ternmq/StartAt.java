@@ -7,7 +7,7 @@ public enum StartAt {
     /**
      * Starts with new messages only. The offset is recorded when the consumer first starts, so messages sent
      * afterwards while no consumer runs are delivered at the next start. Partitions added later are consumed from
-     * their beginning. A topic created while a member is running is also consumed from its beginning.
+     * their beginning. A topic created after the first start is also consumed from its beginning.
      */
     LATEST
 }

@@ -276,6 +276,12 @@ final class EmbeddedEngine implements Engine {
     }
 
     @Override
+    public CompletableFuture<Boolean> startedBeforeTopic(String group, String topic, List<Partition> partitions) {
+        return AsyncCalls.call(result ->
+                node.messaging().startBeforeTopic(node.client(), shard(), group, topic, partitions.isEmpty(), result));
+    }
+
+    @Override
     public CompletableFuture<OptionalLong> committed(String group, Partition partition) {
         return AsyncCalls.<Long>call(result -> node.messaging()
                         .committed(node.client(), shard(), group, partition.topic(), partition.id(), result))

@@ -516,6 +516,13 @@ public final class JdbcEngine implements Engine {
     }
 
     @Override
+    public CompletableFuture<Boolean> startedBeforeTopic(String group, String topic, List<Partition> partitions) {
+        return partitions.isEmpty()
+                ? topics.getOrCreate(topic).thenApply(created -> true)
+                : CompletableFuture.completedFuture(false);
+    }
+
+    @Override
     public CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets) {
         return consumers.commit(group, offsets);
     }

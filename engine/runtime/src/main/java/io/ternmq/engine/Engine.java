@@ -255,7 +255,7 @@ public interface Engine extends AutoCloseable {
 
     /**
      * Returns whether the group began to consume the topic before it existed. Without partitions, this call records that.
-     * An engine whose members create their topics needs no record.
+     * An engine may create the topic instead, so that the caller can commit its first offsets.
      */
     default CompletableFuture<Boolean> startedBeforeTopic(String group, String topic, List<Partition> partitions) {
         return CompletableFuture.completedFuture(false);

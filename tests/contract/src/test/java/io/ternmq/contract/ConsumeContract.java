@@ -446,9 +446,19 @@ abstract class ConsumeContract {
     void groupStartedAtLatestReceivesMessagesSentWhileItIsOffline() {
         mq.admin().putTopic(topic, 1);
         sent("old");
+        assertResumesFromItsFirstStart();
+    }
+
+    @Test
+    void groupStartedAtLatestBeforeItsTopicSkipsNothing() {
+        assertResumesFromItsFirstStart();
+    }
+
+    private void assertResumesFromItsFirstStart() {
         Path offsets = folder.resolve("offsets");
         mq.reader(topic).group(group).startAt(StartAt.LATEST).open().close();
         broadcasting(offsets, message -> {}).close();
+        mq.admin().putTopic(topic, 1);
         sent("m0", "m1");
         try (Reader reader =
                 mq.reader(topic).group(group).startAt(StartAt.LATEST).open()) {

@@ -64,7 +64,7 @@ public final class ConsumeService {
         this.recent = new RecentReads(broker.shard().queues(), broker.pageCache());
         this.guard = new ProgressGuard(broker);
         this.settlements = new SettlementService(broker.shard().leases(), guard);
-        this.offsets = new Offsets(broker, guard);
+        this.offsets = new Offsets(broker, rules, guard);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.ternmq.broker.receive;
 
 import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.broker.core.StoreTimes;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
@@ -33,10 +34,12 @@ public final class Offsets {
 
     private final Broker broker;
     private final Shard shard;
+    private final ConsumerRules rules;
     private final ProgressGuard guard;
     private final TimestampSearches searches;
 
-    Offsets(Broker broker, ProgressGuard guard) {
+    Offsets(Broker broker, ConsumerRules rules, ProgressGuard guard) {
+        this.rules = rules;
         this.broker = broker;
         this.guard = guard;
         this.shard = broker.shard();
@@ -82,6 +85,9 @@ public final class Offsets {
     public void startBeforeTopic(
             Client client, String group, String topic, boolean isMissing, Callback<Boolean> callback) {
         client.principal().requireReceive(topic, group);
+        if (isMissing && rules.find(client::owner, group) == null) { // a reader has not created its group by joining
+            throw RejectedException.unknownGroup(group);
+        }
         Outcome<Boolean> outcome = new LoopCallback<>(client, callback);
         client.submit(
                 isMissing

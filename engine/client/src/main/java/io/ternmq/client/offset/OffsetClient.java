@@ -67,6 +67,13 @@ public final class OffsetClient {
      * the start, so the query needs all brokers of the topic.
      */
     public CompletableFuture<Boolean> startedBeforeTopic(String group, String topic, List<Partition> partitions) {
+        // A reader of a missing topic may not have seen any route yet.
+        return routes.brokerNames().isEmpty()
+                ? routes.refreshBrokers().thenCompose(found -> queryStart(group, topic, partitions))
+                : queryStart(group, topic, partitions);
+    }
+
+    private CompletableFuture<Boolean> queryStart(String group, String topic, List<Partition> partitions) {
         String what = "start " + group + " in " + topic;
         boolean isMissing = partitions.isEmpty();
         List<CompletableFuture<Boolean>> responses = (isMissing

@@ -1,6 +1,7 @@
 package io.ternmq.runtime.read;
 
 import io.ternmq.Partition;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -16,4 +17,7 @@ interface ConsumerOffsetStore {
 
     /** @param epochs in which the offsets were reached, where they are known */
     CompletableFuture<Void> commit(Map<Partition, Long> offsets, Map<Partition, Integer> epochs);
+
+    /** See {@link io.ternmq.engine.Engine#startedBeforeTopic}. */
+    CompletableFuture<Boolean> startedBeforeTopic(String topic, List<Partition> partitions);
 }

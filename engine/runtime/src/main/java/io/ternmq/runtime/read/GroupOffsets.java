@@ -2,6 +2,7 @@ package io.ternmq.runtime.read;
 
 import io.ternmq.Partition;
 import io.ternmq.engine.Engine;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -22,5 +23,10 @@ record GroupOffsets(Engine engine, String group) implements ConsumerOffsetStore 
     @Override
     public CompletableFuture<Void> commit(Map<Partition, Long> offsets, Map<Partition, Integer> epochs) {
         return engine.commit(group, offsets, epochs);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> startedBeforeTopic(String topic, List<Partition> partitions) {
+        return engine.startedBeforeTopic(group, topic, partitions);
     }
 }

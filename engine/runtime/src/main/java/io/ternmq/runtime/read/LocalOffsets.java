@@ -5,6 +5,7 @@ import io.ternmq.engine.Engine;
 import io.ternmq.engine.ReaderState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -17,6 +18,9 @@ final class LocalOffsets implements ConsumerOffsetStore {
 
     /** An epoch is stored like the offset of a partition with this prefix, so earlier versions can read the file. */
     private static final String EPOCH_PREFIX = "is the epoch of ";
+
+    /** A topic that was missing at the start is stored in the same way. */
+    private static final String AWAITED_PREFIX = "is the start of ";
 
     private final Engine engine;
     private final @Nullable OffsetsFile file;
@@ -82,6 +86,18 @@ final class LocalOffsets implements ConsumerOffsetStore {
                 named.put(EPOCH_PREFIX + partition, (long) epoch);
             }
         });
+        return store(named);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> startedBeforeTopic(String topic, List<Partition> partitions) {
+        String key = AWAITED_PREFIX + topic;
+        return partitions.isEmpty()
+                ? store(Map.of(key, 0L)).thenApply(stored -> true)
+                : CompletableFuture.completedFuture(offsets.containsKey(key));
+    }
+
+    private CompletableFuture<Void> store(Map<String, Long> named) {
         offsets.putAll(named);
         OffsetsFile kept = file;
         return kept == null

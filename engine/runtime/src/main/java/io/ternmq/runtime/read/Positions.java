@@ -91,13 +91,27 @@ public final class Positions {
             return CompletableFuture.completedFuture(null);
         }
         Set<Partition> before = seen.get(topic);
+        if (before == null && partitions.isEmpty()) {
+            return startBeforeTopic(topic);
+        }
         List<Partition> added = partitions.stream()
                 .filter(partition -> before == null || !before.contains(partition))
                 .toList();
         return EachPartition.query(added, engine::epoch)
-                .thenCompose(epochs -> commitInitial(added, before == null, epochs))
+                .thenCompose(epochs -> commitInitial(topic, added, before == null, epochs))
                 .exceptionallyCompose(Positions::notStarted)
                 .thenRun(() -> seen.put(topic, Set.copyOf(partitions)));
+    }
+
+    /** Stores the start, because this consumer may stop before it sees the topic. Its successor must skip nothing. */
+    private CompletableFuture<Void> startBeforeTopic(String topic) {
+        return store.startedBeforeTopic(topic, List.of())
+                .exceptionallyCompose(Positions::notStarted)
+                .thenCompose(stored -> engine.readable(topic))
+                .thenCompose(created -> {
+                    seen.put(topic, Set.of());
+                    return initOffsets(topic, created);
+                });
     }
 
     /** Consumption has not started, whether or not the initial offsets were stored, and a retry is safe. */
@@ -109,7 +123,7 @@ public final class Positions {
     }
 
     private CompletableFuture<Void> commitInitial(
-            List<Partition> added, boolean isInitial, Map<Partition, Integer> epochs) {
+            String topic, List<Partition> added, boolean isInitial, Map<Partition, Integer> epochs) {
         // Fetch the end offsets before checking for committed offsets. The offsets that we commit are then not higher
         // than those that another member commits concurrently.
         return offsets(added, isInitial ? start : sinceNow)
@@ -118,7 +132,12 @@ public final class Positions {
                         return commitInitialOfAdded(without, epochs);
                     }
                     latest.keySet().retainAll(without);
-                    return store.commit(latest, epochs);
+                    if (!isInitial || without.isEmpty()) {
+                        return store.commit(latest, epochs);
+                    }
+                    return store.startedBeforeTopic(topic, added)
+                            .thenCompose(started ->
+                                    started ? commitEarliest(without, epochs) : store.commit(latest, epochs));
                 }));
     }
 
@@ -133,9 +152,11 @@ public final class Positions {
         } else {
             delayed.complete(added);
         }
-        return delayed.thenCompose(this::withoutOffset)
-                .thenCompose(without -> offsets(without, Start.at(StartAt.EARLIEST)))
-                .thenCompose(offsets -> store.commit(offsets, epochs));
+        return delayed.thenCompose(this::withoutOffset).thenCompose(without -> commitEarliest(without, epochs));
+    }
+
+    private CompletableFuture<Void> commitEarliest(List<Partition> partitions, Map<Partition, Integer> epochs) {
+        return offsets(partitions, Start.at(StartAt.EARLIEST)).thenCompose(offsets -> store.commit(offsets, epochs));
     }
 
     private CompletableFuture<List<Partition>> withoutOffset(List<Partition> partitions) {
