@@ -84,7 +84,7 @@ class PlainApplicationTest {
         """;
 
     /** Classes and lambdas loaded to open an empty queue, at a third of a millisecond each. Depends on the compiler. */
-    private static final int OPENING_CLASSES_MAX = Runtime.version().feature() == 17 ? 720 : 750;
+    private static final int OPENING_CLASSES_MAX = Runtime.version().feature() == 17 ? 700 : 730;
 
     @RegisterExtension
     static final RemoteServer SERVER = new RemoteServer();
@@ -139,13 +139,17 @@ class PlainApplicationTest {
         String libraries = System.getProperty("java.class.path");
         compile(List.of("--class-path", libraries), List.of(source("Opening.java", OPENING)));
         String said = run(List.of(
-                "-Xlog:class+load:stdout:none",
+                "-Xlog:class+load:stdout:tid",
                 "-cp",
                 libraries + File.pathSeparator + classes,
                 "shop.Opening",
                 "file:" + folder.resolve("data")));
         assertThat(said.lines()).contains("open");
-        assertThat(said.lines().filter(line -> line.startsWith("io.ternmq."))).hasSizeBetween(1, OPENING_CLASSES_MAX);
+        // Only the opening thread counts. What the shard's housekeeping loads before the exit depends on timing.
+        List<String> loaded =
+                said.lines().filter(line -> line.contains("] io.ternmq.")).toList();
+        String thread = loaded.get(0).substring(0, loaded.get(0).indexOf(']') + 1);
+        assertThat(loaded).filteredOn(line -> line.startsWith(thread)).hasSizeBetween(1, OPENING_CLASSES_MAX);
     }
 
     /** Folders of classes are modules only as jars. */
