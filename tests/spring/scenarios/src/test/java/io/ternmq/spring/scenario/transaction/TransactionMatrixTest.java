@@ -104,6 +104,11 @@ class TransactionMatrixTest {
             pool.setAutoCommit(autoCommit);
             pool.setMinimumIdle(0);
             pool.setMaximumPoolSize(16);
+            if (engine == Engine.MYSQL && manager == Manager.JDBC) {
+                // With REPEATABLE READ, two transactions deadlock in any table if each inserts a row, rolls back to a
+                // savepoint, and inserts again. The setups with JPA have no savepoints, and cover that level.
+                pool.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
+            }
             if (manager == Manager.JPA) {
                 jpa.setDataSource(pool);
                 jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
