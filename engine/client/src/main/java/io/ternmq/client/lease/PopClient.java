@@ -170,7 +170,6 @@ public final class PopClient {
          */
         @Override
         public List<LeasedMessage> pollBuffered(LeaseRequest request) {
-
             Instant fresh = Instant.ofEpochMilli(
                     context.clock().time() + request.invisible().toMillis() / 2);
             List<LeasedMessage> found = new ArrayList<>();
