@@ -28,7 +28,8 @@ final class ServerWarmUp {
         OwnerOnly.createDirectories(cluster);
         if (cluster.toFile().getUsableSpace() >= FREE_BYTES_MIN) {
             OwnerOnly.createDirectories(directory);
-            TernServer.start(WarmUpSettings.of(serverConfig, directory)).close();
+            TernServer.startUnmonitored(WarmUpSettings.of(serverConfig, directory))
+                    .close();
         }
         delete(directory);
     }

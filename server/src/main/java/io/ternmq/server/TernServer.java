@@ -86,6 +86,15 @@ public final class TernServer implements AutoCloseable {
     }
 
     static TernServer start(ServerConfig serverConfig, EpochClock clock, NanoClock elapsed) throws IOException {
+        return open(serverConfig, clock, elapsed, true);
+    }
+
+    static TernServer startUnmonitored(ServerConfig serverConfig) throws IOException {
+        return open(serverConfig, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE, false);
+    }
+
+    private static TernServer open(ServerConfig serverConfig, EpochClock clock, NanoClock elapsed, boolean isMonitored)
+            throws IOException {
         DataFormat.checkStandalone(Path.of(serverConfig.get(ServerSetting.DATA_DIR)));
         NodePlan node = NodePlan.of(serverConfig);
         List<ShardPlan> plans = SettingsByShard.standalone(serverConfig, node.firstShard());
@@ -95,6 +104,9 @@ public final class TernServer implements AutoCloseable {
                 .toList());
         var runtime =
                 new NodeRuntime(node, new LiveSettings(serverConfig, true), router, node.keys(), null, clock, elapsed);
+        if (!isMonitored) {
+            runtime.services().disableMonitoring();
+        }
         var httpStart = new HttpStart();
         runtime.node().onLead(shard -> {
             HttpPlan httpPlan = node.http();

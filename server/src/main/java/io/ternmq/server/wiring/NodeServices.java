@@ -73,6 +73,7 @@ public final class NodeServices implements AutoCloseable {
             shard -> ShardScheduleStore.service(shard.broker(), shard.identity().produceOptions(), null));
 
     private volatile @Nullable LeaderlessAlerts leaderlessAlerts;
+    private volatile boolean isMonitored = true;
 
     /** @param upgradeCheck null without a cluster */
     NodeServices(
@@ -156,9 +157,16 @@ public final class NodeServices implements AutoCloseable {
         return admin.problems();
     }
 
+    /** Keeps a throwaway server from logging problems, which would never end. Call it before a shard starts. */
+    public void disableMonitoring() {
+        isMonitored = false;
+    }
+
     /** Begins to log the problems of a single server. */
     public void watchProblems() {
-        admin.checkPeriodically(problems()::conditions);
+        if (isMonitored) {
+            admin.checkPeriodically(problems()::conditions);
+        }
     }
 
     /** Begins to log the problems of a cluster node, and to notify the alert channels while there is no leader. */
@@ -184,7 +192,9 @@ public final class NodeServices implements AutoCloseable {
     void startBackgroundWork(LocalShard metadata) {
         schedules.of(metadata).start();
         backups.of(metadata).schedule();
-        NodeAlerts.start(metadata, admin);
+        if (isMonitored) {
+            NodeAlerts.start(metadata, admin);
+        }
     }
 
     /** @param brokerPort the advertised port of the metadata shard */
