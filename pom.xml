@@ -625,7 +625,8 @@
         <version>3.6.1</version>
         <configuration>
           <!-- As for the server itself: Netty encrypts a key at every start, and the usual 10,000 rounds take a third of a second. -->
-          <argLine>${jvm.heap} -XX:MetaspaceSize=128m ${jvm.pages} ${jvm.tmpdir} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dkeystore.pkcs12.keyPbeIterationCount=1 -Djdk.attach.allowAttachSelf=true -Djazzer.hooks=${fuzz.hooks} ${jvm.opens} ${jvm.newer} @{jvm.coverage}</argLine>
+          <!-- Jazzer extends the boot class path, which makes a JVM with class data sharing print a warning. -->
+          <argLine>${jvm.heap} -Xshare:off -XX:MetaspaceSize=128m ${jvm.pages} ${jvm.tmpdir} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dkeystore.pkcs12.keyPbeIterationCount=1 -Djdk.attach.allowAttachSelf=true -Djazzer.hooks=${fuzz.hooks} ${jvm.opens} ${jvm.newer} @{jvm.coverage}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <!-- The quick build prints one summary for each module, and none for each class. -->
           <statelessTestsetInfoReporter>
