@@ -114,6 +114,18 @@ class AnyGroupGrantTest {
     }
 
     @Test
+    void producersWithoutAGroupAreListedOnlyForTheRoleReader() {
+        own.publish("one");
+        assertThat(owner.subscribe("owner", own.group, own.topic, "*", 1)).startsWith(OK);
+        assertThat(server.admin("GET", "/connections", "").findValuesAsText("role"))
+                .contains("producer");
+
+        assertThat(send(other, "GET", "/connections").body())
+                .contains(own.group)
+                .doesNotContain("producer");
+    }
+
+    @Test
     void aQueryByKeyOrIdFindsOnlyTheTeamsOwnMessage() {
         server.admin("POST", "/topics/" + own.topic + "/messages?key=k", Scene.PAYLOAD);
         long position = OffsetMessageId.decode(
@@ -244,14 +256,17 @@ class AnyGroupGrantTest {
     }
 
     private static int post(Scene team, String path) {
-        var request = server.request("POST", path, "")
+        return send(team, "POST", path).statusCode();
+    }
+
+    private static HttpResponse<String> send(Scene team, String method, String path) {
+        var request = server.request(method, path, "")
                 .header(
                         "Authorization",
                         "Bearer " + team.newToken().path("token").asText());
         return server.userHttp
-                .sendAsync(request.build(), HttpResponse.BodyHandlers.discarding())
-                .join()
-                .statusCode();
+                .sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+                .join();
     }
 
     private static void store(String topic, String origin) {

@@ -42,11 +42,14 @@ final class GroupGrants {
         return call.visibleItems(group -> call.user().mayViewGroup(group.group()));
     }
 
-    /** Pages after filtering, because a cursor is the name of a member. */
+    /**
+     * Pages after filtering, because a cursor is the name of a member. A producer without a group can belong to any
+     * team, so no grant shows it, not even one on the group {@code *}.
+     */
     private static Page<MemberView> members(GrantedCall call) {
         call.user().requireList();
         List<MemberView> visible = Page.all(page -> call.asOwner().members().list(call.subject(), page)).stream()
-                .filter(member -> call.user().mayViewGroup(member.group()))
+                .filter(member -> !member.group().isEmpty() && call.user().mayViewGroup(member.group()))
                 .toList();
         return Page.byName(visible, member -> member.key() + ' ' + member.address(), call.argument(1));
     }
