@@ -2,6 +2,7 @@ package io.ternmq.admin.problem;
 
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.Merges;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,13 +20,20 @@ import java.util.function.Supplier;
  * {@linkplain #raise raised} and cleared.
  */
 public final class ProblemList {
+    /** Every start and every election leaves a node without a leader for a moment, which is no error. */
+    private static final Duration ELECTION_TIME_MAX = Duration.ofSeconds(10);
+
     private final LongSupplier clockMs;
     private final Listener listener;
     private final List<Source> sources = new CopyOnWriteArrayList<>();
     private final Map<String, List<HealthProblem>> reported = new ConcurrentHashMap<>();
     private Map<String, HealthProblem> known = Map.of();
+    private Map<String, HealthProblem> announced = Map.of();
 
-    /** Is called by the thread that reads the list, once for each begin and end. */
+    /**
+     * Is called by the thread that reads the list, once for each begin and end. A missing leader is announced only
+     * once it has lasted longer than an election.
+     */
     public interface Listener {
         void onBegin(HealthProblem problem);
 
@@ -70,18 +78,31 @@ public final class ProblemList {
         reported.values().forEach(found::addAll);
 
         Instant now = Instant.ofEpochMilli(clockMs.getAsLong());
-        Map<String, HealthProblem> before = known;
         Map<String, HealthProblem> after = new LinkedHashMap<>();
         for (HealthProblem problem : HealthRules.withoutSuperseded(found)) {
-            HealthProblem earlier = before.get(problem.key());
+            HealthProblem earlier = known.get(problem.key());
             Instant since =
                     earlier != null ? earlier.since() : problem.since().equals(Instant.EPOCH) ? now : problem.since();
             after.putIfAbsent(problem.key(), problem.withSince(since));
         }
         known = after;
+        announceChanges(now);
+        return List.copyOf(after.values());
+    }
+
+    private void announceChanges(Instant now) {
+        Map<String, HealthProblem> before = announced;
+        Map<String, HealthProblem> after = new LinkedHashMap<>(known);
+        after.values().removeIf(each -> !before.containsKey(each.key()) && mayBeElection(each, now));
+        announced = after;
         before.values().stream().filter(old -> !after.containsKey(old.key())).forEach(listener::onEnd);
         after.values().stream().filter(each -> !before.containsKey(each.key())).forEach(listener::onBegin);
-        return List.copyOf(after.values());
+    }
+
+    /** Takes the absolute duration, so that a clock that was set back does not hide the problem. */
+    private static boolean mayBeElection(HealthProblem problem, Instant now) {
+        return ProblemKind.NO_LEADER.matches(problem)
+                && Duration.between(problem.since(), now).abs().compareTo(ELECTION_TIME_MAX) < 0;
     }
 
     private static final class Source {

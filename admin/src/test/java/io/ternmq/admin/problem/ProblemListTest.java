@@ -3,6 +3,7 @@ package io.ternmq.admin.problem;
 import static io.ternmq.admin.problem.ProblemKind.DISK_FULL;
 import static io.ternmq.admin.problem.ProblemKind.DISK_LOW;
 import static io.ternmq.admin.problem.ProblemKind.NODE_DOWN;
+import static io.ternmq.admin.problem.ProblemKind.NO_LEADER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.admin.HealthProblem;
@@ -11,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProblemListTest {
     private final List<String> events = new ArrayList<>();
@@ -62,6 +65,28 @@ class ProblemListTest {
         read();
 
         assertThat(events).containsExactly("began a for 11 s", "began b", "ended a for 12 s", "ended b");
+    }
+
+    @Test
+    void anElectionIsListedButNotLogged() {
+        assertThat(read(NO_LEADER.at("a", "electing"))).hasSize(1);
+        nowMs += 9_999;
+        read(NO_LEADER.at("a", "electing"));
+        read();
+
+        assertThat(events).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {10_000, -3_600_000})
+    void aLastingLossOfTheLeaderIsLoggedOnceEvenIfTheClockIsSetBack(long passedMs) {
+        read(NO_LEADER.at("a", "no quorum"));
+        nowMs += passedMs;
+        read(NO_LEADER.at("a", "no quorum"));
+        read(NO_LEADER.at("a", "no quorum"));
+        read();
+
+        assertThat(events).containsExactly("began no quorum", "ended no quorum");
     }
 
     @Test

@@ -188,8 +188,9 @@ class ClusterProblemsTest {
         assertThat(health.body())
                 .contains("\"kind\":\"no-leader\"", "\"kind\":\"node-down\"")
                 .doesNotContain(address(0));
+        await().until(() -> nodes[1].output().contains("Problem no-leader began"));
         assertThat(nodes[1].output())
-                .contains("Problem no-leader began", address(0) + " has been unreachable")
+                .contains(address(0) + " has been unreachable")
                 .doesNotContain("rehearsal");
         var tern = new CommandRun();
         for (boolean overHttp : List.of(false, true)) {
