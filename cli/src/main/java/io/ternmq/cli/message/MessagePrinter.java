@@ -7,7 +7,10 @@ import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.OutputReader;
 import io.ternmq.cli.terminal.StopSignal;
 import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -18,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class MessagePrinter {
     /** How often to check whether the process that reads standard output has exited. */
     private static final long POLL_INTERVAL_MS = 500;
+
+    /** Well below a pipe's capacity, because Ctrl-C cannot end a write that blocks. */
+    private static final int WRITE_CHARS = 8_192;
 
     private final CommandContext context;
     private final StopSignal signal;
@@ -42,14 +48,18 @@ final class MessagePrinter {
     }
 
     /** Returns whether the message counts as consumed: it is printed and, in a pipe, the next program has read it. */
-    synchronized boolean print(String line) {
+    boolean print(String line) {
+        return print(line, 1);
+    }
+
+    private synchronized boolean print(String lines, int messageCount) {
         OutputReader reader = context.console().reader();
         if (isEnded || signal.isStopped()) {
             return false;
         }
         boolean hadReader = !reader.isGone();
         if (hadReader) {
-            context.out().println(line);
+            context.out().println(lines);
         }
         if (context.out().checkError() && !reader.isGone()) {
             notice("cannot write to standard output");
@@ -57,7 +67,8 @@ final class MessagePrinter {
         }
         boolean isRead = hadReader && !context.out().checkError() && reader.hasRead(signal::isStopped);
         deadlineMs = context.clock().time() + wait.toMillis();
-        if (!isRead || ++count == countMax) {
+        count += isRead ? messageCount : 0;
+        if (!isRead || count == countMax) {
             isEnded = true;
             wakeUp.countDown();
         }
@@ -105,6 +116,38 @@ final class MessagePrinter {
                 settle.accept(message, print(format.apply(message)));
             }
         }
+    }
+
+    /**
+     * Prints messages that no group consumes, until the command has to end. Several share one write, because nothing
+     * depends on which of them the next program has read.
+     *
+     * @param source waits for messages; may return null before the timeout
+     */
+    <M> void printUnconsumed(Function<Duration, @Nullable List<M>> source, Function<M, String> format) {
+        for (Optional<Duration> next = nextWait(); next.isPresent(); next = nextWait()) {
+            List<M> messages = source.apply(next.get());
+            if (messages != null) {
+                printTogether(messages.stream().limit(remainingCount()).iterator(), format);
+            }
+        }
+    }
+
+    private <M> void printTogether(Iterator<M> messages, Function<M, String> format) {
+        boolean isRead = true;
+        while (isRead && messages.hasNext()) {
+            var lines = new StringJoiner(System.lineSeparator());
+            int messageCount = 0;
+            while (messages.hasNext() && lines.length() < WRITE_CHARS) {
+                lines.add(format.apply(messages.next()));
+                messageCount++;
+            }
+            isRead = print(lines.toString(), messageCount);
+        }
+    }
+
+    private synchronized long remainingCount() {
+        return countMax == 0 ? Long.MAX_VALUE : countMax - count;
     }
 
     synchronized int status() {

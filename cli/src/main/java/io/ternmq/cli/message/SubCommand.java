@@ -5,7 +5,6 @@ import io.ternmq.Filter;
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.Partition;
 import io.ternmq.Reader;
-import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
 import io.ternmq.StartAt;
 import io.ternmq.Subscription;
@@ -40,13 +39,11 @@ import io.ternmq.runtime.EngineMQ;
 import io.ternmq.runtime.consume.HandlerStoppedException;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -186,20 +183,11 @@ final class SubCommand extends QueueCommand {
 
     private void read(TernMQ queue, Filter filter, StartAt startAt, MessagePrinter printer) {
         var views = new ReceivedViews(queue.admin());
-        Queue<ReceivedMessage> unread = new ArrayDeque<>();
         try (Reader reader = queue.reader(topic).filter(filter).startAt(startAt).open()) {
             printer.notice("following '" + topic + "' without a group");
-            printer.printAll(
-                    patiently(
-                            timeout -> {
-                                if (unread.isEmpty()) {
-                                    unread.addAll(reader.read(READ_COUNT_MAX, timeout));
-                                }
-                                return unread.poll();
-                            },
-                            printer),
-                    message -> format(views.of(message)),
-                    (message, isConsumed) -> {});
+            printer.printUnconsumed(
+                    patiently(timeout -> reader.read(READ_COUNT_MAX, timeout), printer),
+                    message -> format(views.of(message)));
         }
     }
 
