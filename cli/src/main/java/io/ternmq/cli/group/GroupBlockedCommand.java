@@ -51,7 +51,7 @@ final class GroupBlockedCommand extends QueueCommand {
                             key.offset(),
                             key.attempts(),
                             key.waiting()));
-            keys.hideIfEqual("partition", "queue");
+            keys.mergeIfEqual("partition", "queue");
             keys.print(common.json(), context.out());
             return ExitStatus.OK;
         });

@@ -109,7 +109,7 @@ final class GroupDescribeCommand extends QueueCommand {
                         Objects.requireNonNullElse(queue.reader(), ""));
             }
         }
-        table.hideIfEqual("partition", "queue");
+        table.mergeIfEqual("partition", "queue");
 
         return table;
     }

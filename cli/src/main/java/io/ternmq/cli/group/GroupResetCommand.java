@@ -99,7 +99,7 @@ final class GroupResetCommand extends QueueCommand {
                         Lookups.broker(admin, queue.broker()),
                         queue.partition(),
                         queue.to()));
-        queues.hideIfEqual("partition", "queue");
+        queues.mergeIfEqual("partition", "queue");
         if (common.json()) {
             context.out().println(JsonText.line(Fields.of("group", group, "topic", topic, "queues", queues.objects())));
         } else {

@@ -40,10 +40,13 @@ public final class Listing {
         rows.add(row);
     }
 
-    /** Leaves a column out of the table, but not out of JSON, if it only repeats another. Call it after adding rows. */
-    public void hideIfEqual(String field, String other) {
+    /**
+     * If two columns have the same values, the table shows them once, with the heading of {@code field} in the place of
+     * {@code other}. JSON keeps both. Call it after adding rows.
+     */
+    public void mergeIfEqual(String field, String other) {
         if (rows.stream().allMatch(row -> Objects.equals(row.get(field), row.get(other)))) {
-            titles.remove(field);
+            titles.replace(other, titles.remove(field));
         }
     }
 

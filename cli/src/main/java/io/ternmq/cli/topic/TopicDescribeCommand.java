@@ -54,7 +54,7 @@ final class TopicDescribeCommand extends QueueCommand {
                             queue.messages());
                 }
             }
-            queues.hideIfEqual("partition", "queue");
+            queues.mergeIfEqual("partition", "queue");
             if (common.json()) {
                 printJson(admin, view, waiting, queues);
             } else {

@@ -218,7 +218,7 @@ class ClientCommandsTest {
                 .sum();
         assertThat(lag).isEqualTo(8);
         tern.succeed("group reset g-ledger --topic ledger --to latest");
-        assertThat(tern.out()).contains("BROKER", "QUEUE", "OFFSET");
+        assertThat(tern.out()).contains("BROKER", "PARTITION", "OFFSET").doesNotContain("QUEUE");
         tern.fail("sub ledger --group g-ledger --count 1 --wait 1");
         tern.fail("group describe g-unknown");
         assertThat(tern.err()).contains("group 'g-unknown' does not exist");
