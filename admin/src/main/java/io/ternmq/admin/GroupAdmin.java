@@ -97,9 +97,12 @@ public interface GroupAdmin {
     record Backoff(@Nullable List<Long> delaysMs, long initialMs, long maxMs, long multiplier) {
         public static final Backoff CLASSIC = new Backoff(null, 0, 0, 0);
 
+        private static final int UNUSED_DELAYS = 2;
+
         /** Creates a backoff from the delays before the first retry, the second retry, and so on. */
         public static Backoff of(List<Long> retryDelaysMs) {
-            List<Long> unused = retryDelaysMs.isEmpty() ? List.of() : Collections.nCopies(2, retryDelaysMs.get(0));
+            List<Long> unused =
+                    retryDelaysMs.isEmpty() ? List.of() : Collections.nCopies(UNUSED_DELAYS, retryDelaysMs.get(0));
             return new Backoff(Merges.concat(unused, retryDelaysMs), 0, 0, 0);
         }
 
@@ -108,7 +111,10 @@ public interface GroupAdmin {
             if (multiplier > 0) {
                 return initialMs + ".." + maxMs + " ms, multiplier " + multiplier;
             }
-            return delaysMs == null || delaysMs.isEmpty() ? "classic" : delaysMs + " ms";
+            if (delaysMs == null || delaysMs.isEmpty()) {
+                return "classic";
+            }
+            return delaysMs.subList(Math.min(UNUSED_DELAYS, delaysMs.size() - 1), delaysMs.size()) + " ms";
         }
     }
 }

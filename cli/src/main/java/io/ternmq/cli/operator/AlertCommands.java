@@ -300,9 +300,10 @@ final class AlertCommands extends HelpOption {
             case "silence" -> AlertAdmin::unsilence;
             default -> throw new UsageException("'" + what + "' (expected: rule, channel or silence)");
         };
-        return server.administer(
-                context,
-                admin -> printResult(common, delete.apply(admin.alerts(), name), what + " " + name + " is deleted"));
+        boolean isBuiltIn = what.equals("rule")
+                && AlertRule.defaults().stream().anyMatch(rule -> rule.name().equals(name));
+        String result = what + " " + name + (isBuiltIn ? " is reset to its defaults" : " is deleted");
+        return server.administer(context, admin -> printResult(common, delete.apply(admin.alerts(), name), result));
     }
 
     private int printResult(CommonOptions common, Record response, String text) {

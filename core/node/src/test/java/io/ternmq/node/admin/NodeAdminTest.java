@@ -267,7 +267,7 @@ class NodeAdminTest {
                 .satisfiesExactly(
                         writes -> assertThat(writes).contains("\"broker\":\"broker-1\""),
                         group -> assertThat(group)
-                                .contains("[1000, 1000, 1000] ms")
+                                .contains("[1000] ms")
                                 .doesNotContain("Backoff", "broker"));
     }
 

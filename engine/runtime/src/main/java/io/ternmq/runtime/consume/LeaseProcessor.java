@@ -100,7 +100,7 @@ final class LeaseProcessor {
         }
         HeldMessage first = messages.get(0);
         if (messages.size() == 1 && first.isExhaustedByExpiry(plan.retry().attempts())) {
-            LOG.warn("Dead-lettering message {} of group '{}': {}", first.message(), plan.group(), LeaseExpiry.FAILURE);
+            LOG.warn("Dead-lettering message {} (group '{}'): {}", first.message(), plan.group(), LeaseExpiry.FAILURE);
             first.deadLetter(LeaseExpiry.FAILURE);
             return false;
         }
@@ -147,7 +147,7 @@ final class LeaseProcessor {
         StoredMessage failed = message.message();
         String reason = FailureText.of(message.memberName(), failure);
         if (delay.equals(Failures.NEVER)) {
-            LOG.warn("Dead-lettering message {} of group '{}'", failed, plan.group(), failure);
+            LOG.warn("Dead-lettering message {} (group '{}')", failed, plan.group(), failure);
             message.deadLetter(reason);
             return;
         }

@@ -73,6 +73,6 @@ public final class Converters {
         }
         throw new BodyConversionException("no converter for " + type.getName()
                 + " (expected: bytes, a String, or a type supported by a BodyConverter that is configured "
-                + "or on the class path; ternmq-json provides one for JSON)");
+                + "or on the class path; for JSON, add ternmq-json, or in Spring Boot its starter for Jackson)");
     }
 }

@@ -74,6 +74,7 @@ class AdminCommandsTest {
                 .text("id", "");
         assertThat(alert("silences --json" + way)).contains(silence, "\"rule\":\"*\"", "\"reason\":\"move\"");
         assertThat(alert("delete silence " + silence + way)).isEqualTo("silence " + silence + " is deleted\n");
+        assertThat(alert("delete rule no-consumer" + way)).isEqualTo("rule no-consumer is reset to its defaults\n");
         assertThat(alert("list --json" + way)).startsWith("[");
 
         assertThat(tern.alone(("alert delete channel nowhere" + way).split(" ")))
