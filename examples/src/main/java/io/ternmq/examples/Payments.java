@@ -74,12 +74,11 @@ public final class Payments {
                 .property("amount", "19.80")
                 .body(payment));
 
+        // Closing rolls back a transaction that was not committed. After a crash, the checker that was passed to
+        // transactions() decides the outcome.
         try (Transaction paid = mq.prepare(Message.to("receipts").key(order).body(order))) {
             save(order);
             paid.commit();
-            // Closing rolls back a transaction that was not committed. After a crash, the checker passed to
-            // transactions()
-            // decides the outcome.
         }
     }
 
