@@ -75,6 +75,10 @@ public final class Restore {
     /** A data directory that contains only this entry counts as empty, because a freshly formatted volume has it. */
     private static final String LOST_AND_FOUND = "lost+found";
 
+    /** What a restore that did not finish may have left. */
+    private static final Set<String> UNFINISHED =
+            Set.of(MARKER, SHARD, SHARDS, KEY, DataFormat.FILE, DataFormat.TEMPORARY, LOST_AND_FOUND);
+
     private final BackupStore store;
     private final BackupManifest manifest;
     private final RestorePoint point;
@@ -231,15 +235,21 @@ public final class Restore {
     @SuppressWarnings("try") // the resource is only held, as a lock
     public List<String> into(Path data, Options options) throws IOException {
         boolean isRepeat = Files.exists(data.resolve(MARKER));
-        requireEmpty(data, isRepeat ? Set.of(MARKER, SHARD, SHARDS, KEY, LOST_AND_FOUND) : Set.of(LOST_AND_FOUND));
+        requireEmpty(data, isRepeat ? UNFINISHED : Set.of(LOST_AND_FOUND));
         DirectoryOwner owner = DirectoryOwner.of(data);
         LogDirectory root = DiskDirectory.open(data);
         try (Closeable lock = root.lock(MARKER)) {
             if (isRepeat) {
                 deleteTree(data.resolve(SHARD));
                 deleteTree(data.resolve(SHARDS));
+                root.delete(DataFormat.FILE);
             }
-            return write(root, options, owner::takeAll);
+            return write(root, options, () -> {
+                for (Catalog catalog : catalogs) {
+                    DataFormat.raise(data, catalog.featureLevel());
+                }
+                owner.takeAll();
+            });
         }
     }
 

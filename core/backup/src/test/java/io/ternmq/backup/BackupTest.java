@@ -455,6 +455,20 @@ class BackupTest {
     }
 
     @Test
+    void aRestoredDirectoryNamesItsFormatBeforeItsFirstStart() throws IOException {
+        BackedUpNode node = open("data", KEEP_ALL);
+        node.put("a", 1);
+        node.backUp(store, 0);
+        Path data = Files.createDirectory(folder.resolve("new"));
+        Files.createFile(data.resolve(DataFormat.RESTORING));
+        Files.writeString(data.resolve(DataFormat.FILE), "99\n"); // of an unfinished restore from another backup
+
+        Restore.of(store, null, Restore.EVERYTHING).into(data, options());
+
+        assertThat(data.resolve(DataFormat.FILE)).hasContent(Integer.toString(DataFormat.CURRENT));
+    }
+
+    @Test
     void aRestoreOverwritesOnlyItsOwnUnfinishedWork() throws IOException {
         BackedUpNode node = open("data", KEEP_ALL);
         node.put("a", 25);

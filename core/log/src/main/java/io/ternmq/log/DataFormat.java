@@ -18,6 +18,9 @@ import java.nio.file.Path;
 public final class DataFormat {
     public static final String FILE = "format";
 
+    /** The file that is renamed to {@link #FILE} once it is complete. */
+    public static final String TEMPORARY = FILE + ".tmp";
+
     /** The file that exists while a restore writes the directory. */
     public static final String RESTORING = "restore.incomplete";
 
@@ -54,13 +57,12 @@ public final class DataFormat {
             return;
         }
         LogDirectory root = DiskDirectory.open(directory);
-        String temporary = FILE + ".tmp";
-        root.delete(temporary);
-        try (StorageFile file = root.open(temporary, OpenMode.CREATE)) {
+        root.delete(TEMPORARY);
+        try (StorageFile file = root.open(TEMPORARY, OpenMode.CREATE)) {
             file.write(StandardCharsets.US_ASCII.encode(of(level) + "\n"), 0);
             file.fsync();
         }
-        root.rename(temporary, FILE);
+        root.rename(TEMPORARY, FILE);
         root.fsync();
     }
 
