@@ -74,7 +74,7 @@ final class CopyCommand extends LeafCommand {
 
     static final String FILE = "file:";
     /** A retention time of 100 years, so that opening a data directory for the copy does not delete old messages. */
-    static final String KEEP_ALL = "36500d";
+    private static final String KEEP_ALL = "36500d";
 
     private final ProgressLine progress;
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
@@ -260,15 +260,18 @@ final class CopyCommand extends LeafCommand {
         if (options.isDatabase()) {
             engine = closeLater(database.get()).engine();
         } else {
-            engine = EngineMQ.engineOf(closeLater(
-                    address.startsWith(FILE)
-                            ? TernMQ.at(address)
-                                    .set("retention.time", KEEP_ALL)
-                                    .set("upgrade.finalize", "false")
-                                    .open()
-                            : options.api(context, Map.of())));
+            engine = EngineMQ.engineOf(
+                    closeLater(address.startsWith(FILE) ? openFile(address) : options.api(context, Map.of())));
         }
         return new CopyEndpoint(engine, requestTimeout, options.isDatabase());
+    }
+
+    /** Opens an embedded queue without expiring its messages or raising its feature level. */
+    static TernMQ openFile(String address) {
+        return TernMQ.at(address)
+                .set("retention.time", KEEP_ALL)
+                .set("upgrade.finalize", "false")
+                .open();
     }
 
     private <T extends AutoCloseable> T closeLater(T resource) {

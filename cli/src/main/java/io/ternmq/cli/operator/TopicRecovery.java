@@ -51,7 +51,7 @@ public final class TopicRecovery implements AutoCloseable {
         if (address.startsWith(CopyCommand.FILE)) {
             CopyCommand.check("--connect", address, true);
         }
-        this.queue = address.startsWith(CopyCommand.FILE) ? open(address) : server.api(context, Map.of());
+        this.queue = address.startsWith(CopyCommand.FILE) ? CopyCommand.openFile(address) : server.api(context, Map.of());
         this.target = new CopyEndpoint(EngineMQ.engineOf(queue), timeout, server.isDatabase());
         try {
             target.checkReachable();
@@ -59,10 +59,6 @@ public final class TopicRecovery implements AutoCloseable {
             queue.close();
             throw e;
         }
-    }
-
-    private static TernMQ open(String address) {
-        return TernMQ.at(address).set("retention.time", CopyCommand.KEEP_ALL).open();
     }
 
     /**
@@ -74,7 +70,7 @@ public final class TopicRecovery implements AutoCloseable {
         try {
             List<TopicAppend.Source> sources = new ArrayList<>();
             for (Path shard : shards) {
-                TernMQ source = open(CopyCommand.FILE + shard.toAbsolutePath());
+                TernMQ source = CopyCommand.openFile(CopyCommand.FILE + shard.toAbsolutePath());
                 opened.add(source);
                 var endpoint = new CopyEndpoint(EngineMQ.engineOf(source), timeout, false);
                 sources.add(new TopicAppend.Source(QueueCopy.source(endpoint, null), endpoint));
