@@ -15,7 +15,7 @@ import java.util.Optional;
  * server of its own. No fault hits these machines. Thread-safe.
  */
 public final class OutboxSite {
-    /** The statement that {@code docs/learn/outbox.md} gives for a rollback. */
+    /** The statement that {@code docs/operate/upgrade.md} gives for a rollback. */
     private static final String HAND_BACK = "UPDATE tern_outbox_waiting SET half = NULL WHERE half = 'outbox relay'";
 
     private final Testbed testbed;
