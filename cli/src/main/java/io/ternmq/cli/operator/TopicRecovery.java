@@ -51,7 +51,8 @@ public final class TopicRecovery implements AutoCloseable {
         if (address.startsWith(CopyCommand.FILE)) {
             CopyCommand.check("--connect", address, true);
         }
-        this.queue = address.startsWith(CopyCommand.FILE) ? CopyCommand.openFile(address) : server.api(context, Map.of());
+        this.queue =
+                address.startsWith(CopyCommand.FILE) ? CopyCommand.openFile(address) : server.api(context, Map.of());
         this.target = new CopyEndpoint(EngineMQ.engineOf(queue), timeout, server.isDatabase());
         try {
             target.checkReachable();

@@ -266,9 +266,7 @@ class NodeAdminTest {
                 .extracting(entry -> entry.json())
                 .satisfiesExactly(
                         writes -> assertThat(writes).contains("\"broker\":\"broker-1\""),
-                        group -> assertThat(group)
-                                .contains("[1000] ms")
-                                .doesNotContain("Backoff", "broker"));
+                        group -> assertThat(group).contains("[1000] ms").doesNotContain("Backoff", "broker"));
     }
 
     @Test
