@@ -103,6 +103,21 @@ class FailoverLeaseTest {
     }
 
     @Test
+    void acknowledgingTheLastOpenMessageKeepsTheEarlierAcknowledgements() {
+        List<Held> held = billing.take(3);
+        billing.acknowledge(held.subList(1, 3));
+        advance(3_000);
+        var audit = new GroupConfig("audit", true, true, false, 1, 16, true, Map.of(), RetryPolicy.CLASSIC);
+        // Offsets are written at most once a second, and another group causes this second's write.
+        assertThat(Consuming.of(shard, audit, "orders").take(1)).hasSize(1);
+        billing.acknowledge(held.get(0));
+        failOver();
+
+        advance(AFTER_GRACE_MS);
+        assertThat(taken()).isEmpty();
+    }
+
+    @Test
     void aLeaseOfMoreThanAMinuteAndAPlannedTransferCutNothingShort() {
         assertThat(billing.ask(1, 120_000, 0).held()).hasSize(1);
         failOver();

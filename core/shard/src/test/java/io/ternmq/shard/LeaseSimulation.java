@@ -76,6 +76,18 @@ final class LeaseSimulation {
             }
             step();
         }
+        if (random.nextInt(3) == 0) {
+            catchUp();
+        }
+    }
+
+    /** Closes the last open leases of idle queues, which ends their stored state. */
+    private void catchUp() {
+        shard.advance(1_000);
+        shard.advance(1_000);
+        shard.advance(LEASE_MS);
+        take(1 + random.nextInt(8));
+        book.held().forEach(this::acknowledge);
     }
 
     private void step() {
@@ -115,15 +127,19 @@ final class LeaseSimulation {
     private void acknowledge() {
         for (String body : book.held()) {
             if (random.nextBoolean()) {
-                Held held = book.held(body);
-                ShardFixture.Answer<LeaseStatus> answer =
-                        shard.tell(outcome -> shard.shard().leases().acknowledge(group.handle(held), outcome));
-                if (answer.result == LeaseStatus.DONE) {
-                    book.acknowledged(body);
-                } else if (answer.result == null) {
-                    book.uncertain(body);
-                }
+                acknowledge(body);
             }
+        }
+    }
+
+    private void acknowledge(String body) {
+        Held held = book.held(body);
+        ShardFixture.Answer<LeaseStatus> answer =
+                shard.tell(outcome -> shard.shard().leases().acknowledge(group.handle(held), outcome));
+        if (answer.result == LeaseStatus.DONE) {
+            book.acknowledged(body);
+        } else if (answer.result == null) {
+            book.uncertain(body);
         }
     }
 

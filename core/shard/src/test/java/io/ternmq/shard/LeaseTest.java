@@ -380,6 +380,21 @@ class LeaseTest {
     }
 
     @Test
+    void acknowledgingARedeliveryJustBeforeACrashKeepsTheEarlierAcknowledgements() {
+        send(3);
+        billing.acknowledge(billing.take(3).subList(1, 3));
+        shard.advance(1_000);
+        shard.advance(1_000);
+        shard.advance(Consuming.INVISIBLE_MS);
+        billing.acknowledge(billing.take(1));
+        disk.crash();
+        shard.reopenAfterCrash();
+
+        shard.advance(Consuming.INVISIBLE_MS + 100);
+        assertThat(taken(8)).isEmpty();
+    }
+
+    @Test
     void messagesLeasedByADeadProcessAreRedeliveredImmediately() {
         send(4);
         List<Held> held = billing.take(3);

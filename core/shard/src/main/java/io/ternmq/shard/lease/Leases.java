@@ -30,6 +30,7 @@ import io.ternmq.shard.permit.ShardPermits;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.LeasesChanged;
+import io.ternmq.shard.record.OffsetsCommitted;
 import io.ternmq.shard.record.QueuesTrimmed;
 import io.ternmq.shard.retry.SendBackCopier;
 import io.ternmq.shard.state.PendingProgress;
@@ -525,16 +526,35 @@ public final class Leases {
             return;
         }
         TopicLeases topic = queue.topic();
-        progress.commit(new CommittedOffset(topic.group(), topic.name(), queue.queueId(), queue.floorOffset()));
+        progress.commit(floor(queue));
         LeasesChanged changes = queue.toRecord(decision.nowMs());
         if (!changes.standing().isEmpty() || state.leases().contains(topic.group(), topic.name(), queue.queueId())) {
-            decision.append(changes);
+            append(queue, changes, decision);
         }
         if (queue.needsAnotherRecord()) {
             queue.markDirty();
         } else {
             topics.dropIfIdle(queue, decision.nowMs());
         }
+    }
+
+    /**
+     * Offsets are buffered, and until one is written, only the queue's stored leases say what was acknowledged above
+     * the previous one. A record that may end those leases is therefore written together with the offset.
+     */
+    private void append(QueueLeases queue, LeasesChanged changes, Decision decision) {
+        if (changes.standing().isEmpty()) {
+            CommittedOffset floor = floor(queue);
+            if (floor.offset() > state.progress().get(floor.group(), floor.topic(), floor.queueId())) {
+                progress.commit(floor); // replaces an older buffered offset
+                decision.append(new OffsetsCommitted(List.of(floor)));
+            }
+        }
+        decision.append(changes);
+    }
+
+    private static CommittedOffset floor(QueueLeases queue) {
+        return new CommittedOffset(queue.topic().group(), queue.topic().name(), queue.queueId(), queue.floorOffset());
     }
 
     public long heapBytes() {
@@ -637,7 +657,7 @@ public final class Leases {
             QueueRef ref = handle.queue();
             long persistedNextOffset = state.leases().nextOffset(ref.group(), ref.topic(), ref.queueId());
             if (persistedNextOffset >= 0 && decision.hasSpace(queue.recordBytes())) {
-                decision.append(queue.toPartialRecord(recorded, persistedNextOffset));
+                append(queue, queue.toPartialRecord(recorded, persistedNextOffset), decision);
             }
         }
         return status;
