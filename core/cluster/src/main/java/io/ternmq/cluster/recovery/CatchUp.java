@@ -102,8 +102,8 @@ public final class CatchUp {
     }
 
     /**
-     * Copies the missing data on the replica thread and leaves the log closed. Tries the leader first, because another
-     * follower may lag as much as this one.
+     * Copies the missing data on the replica thread and leaves the log closed. Lists Raft's leader first, so that the
+     * search for it does not wait for a node that is down.
      *
      * @return the new applied index
      */

@@ -18,6 +18,7 @@ import io.ternmq.shard.ShardLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -117,8 +118,8 @@ public final class LogFetcher {
     }
 
     /**
-     * Tries each source in turn until the local log is as complete as one of theirs and meets the requirement. The log
-     * must be closed.
+     * Tries the leader and then each other source, until the local log is as complete as one of theirs and meets the
+     * requirement. The log must be closed.
      *
      * @return the applied index reached
      * @throws IOException if this node is stopped or the disk fails
@@ -126,7 +127,7 @@ public final class LogFetcher {
     public AppliedIndex run(List<LogSource> sources, RequiredLog required) throws IOException {
         Map<String, String> problems = new TreeMap<>();
         for (int round = 0; !stopped.getAsBoolean(); round++) {
-            for (LogSource source : sources) {
+            for (LogSource source : leaderFirst(sources)) {
                 try {
                     // A divergent log is replaced only after every source has had the chance to continue it.
                     return fetch(new LogTransfer(source, stopped, LogTransfer::sleep), required, round > 0);
@@ -140,6 +141,27 @@ public final class LogFetcher {
             LogTransfer.sleep(PAUSE_MS);
         }
         throw new IOException("stopped during log catch-up: " + problems);
+    }
+
+    /**
+     * Only the leader decides which segments are freed, so only it can hold those that a copy still needs. Retention
+     * can overtake a copy from a follower. Sources that do not respond go last, so that they delay a copy only once.
+     */
+    private static List<LogSource> leaderFirst(List<LogSource> sources) {
+        List<LogSource> ordered = new ArrayList<>(sources);
+        for (LogSource source : sources) {
+            try {
+                if (source.status().serves()) {
+                    ordered.remove(source);
+                    ordered.add(0, source);
+                    break;
+                }
+            } catch (IOException unreachable) {
+                ordered.remove(source);
+                ordered.add(source);
+            }
+        }
+        return ordered;
     }
 
     private AppliedIndex fetch(LogTransfer transfer, RequiredLog required, boolean replacesDivergent)
@@ -272,7 +294,9 @@ public final class LogFetcher {
             }
             ShardFiles.move(staging, directory);
         } catch (IOException e) {
-            if (!(e instanceof UnusableSourceException) && !stopped.getAsBoolean()) {
+            if (e instanceof UnusableSourceException) {
+                LOG.warn("The copy from {} has failed, and will be resumed: {}", transfer.name(), e.getMessage());
+            } else if (!stopped.getAsBoolean()) {
                 ShardFiles.delete(staging); // the disk may be full
             }
             throw e;

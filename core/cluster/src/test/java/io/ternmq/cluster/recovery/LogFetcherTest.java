@@ -261,6 +261,22 @@ class LogFetcherTest {
     }
 
     @Test
+    void aCopyComesFromTheLeaderWhichHoldsItsSegments() throws IOException {
+        StoredReplica own = damaged(Fault.MISSING_LOG);
+        StoredReplica follower = node().apply(40, "a");
+        CommitLog ofFollower = open(follower);
+        StoredReplica leader = node().apply(40, "a");
+        leader.isServing = true;
+        CommitLog ofLeader = open(leader);
+
+        restore(own, follower.serve(ofFollower, () -> {}), leader.serve(ofLeader, () -> {}));
+
+        assertThat(ofLeader.copiedFromPosition()).isLessThan(ofLeader.endPosition());
+        assertThat(ofFollower.copiedFromPosition()).isEqualTo(Long.MAX_VALUE);
+        assertThat(isFitToVote(own)).isTrue();
+    }
+
+    @Test
     void aSourceThatIsBehindDoesNotCompleteALog() throws IOException {
         StoredReplica own = damaged(Fault.MISSING_LOG);
         LogSource behind = serve(node().apply(20, "a"));
