@@ -1,5 +1,6 @@
 package io.ternmq.cli.operator;
 
+import io.ternmq.admin.ClusterAdmin.UpgradeStatus;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.LeafCommand;
 import io.ternmq.cli.command.ServerOptions;
@@ -32,12 +33,13 @@ final class UpgradeFinalizeCommand extends LeafCommand {
     @Override
     public Integer call() throws IOException {
         return server.administer(context, admin -> {
-            int newest = UpgradeStatusCommand.status(admin.cluster()).newestLevel();
-            int wanted = level != null ? level : newest;
+            UpgradeStatus status = UpgradeStatusCommand.status(admin.cluster());
+            int wanted = level != null ? level : status.newestLevel();
             boolean isChanged = admin.cluster().finalizeUpgrade(wanted);
             return printResult(
                     Map.of("level", wanted, "changed", isChanged),
-                    (isChanged ? "finalized" : "nothing to change") + ": the feature level is " + wanted);
+                    (isChanged ? "finalized" : "nothing to change") + ": the feature level is " + wanted
+                            + UpgradeStatusCommand.olderLeaderHint(status).orElse(""));
         });
     }
 }

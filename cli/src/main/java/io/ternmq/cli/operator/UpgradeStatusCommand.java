@@ -6,8 +6,10 @@ import io.ternmq.admin.ClusterAdmin.UpgradeStatus;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.LeafCommand;
 import io.ternmq.cli.command.ServerOptions;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,9 +37,17 @@ final class UpgradeStatusCommand extends LeafCommand {
                     Map.of("level", status.level(), "newestLevel", status.newestLevel()),
                     "feature level " + status.level()
                             + (status.level() == status.newestLevel()
-                                    ? ", the newest"
+                                    ? olderLeaderHint(status).orElse(", the newest")
                                     : "; 'tern upgrade finalize' raises it to " + status.newestLevel()));
         });
+    }
+
+    /** The leader gives the status. During a rolling upgrade, its newest level can be below that of this program. */
+    static Optional<String> olderLeaderHint(UpgradeStatus status) {
+        int known = FeatureLevel.NEWEST.number();
+        return status.newestLevel() < known
+                ? Optional.of("; level " + known + " needs a newer version on every node")
+                : Optional.empty();
     }
 
     /** A leader of version 0.1 only says that it does not know the operation, so this adds the nodes' versions. */

@@ -217,6 +217,9 @@ class ClusterProblemsTest {
         views(0).awaitBeginOverHttp(MIXED_VERSIONS); // the leader itself serves the broker port
         assertThat(views(0).http().text("GET", "problems", "")).doesNotContain("task-failed");
         assertThat(nodes[2].output()).doesNotContain("monitor.problems");
+        for (String command : List.of("upgrade status", "upgrade finalize")) {
+            assertThat(views(0).tern(command)).contains("level 5 needs a newer version on every node");
+        }
 
         // The older node logs this problem in its own words, and notifies by its own rules.
         var withoutLog = new ProblemViews("tern://" + address(0), ports.get(0) + HTTP_PORT_ABOVE, null);
@@ -236,7 +239,7 @@ class ClusterProblemsTest {
     }
 
     /** Returns the directory of version 0.3, the last one without a list of problems. */
-    private static String released() throws IOException {
+    static String released() throws IOException {
         String given = System.getProperty("ternmq.released");
         if (given != null) {
             return given;
