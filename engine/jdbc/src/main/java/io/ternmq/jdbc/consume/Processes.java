@@ -6,6 +6,7 @@ import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.jdbc.topic.JdbcNames;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -303,6 +304,19 @@ final class Processes {
             }
         }
         return problems;
+    }
+
+    /** Returns the running processes of releases before 0.4, each with the groups that it consumes for. */
+    Map<String, List<String>> beforeRelease4(Connection connection) throws SQLException {
+        Map<String, List<String>> groups = new TreeMap<>();
+        for (Row row : read(connection, nowMs -> {})) {
+            if (ProcessIds.isBeforeRelease4(row.id())) {
+                groups.put(
+                        row.id(),
+                        row.members().stream().map(Registration::group).toList());
+            }
+        }
+        return groups;
     }
 
     void leave(Connection connection) throws SQLException {

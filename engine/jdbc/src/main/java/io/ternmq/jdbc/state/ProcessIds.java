@@ -82,9 +82,11 @@ public final class ProcessIds {
 
     /** Returns the running processes of releases before 0.4, whatever their schema version. */
     public static List<String> beforeRelease4(Connection connection, Dialect dialect) throws SQLException {
-        return running(connection, dialect)
-                .filter(id -> !id.contains("" + VERSION_3 + RELEASE_4) && !id.contains("" + OLD_SCHEMA + RELEASE_4))
-                .toList();
+        return running(connection, dialect).filter(ProcessIds::isBeforeRelease4).toList();
+    }
+
+    public static boolean isBeforeRelease4(String id) {
+        return !id.contains("" + VERSION_3 + RELEASE_4) && !id.contains("" + OLD_SCHEMA + RELEASE_4);
     }
 
     static void requireNone(List<String> behind, String feature) {
