@@ -250,6 +250,9 @@ class TeamOperationsTest {
                         AccountAdmin.Mode.CREATE);
         ServerAdmin team = connect(port, "shop");
 
+        // A dead letter is listed before its group's offset has passed it. Only the bonus then remains.
+        await().atMost(PATIENCE)
+                .until(() -> operator.groups().get(other.group()).lagMessages() == 1);
         String before = state(other);
         for (AdminOperation operation : operations()) {
             for (boolean mixesInOwnGroup : List.of(false, true)) {
