@@ -297,7 +297,7 @@ final class LogTransfer {
         if (++requestCount % REQUESTS_PER_STATUS == 0) {
             observeGrowth();
         }
-        pause(throttle.delayMs());
+        pause(throttle.takeDelayMs());
         try {
             ByteBuffer response = source.request(request, position);
             throttle.charge(response.remaining());

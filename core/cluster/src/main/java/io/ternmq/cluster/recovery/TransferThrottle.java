@@ -5,13 +5,11 @@ package io.ternmq.cluster.recovery;
  * its clients, and each round of a catch-up may halve the lag, however fast they write. Single-threaded.
  */
 final class TransferThrottle {
-    /** For each request of one MiB. */
-    private static final long DELAY_MS = 16;
-
+    private static final long BYTES_PER_MS = (64 << 20) / 1_000;
     private static final int CREDIT_PER_NEW_BYTE = 2;
 
     private long sourceEnd = -1;
-    /** The bytes that may be read without a delay. The last such response may overdraw them. */
+    /** The bytes that may be read without a delay; negative once the responses have exceeded them. */
     private long creditBytes;
 
     void observeEnd(long position) {
@@ -21,14 +19,14 @@ final class TransferThrottle {
         sourceEnd = Math.max(sourceEnd, position);
     }
 
-    /** Returns how long to wait before the next request. */
-    long delayMs() {
-        return creditBytes > 0 ? 0 : DELAY_MS;
+    /** Returns how long the caller must wait before the next request, and credits that time. */
+    long takeDelayMs() {
+        long delayMs = Math.max(0, -creditBytes) / BYTES_PER_MS;
+        creditBytes += delayMs * BYTES_PER_MS;
+        return delayMs;
     }
 
     void charge(int responseBytes) {
-        if (creditBytes > 0) {
-            creditBytes -= responseBytes;
-        }
+        creditBytes -= responseBytes;
     }
 }
