@@ -68,6 +68,9 @@ public interface Producer {
      * transaction. The message is held back while the transaction is open, and stays scheduled if the transaction
      * rolls back.
      *
+     * <p>A send that was retried after a lost response may have stored the message twice, unless its topic has a
+     * deduplication window. The receipt cancels only the copy of the last attempt.
+     *
      * @param receipt the receipt of a delayed message
      * @return whether the message was cancelled or already delivered
      * @throws IllegalArgumentException if the message was not delayed
