@@ -5,6 +5,7 @@
     </encoder>
   </appender>
   <logger name="org.apache.kafka.common.config" level="WARN"/>
+  <logger name="io.ternmq.runtime.send.SendAttempts" level="DEBUG"/>
   <root level="${ternmq.log-level:-INFO}">
     <appender-ref ref="console"/>
   </root>

@@ -333,6 +333,10 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
     private void retryOrFail(@Nullable Partition partition, Throwable cause) {
         if (cause instanceof OutcomeUnknownException unanswered) {
             unknown = unanswered;
+            LOG.debug(
+                    "A send to {} has an unknown outcome, so a retry may store it twice: {}",
+                    partition,
+                    unanswered.getMessage());
         }
         if (cause instanceof StaleRouteException) {
             redirect(cause);

@@ -129,6 +129,8 @@ public enum Type {
     NO_QUORUM,
     /** The node stood for election in the shard whose number is the value. */
     ELECTION,
+    /** Another node has stood for election in the shard whose number is the value, and this leader has not noticed. */
+    STALE_LEADER,
     /** A process exited by itself. It is OK if a fault explains that. */
     EXIT,
     /** A period without faults. It starts when all faults are healed. */

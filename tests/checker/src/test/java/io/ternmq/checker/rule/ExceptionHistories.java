@@ -205,6 +205,28 @@ final class ExceptionHistories {
                         s -> acknowledged(s).value(Type.ELECTION, 1, OK).deliver("a", OK)),
                 row(
                         Rule.LEASES,
+                        "a later election replaces a leader that responds",
+                        s -> acknowledged(s).pass(3).deposeLeader(2).deliver("a", OK),
+                        s -> acknowledged(s).pass(3).deposeLeader(0).deliver("a", OK)),
+                row(
+                        Rule.LEASES,
+                        "the leader stalls long after the acknowledgement",
+                        s -> acknowledged(s).pass(5).deposeLeader(2).deliver("a", OK),
+                        s -> acknowledged(s).pass(7).deposeLeader(2).deliver("a", OK)),
+                row(
+                        Rule.DELAYS,
+                        "a cancelled message arrives after the old leader has stepped down",
+                        s -> s.deposeLeader(8)
+                                .sendSlowly("a")
+                                .of("a", Type.CANCEL, OK)
+                                .read("a"),
+                        s -> s.deposeLeader(8)
+                                .pass(2)
+                                .sendSlowly("a")
+                                .of("a", Type.CANCEL, OK)
+                                .read("a")),
+                row(
+                        Rule.LEASES,
                         "the leader only pauses",
                         s -> acknowledged(s).pause(LEADER).pass(5).crash(LEADER).deliver("a", OK),
                         s -> acknowledged(s).pause(LEADER).pass(5).deliver("a", OK)),

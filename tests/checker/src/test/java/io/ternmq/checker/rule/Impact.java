@@ -19,6 +19,9 @@ final class Impact {
     /** Exits and votes are found by polling, and a leader stops serving before its successor stands for election. */
     private static final long MARGIN_MICROS = SECOND_MICROS;
 
+    /** Followers wait up to 2 s for a silent leader, and as long again if their first attempt finds no majority. */
+    private static final long SILENCE_MICROS = 4 * SECOND_MICROS;
+
     /** With three replicas, so many followers take the quorum with them. */
     private static final int FOLLOWERS_OF_QUORUM = 2;
 
@@ -40,10 +43,11 @@ final class Impact {
     }
 
     private Stream<Operation> ofShard(Type type) {
-        return history.stream(type)
-                .filter(event -> event.overlaps(fromMicros, toMicros))
-                .filter(event ->
-                        shard == Operation.ANY_SHARD || event.value() == Operation.ANY_SHARD || event.value() == shard);
+        return history.stream(type).filter(event -> event.overlaps(fromMicros, toMicros) && concernsShard(event));
+    }
+
+    private boolean concernsShard(Operation event) {
+        return shard == Operation.ANY_SHARD || event.value() == Operation.ANY_SHARD || event.value() == shard;
     }
 
     Set<String> leaders() {
@@ -58,6 +62,17 @@ final class Impact {
 
     boolean hasElection() {
         return ofShard(Type.ELECTION).findAny().isPresent();
+    }
+
+    /**
+     * A busy machine can stall a leader without any injected fault. Unlike a leader that hands its shard over, a
+     * stalled one notices the election late. Its stall began before the election, since the followers wait for it.
+     */
+    private boolean hasStalledLeader() {
+        return history.stream(Type.STALE_LEADER)
+                .filter(stale -> stale.isOk() && stale.endMicros() - stale.startMicros() > MARGIN_MICROS)
+                .filter(stale -> stale.startMicros() + Recovery.LIMIT_MICROS >= fromMicros)
+                .anyMatch(stale -> concernsShard(stale) && stale.overlaps(fromMicros, toMicros + SILENCE_MICROS));
     }
 
     /** Returns whether the shard's leader stopped or changed, and so lost what it had only in memory. */
@@ -93,7 +108,10 @@ final class Impact {
                 .filter(machine -> isNode(machine) && !leaders.contains(machine))
                 .distinct()
                 .count();
-        return followers >= FOLLOWERS_OF_QUORUM || outages.stream().anyMatch(involved::containsAll) || hasElection();
+        return followers >= FOLLOWERS_OF_QUORUM
+                || outages.stream().anyMatch(involved::containsAll)
+                || hasElection()
+                || hasStalledLeader();
     }
 
     /** Returns whether a fault may have kept the shard's changes from the node. */

@@ -75,6 +75,11 @@ final class Script {
         return this;
     }
 
+    /** Holds an election in the first shard, which its leader notices only after so many seconds. */
+    Script deposeLeader(int seconds) {
+        return add(Type.ELECTION, Outcome.OK).during(Type.STALE_LEADER, stale -> stale.pass(seconds));
+    }
+
     Script limitKeysToOne() {
         return subscribe().value(Type.LIMIT_KEYS, 1, Outcome.OK).pass(6);
     }

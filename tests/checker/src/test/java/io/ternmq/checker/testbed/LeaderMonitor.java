@@ -14,6 +14,7 @@ final class LeaderMonitor {
     private final Recorder recorder;
     private final Map<NodeFiles, NodeFiles.Vote> votes = new HashMap<>();
     private final Map<NodeFiles, Recorder.Call> leaders = new HashMap<>();
+    private final Map<NodeFiles, Recorder.Call> staleLeaders = new HashMap<>();
 
     LeaderMonitor(ServerTarget target) {
         this.target = target;
@@ -23,7 +24,7 @@ final class LeaderMonitor {
     void poll() {
         var standalone = new NodeFiles(target.hosts().get(0), Operation.ANY_SHARD);
         if (!target.layout().isCluster()) {
-            begin(standalone);
+            begin(leaders, Type.LEADER, standalone);
             return;
         }
         end(standalone);
@@ -41,8 +42,13 @@ final class LeaderMonitor {
             return;
         }
         replica.vote().ifPresent(vote -> onVote(replica, vote));
-        if (replica.machine().isDown() && leaders.containsKey(replica) && hasSuccessor(replica)) {
+        if (!leaders.containsKey(replica) || !hasSuccessor(replica)) {
+            return;
+        }
+        if (replica.machine().isDown()) {
             end(replica);
+        } else {
+            begin(staleLeaders, Type.STALE_LEADER, replica);
         }
     }
 
@@ -55,7 +61,8 @@ final class LeaderMonitor {
             end(replica);
             return;
         }
-        begin(replica);
+        end(staleLeaders, replica);
+        begin(leaders, Type.LEADER, replica);
         recorder.record(Operation.of(replica.machine().name(), Type.ELECTION)
                 .value(replica.shard())
                 .detail("term " + vote.term()));
@@ -67,14 +74,19 @@ final class LeaderMonitor {
                         && votes.get(other).term() > votes.get(replica).term());
     }
 
-    private void begin(NodeFiles replica) {
-        leaders.computeIfAbsent(
+    private void begin(Map<NodeFiles, Recorder.Call> periods, Type type, NodeFiles replica) {
+        periods.computeIfAbsent(
                 replica,
                 leader -> recorder.invoke(
-                        Operation.of(leader.machine().name(), Type.LEADER).value(leader.shard())));
+                        Operation.of(leader.machine().name(), type).value(leader.shard())));
     }
 
     private void end(NodeFiles replica) {
-        Optional.ofNullable(leaders.remove(replica)).ifPresent(call -> call.complete(Outcome.OK));
+        end(leaders, replica);
+        end(staleLeaders, replica);
+    }
+
+    private static void end(Map<NodeFiles, Recorder.Call> periods, NodeFiles replica) {
+        Optional.ofNullable(periods.remove(replica)).ifPresent(call -> call.complete(Outcome.OK));
     }
 }
