@@ -4,6 +4,7 @@ import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeIdentity;
 import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.peer.PeerPoller;
+import io.ternmq.cluster.peer.StatusConnection;
 import io.ternmq.cluster.proxy.LeaderProxy.ServingNode;
 import java.io.IOException;
 import java.util.Objects;
@@ -25,17 +26,9 @@ public final class LeaderMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderMonitor.class);
     private static final long ROUND_MS = 50;
     private static final long POLL_INTERVAL_MS = 500;
-    /**
-     * How long to wait for the leader's response to a poll. It is short because a leader that is shutting down does not
-     * respond, and clients have to wait until the next leader is found.
-     */
-    private static final long RESPONSE_TIMEOUT_MS = 300;
 
-    /**
-     * The maximum poll timeout. While no leader is known, the timeout doubles each time it expires. Without the
-     * doubling, a node that is too busy to connect within the short timeout would never find its leader.
-     */
-    private static final long SEARCH_TIMEOUT_MS_MAX = 2_400;
+    /** It is long, because a new connection would only add to the load of a leader that is too busy to respond. */
+    private static final long RESPONSE_TIMEOUT_MS = 2_400;
 
     public record Leader(RaftPeer node, RaftGroup group) {}
 
@@ -44,10 +37,10 @@ public final class LeaderMonitor implements AutoCloseable {
     private final Consumer<NodeStatus> statusListener;
     private final LongSupplier roomBytes;
     private final EpochClock clock;
+    private final @Nullable NodeIdentity identity;
     private final PeerPoller rounds;
-    private @Nullable RaftPeer polled;
+    private @Nullable StatusConnection connection;
     private long nextMs;
-    private long timeoutMs = RESPONSE_TIMEOUT_MS;
     private @Nullable ServingNode lastNotified;
 
     /**
@@ -69,6 +62,7 @@ public final class LeaderMonitor implements AutoCloseable {
         this.statusListener = statusListener;
         this.roomBytes = roomBytes;
         this.clock = clock;
+        this.identity = identity;
         this.rounds = new PeerPoller("tern-leader-monitor", identity, RESPONSE_TIMEOUT_MS);
     }
 
@@ -76,44 +70,45 @@ public final class LeaderMonitor implements AutoCloseable {
         rounds.start(this::poll, ROUND_MS);
     }
 
+    /** A round does not wait long for a response, so that a silent leader cannot delay the switch to its successor. */
     private void poll() {
         Leader current = leader.get();
-        if (current == null) {
-            polled = null;
-            rounds.disconnect();
+        if (connection != null && (current == null || !connection.leadsTo(current.node()))) {
+            disconnect();
             notifyListener(null);
+        }
+        if (current == null) {
             return;
+        }
+        if (connection == null) {
+            connection = new StatusConnection(current.node(), current.group(), identity, RESPONSE_TIMEOUT_MS);
+            nextMs = 0;
         }
         long nowMs = clock.time();
-        if (current.node().equals(polled) && nowMs < nextMs && nowMs >= nextMs - POLL_INTERVAL_MS) {
+        if (nowMs < nextMs && nowMs >= nextMs - POLL_INTERVAL_MS) {
             return;
         }
-        if (lastNotified != null || !current.node().equals(polled)) {
-            timeoutMs = RESPONSE_TIMEOUT_MS;
-        }
-        polled = current.node();
+        nextMs = 0;
         try {
-            NodeStatus status = rounds.peers(current.group(), timeoutMs)
-                    .status(current.node().getId(), roomBytes.getAsLong());
-            statusListener.accept(status);
-            String host = NodeAddress.parse(status.address()).host();
-            notifyListener(status.serves() ? new ServingNode(host, status.ports(), status.relayKey()) : null);
-            nextMs = clock.time() + (status.serves() ? POLL_INTERVAL_MS : 0);
+            connection.poll(roomBytes, ROUND_MS).ifPresent(this::onStatus);
         } catch (IOException e) {
             // The leader may just be busy, so its proxied connections are not closed here.
             LOG.debug("The leader does not respond", e);
-            rounds.disconnect();
-            nextMs = 0;
-            timeoutMs = Math.min(2 * timeoutMs, SEARCH_TIMEOUT_MS_MAX);
-            if (!isStillLeader(current)) {
-                notifyListener(null);
-            }
         }
     }
 
-    private boolean isStillLeader(Leader current) {
-        Leader now = leader.get();
-        return now != null && now.node().equals(current.node());
+    private void onStatus(NodeStatus status) {
+        statusListener.accept(status);
+        String host = NodeAddress.parse(status.address()).host();
+        notifyListener(status.serves() ? new ServingNode(host, status.ports(), status.relayKey()) : null);
+        nextMs = clock.time() + (status.serves() ? POLL_INTERVAL_MS : 0);
+    }
+
+    private void disconnect() {
+        if (connection != null) {
+            connection.close();
+            connection = null;
+        }
     }
 
     private void notifyListener(@Nullable ServingNode node) {
@@ -125,6 +120,6 @@ public final class LeaderMonitor implements AutoCloseable {
 
     @Override
     public void close() {
-        rounds.close();
+        rounds.close(this::disconnect);
     }
 }

@@ -16,7 +16,6 @@ public final class PeerCache {
     private final long timeoutMs;
     private @Nullable RaftGroup group;
     private @Nullable Peers peers;
-    private long peersTimeoutMs;
 
     /** @param identity the local TLS identity; null without inter-node TLS */
     public PeerCache(@Nullable NodeIdentity identity, long timeoutMs) {
@@ -24,19 +23,14 @@ public final class PeerCache {
         this.timeoutMs = timeoutMs;
     }
 
-    public Peers of(RaftGroup nodes) {
-        return of(nodes, timeoutMs);
-    }
-
-    synchronized Peers of(RaftGroup nodes, long responseTimeoutMs) {
+    public synchronized Peers of(RaftGroup nodes) {
         Peers known = peers;
-        if (known != null && isCached(nodes) && responseTimeoutMs == peersTimeoutMs) {
+        if (known != null && isCached(nodes)) {
             return known;
         }
         disconnect();
-        Peers created = new Peers(nodes, identity, responseTimeoutMs);
+        Peers created = new Peers(nodes, identity, timeoutMs);
         peers = created;
-        peersTimeoutMs = responseTimeoutMs;
         group = nodes;
         return created;
     }

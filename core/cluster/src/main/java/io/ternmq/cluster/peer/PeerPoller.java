@@ -61,11 +61,6 @@ public final class PeerPoller implements AutoCloseable {
         return cache.of(nodes);
     }
 
-    /** Like {@link #peers(RaftGroup)}, with another response timeout. */
-    public Peers peers(RaftGroup nodes, long timeoutMs) {
-        return cache.of(nodes, timeoutMs);
-    }
-
     /** Closes the connections; the next use reopens them. Call only from within a polling round. */
     public void disconnect() {
         cache.disconnect();
@@ -76,5 +71,11 @@ public final class PeerPoller implements AutoCloseable {
     public void close() {
         isClosed = true;
         rounds.execute(this::disconnect);
+    }
+
+    /** Like {@link #close()}, and runs a task after the last round. */
+    public void close(Runnable cleanUp) {
+        close();
+        rounds.execute(cleanUp);
     }
 }
