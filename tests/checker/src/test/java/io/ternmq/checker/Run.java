@@ -64,7 +64,8 @@ final class Run {
         this.output = output;
         recorder = new Recorder(output, "run");
         reader = new HistoryReader(output);
-        testbed = new Testbed(scratch, output, recorder, scenario.jvm(), scenario.disks());
+        testbed = new Testbed(
+                scratch, output, recorder, scenario.jvm(), scenario.disks(), scenario.target() == Deployment.GROWTH);
         outbox = scenario.target()
                 .database()
                 .filter(kind -> scenario.target().hasOutbox())

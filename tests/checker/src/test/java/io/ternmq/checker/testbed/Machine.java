@@ -40,6 +40,7 @@ public final class Machine {
     private final Recorder recorder;
     private final FaultLibrary faults;
     private final Map<String, String> environment;
+    private final List<String> commandPrefix;
     private Disk disk;
     private List<String> command = List.of();
     private Process process;
@@ -62,6 +63,7 @@ public final class Machine {
         this.recorder = testbed.recorder();
         this.faults = new FaultLibrary(testbed.library(), diskDirectory, address);
         this.environment = new ConcurrentHashMap<>(testbed.environment());
+        this.commandPrefix = testbed.commandPrefix();
     }
 
     public String name() {
@@ -281,7 +283,8 @@ public final class Machine {
     }
 
     private Process launch(List<String> words, Path output, Path errors) {
-        var builder = new ProcessBuilder(words)
+        var builder = new ProcessBuilder(
+                        Stream.concat(commandPrefix.stream(), words.stream()).toList())
                 .directory(diskDirectory.getParent().toFile())
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
                 .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()));

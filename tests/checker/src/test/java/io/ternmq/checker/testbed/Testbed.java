@@ -37,6 +37,7 @@ public final class Testbed {
     private final Network network;
     private final Jvm jvm;
     private final Disks disks;
+    private final boolean isCrowded;
     private final List<Machine> machines = new CopyOnWriteArrayList<>();
 
     /** The sizes that the machines' disks have in turn. */
@@ -56,8 +57,11 @@ public final class Testbed {
     /**
      * @param scratch an empty directory, which becomes a file system in memory
      * @param output for the logs
+     * @param isCrowded whether the run has enough machines to saturate a small host
      */
-    public Testbed(Path scratch, Path output, Recorder recorder, Jvm jvm, Disks disks) throws IOException {
+    public Testbed(Path scratch, Path output, Recorder recorder, Jvm jvm, Disks disks, boolean isCrowded)
+            throws IOException {
+        this.isCrowded = isCrowded;
         this.disks = disks;
         this.jvm = jvm;
         network = new Network(recorder);
@@ -110,6 +114,15 @@ public final class Testbed {
 
     public Recorder recorder() {
         return recorder;
+    }
+
+    /**
+     * Returns the words that precede each command. Linux divides the CPU among sessions first, and then among their
+     * threads. In one session, the many threads of busy nodes would starve a JVM that starts or collects garbage on one
+     * thread. Other runs stay in the caller's session, so that they do not take the CPU from tests beside them.
+     */
+    List<String> commandPrefix() {
+        return isCrowded ? List.of("setsid") : List.of();
     }
 
     Path scratch() {
