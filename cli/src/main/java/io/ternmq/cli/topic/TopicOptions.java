@@ -10,6 +10,7 @@ import io.ternmq.cli.command.ServerOptions;
 import io.ternmq.cli.terminal.Fields;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.attribute.TopicSetting;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +40,7 @@ final class TopicOptions {
     private static final String RETENTION_TIME = TopicSetting.RETENTION_TIME.key();
     private static final String RETENTION_SIZE = TopicSetting.RETENTION_SIZE.key();
     private static final String DEFAULT = "default";
+    private static final String COMPACT_AND_DELETE = "compact,delete";
 
     @Option(names = "--partitions", paramLabel = "N", description = "number of partitions in all shards together")
     private @Nullable Integer total;
@@ -62,7 +64,8 @@ final class TopicOptions {
     @Option(
             names = "--cleanup",
             paramLabel = "POLICY",
-            description = "cleanup policy: delete, or compaction, which keeps the newest message of each key")
+            description = "cleanup policy: delete; compaction, which keeps the newest message of each key; or "
+                    + "compact,delete, which also applies the retention")
     private @Nullable String cleanup;
 
     @Option(
@@ -96,18 +99,22 @@ final class TopicOptions {
         }
         server.requireServerFor("--permission", permission);
         server.requireServerFor("--cleanup", cleanup);
+        CleanupPolicy policy = cleanup == null ? null : checkedCleanup(cleanup);
         String access = permission == null ? null : checkedPermission(permission);
         return new TopicAdmin.Change(
                 queueCount,
                 type == null ? null : checkedType(type),
-                cleanup == null ? null : isCompaction(cleanup),
+                policy == null ? null : policy.compacts(),
                 access == null ? null : !access.equals(WRITE_ONLY),
                 access == null ? null : !access.equals(READ_ONLY),
-                attributes());
+                attributes(policy));
     }
 
-    private @Nullable Map<String, String> attributes() {
+    private @Nullable Map<String, String> attributes(@Nullable CleanupPolicy policy) {
         Map<String, String> attributes = new LinkedHashMap<>();
+        if (policy != null && policy.compacts()) {
+            attributes.put(TopicSetting.CLEANUP_POLICY.key(), policy.deletes() ? COMPACT_AND_DELETE : policy.name());
+        }
         put(attributes, DEDUPLICATION, deduplicate, OFF);
         put(attributes, RETENTION_TIME, retention, DEFAULT);
         put(attributes, RETENTION_SIZE, retentionSize, OFF);
@@ -167,12 +174,21 @@ final class TopicOptions {
         return permission;
     }
 
-    private static boolean isCompaction(String text) {
-        return switch (text.toLowerCase(Locale.ROOT)) {
-            case "compaction", "compact" -> true;
-            case "delete" -> false;
-            default -> throw new UsageException("--cleanup: '" + text + "' (expected: delete or compaction)");
-        };
+    private static CleanupPolicy checkedCleanup(String text) {
+        CleanupPolicy policy = text.isEmpty() ? null : CleanupPolicy.parse(text);
+        if (policy == null) {
+            throw new UsageException("--cleanup: '" + text + "' (expected: delete, compaction or compact,delete)");
+        }
+        return policy;
+    }
+
+    private static String cleanup(TopicView topic) {
+        if (!topic.compacted()) {
+            return "delete";
+        }
+        return CleanupPolicy.of(topic.attributes()) == CleanupPolicy.COMPACTION_AND_DELETE
+                ? COMPACT_AND_DELETE
+                : "compaction";
     }
 
     Optional<String> givenType() {
@@ -208,7 +224,7 @@ final class TopicOptions {
         }
         if (Lookups.hasSettings(admin)) {
             fields.put("permission", permission(topic));
-            fields.put("cleanup", topic.compacted() ? "compaction" : "delete");
+            fields.put("cleanup", cleanup(topic));
         }
         fields.put("deduplicate", deduplication(topic).orElse(OFF));
         fields.put("retention", topic.attributes().getOrDefault(RETENTION_TIME, DEFAULT));

@@ -172,6 +172,18 @@ class ClientCommandsTest {
     }
 
     @Test
+    void changesBetweenAllCleanupPolicies() {
+        tern.succeed("topic create prices --cleanup compact,delete");
+        tern.succeed("topic describe prices --json");
+        assertThat(tern.json().text("cleanup", "")).isEqualTo("compact,delete");
+
+        for (String policy : List.of("compaction", "compact,delete", "delete")) {
+            tern.succeed("topic set prices --cleanup " + policy + " --json");
+            assertThat(tern.json().text("cleanup", "")).isEqualTo(policy);
+        }
+    }
+
+    @Test
     void looksAfterTopics() {
         tern.succeed("topic create invoices --queues 3");
         assertThat(tern.out()).isEqualTo("topic invoices has 3 partitions\n");

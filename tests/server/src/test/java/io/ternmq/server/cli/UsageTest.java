@@ -122,7 +122,7 @@ class UsageTest {
                 "group set g --retry-delays 1s..x      | --retry-delays: 'x' (expected: a duration",
                 "group set g --rate 1000000001         | --rate: '1000000001' (expected: a number, 0..1000000000)",
                 "group set g --consuming maybe         | --consuming: 'maybe' (expected: on or off)",
-                "topic set t --cleanup shred           | --cleanup: 'shred' (expected: delete or compaction)",
+                "topic set t --cleanup shred           | --cleanup: 'shred' (expected: delete, compaction or compact,delete)",
                 "topic set t --permission all          | --permission: 'all' (expected: read-write,",
                 "dlq purge g                           | needs a confirmation; add --yes",
                 "bench --threads 0                     | --threads: '0' (expected: a number, 1..1024)",
