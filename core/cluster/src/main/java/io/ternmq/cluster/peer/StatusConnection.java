@@ -48,6 +48,9 @@ public final class StatusConnection implements AutoCloseable {
             return Optional.empty();
         } catch (ExecutionException e) {
             requests.execute(cache::disconnect); // a connection that was refused waits before it tries again
+            if (e.getCause() instanceof RuntimeException unexpected) {
+                throw unexpected;
+            }
             throw new IOException(node.getId() + " has not reported its status", e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -2,6 +2,7 @@ package io.ternmq.cluster.peer;
 
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeMembership;
+import io.ternmq.cluster.peer.Observers.Observer;
 import io.ternmq.cluster.storage.AppliedIndex;
 import io.ternmq.fixtures.FreePorts;
 import io.ternmq.log.LogEnd;
@@ -27,6 +28,7 @@ public final class StatusServer implements AutoCloseable {
     private final AtomicInteger requests = new AtomicInteger();
     private final RaftServer server;
     private volatile Executor responder = Runnable::run;
+    private volatile List<Observer> observers = List.of();
 
     public StatusServer(Path directory) throws IOException {
         server = RaftServer.newBuilder()
@@ -60,7 +62,7 @@ public final class StatusServer implements AutoCloseable {
                 0,
                 number,
                 0,
-                List.of(),
+                observers,
                 NodeStatus.Phase.STARTED,
                 0,
                 "",
@@ -71,6 +73,10 @@ public final class StatusServer implements AutoCloseable {
 
     public void respondOn(Executor executor) {
         responder = executor;
+    }
+
+    void reportObservers(List<Observer> reported) {
+        observers = reported;
     }
 
     public int requestCount() {
