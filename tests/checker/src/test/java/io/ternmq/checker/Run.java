@@ -175,6 +175,7 @@ final class Run {
                 rounds.add(spare.remove(0));
             }
         }
+        target.backUpFreedSegments(); // the last fault may have been a restore, which leaves a server without a backup
         boolean unused = Time.await(GOAL_TIMEOUT, POLL_INTERVAL, this::hasReachedGoals);
         return drain();
     }

@@ -48,6 +48,7 @@ public final class ServerTarget implements Target {
     private volatile Layout layout;
     private final Version applicationVersion;
     private final boolean erasesSoon;
+    private final boolean keepsFreedSegments;
     private final List<String> settings = new ArrayList<>();
     private final List<Machine> hosts;
     private final List<Machine> members = new CopyOnWriteArrayList<>();
@@ -111,6 +112,7 @@ public final class ServerTarget implements Target {
         this.layout = layout;
         this.applicationVersion = applicationVersion;
         this.erasesSoon = needs.archive();
+        this.keepsFreedSegments = needs.archive() && needs.history();
         int hostCount = layout.isCluster() ? layout.nodes() + 1 : 1;
         hosts = IntStream.rangeClosed(1, layout.grows() ? GROWN_NODES : hostCount)
                 .mapToObj(number -> testbed.add("node" + number, 10 + number))
@@ -519,6 +521,13 @@ public final class ServerTarget implements Target {
 
     public ProblemLists problems() {
         return new ProblemLists(testbed.recorder(), operatorRest);
+    }
+
+    @Override
+    public void backUpFreedSegments() {
+        if (keepsFreedSegments) {
+            Backups.Backup unused = backups.take();
+        }
     }
 
     @Override

@@ -34,6 +34,9 @@ public interface Target {
      */
     default void awaitNoProblems(List<String> lasting) {}
 
+    /** Takes a backup if the servers keep the files of freed segments until the next one. */
+    default void backUpFreedSegments() {}
+
     /** Records the disk space of each commit log. */
     default void recordLogSizes() {}
 
