@@ -8,6 +8,7 @@ import io.ternmq.bench.compare.ClusterBench;
 import io.ternmq.bench.compare.CompactionBench;
 import io.ternmq.bench.compare.ComparisonBench;
 import io.ternmq.bench.compare.EventsBench;
+import io.ternmq.bench.compare.FootprintBench;
 import io.ternmq.bench.compare.GrowthBench;
 import io.ternmq.bench.compare.HttpBench;
 import io.ternmq.bench.compare.IsolationBench;
@@ -52,7 +53,7 @@ import java.util.List;
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
-            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, transactions, transactions-load, compaction, ageing, ordered, ordered-load, keys, keys-load, mqtt, isolation, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, outbox, outbox-backlog, cost, queues, restart, test-server, backup, many-queues, timers, timer-load";
+            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, transactions, transactions-load, compaction, ageing, ordered, ordered-load, keys, keys-load, mqtt, isolation, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, outbox, outbox-backlog, cost, queues, restart, footprint, test-server, backup, many-queues, timers, timer-load";
     private static final int FAILED = 4;
     private static final int USAGE = 2;
 
@@ -121,6 +122,7 @@ public final class BenchMain {
             case "queues" -> new QueuesBench(options, System.out).run();
             case "backup" -> new BackupBench(options, System.out).run();
             case "restart" -> new RestartBench(options, System.out).run();
+            case "footprint" -> new FootprintBench(options, System.out).run();
             case "test-server" -> new TestServerBench(options, System.out).run();
             case "many-queues" -> new ManyQueuesBench(options, System.out).run();
             case "timers" -> new TimersBench(options, System.out).run();

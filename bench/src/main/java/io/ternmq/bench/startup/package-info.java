@@ -1,4 +1,4 @@
-/** Measures how long a broker for tests takes to start. */
+/** Measures how long a broker for tests or an embedded queue takes to start. */
 @NullMarked
 package io.ternmq.bench.startup;
 

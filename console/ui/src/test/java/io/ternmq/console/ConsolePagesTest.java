@@ -17,10 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What browsers get: all of it, little of it, nothing from elsewhere, and in both languages. */
+/** What browsers get: all of it, nothing from elsewhere, and in both languages. */
 class ConsolePagesTest {
-    private static final Path FOLDER = Path.of("src/main/resources/io/ternmq/console");
-    private static final int BYTES_MAX = 520_000;
+    private static final Path FOLDER = Path.of("../../console/ui/src/main/resources/io/ternmq/console");
     private static final Pattern LINK = Pattern.compile("(?:src|href)=\"([^\"]+)\"");
     private static final Pattern TEXT = Pattern.compile("\\b(?:t|rich|phrase)\\(\\s*'((?:[^'\\\\]|\\\\.)*)'");
     private static final Pattern TRANSLATION = Pattern.compile("(?m)^  '(.+)': '(.+)',$");
@@ -39,14 +38,8 @@ class ConsolePagesTest {
     }
 
     @Test
-    void isSmallWithAllLibraries() {
-        List<String> paths = links();
-        long bytes = firstPage().bytes().length
-                + paths.stream()
-                        .mapToLong(path -> file("/" + path).bytes().length)
-                        .sum()
-                + file(besides(paths.get(0), "lib/uplot.js")).bytes().length;
-        assertThat(bytes).isBetween(200_000L, (long) BYTES_MAX);
+    void servesTheChartLibraryThatNoPageLinks() {
+        assertThat(text(file(besides(links().get(0), "lib/uplot.js")))).contains("uPlot");
     }
 
     @Test

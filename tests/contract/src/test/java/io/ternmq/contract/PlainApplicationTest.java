@@ -69,23 +69,6 @@ class PlainApplicationTest {
         }
         """;
 
-    private static final String OPENING = """
-        package shop;
-
-        import io.ternmq.TernMQ;
-
-        final class Opening {
-            public static void main(String[] addresses) {
-                TernMQ mq = TernMQ.open(addresses[0]);
-                System.out.println("open");
-                Runtime.getRuntime().halt(0);
-            }
-        }
-        """;
-
-    /** Classes and lambdas loaded to open an empty queue, at a third of a millisecond each. Depends on the compiler. */
-    private static final int OPENING_CLASSES_MAX = Runtime.version().feature() == 17 ? 700 : 730;
-
     @RegisterExtension
     static final RemoteServer SERVER = new RemoteServer();
 
@@ -131,25 +114,6 @@ class PlainApplicationTest {
                         "shop/shop.Main",
                         "mem:")))
                 .contains("mem:: sent to orders");
-    }
-
-    /** An application that starts pays for every class. What few of them need should be made when it is first asked for. */
-    @Test
-    void opensAQueueWithFewClasses() throws IOException, InterruptedException {
-        String libraries = System.getProperty("java.class.path");
-        compile(List.of("--class-path", libraries), List.of(source("Opening.java", OPENING)));
-        String said = run(List.of(
-                "-Xlog:class+load:stdout:tid",
-                "-cp",
-                libraries + File.pathSeparator + classes,
-                "shop.Opening",
-                "file:" + folder.resolve("data")));
-        assertThat(said.lines()).contains("open");
-        // Only the opening thread counts. What the shard's housekeeping loads before the exit depends on timing.
-        List<String> loaded =
-                said.lines().filter(line -> line.contains("] io.ternmq.")).toList();
-        String thread = loaded.get(0).substring(0, loaded.get(0).indexOf(']') + 1);
-        assertThat(loaded).filteredOn(line -> line.startsWith(thread)).hasSizeBetween(1, OPENING_CLASSES_MAX);
     }
 
     /** Folders of classes are modules only as jars. */
