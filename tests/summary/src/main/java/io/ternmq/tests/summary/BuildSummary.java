@@ -17,7 +17,11 @@ import java.util.stream.Stream;
 /** Sums up the tests of all modules, which Surefire reports only one module at a time. */
 public final class BuildSummary {
     private static final int NAMES_MAX = 3;
-    private static final int SLOWEST_MAX = 20;
+
+    /** How long one test method may take in each check, with all its arguments. */
+    private static final int QUICK_SECONDS_MAX = 15;
+
+    private static final int CI_SECONDS_MAX = 120;
 
     private final List<TestResult> results;
 
@@ -32,25 +36,32 @@ public final class BuildSummary {
             return;
         }
         System.out.println(); // a test library ends its output without a line break
-        if (Boolean.parseBoolean(args[2])) {
+        boolean isQuick = Boolean.parseBoolean(args[2]);
+        if (isQuick) {
             System.out.println("These were the quick tests. CONTRIBUTING.md shows how to run the others.");
-        } else {
-            summary.slowest().forEach(line -> System.out.println("[slowest] " + line));
         }
+        summary.slowerThan(isQuick ? QUICK_SECONDS_MAX : CI_SECONDS_MAX)
+                .forEach(line -> System.out.println("[too slow] " + line));
         summary.skipped().forEach(line -> System.out.println("[skipped] " + line));
         summary.failed().forEach(line -> System.out.println("[failed] " + line));
         System.out.println(summary.total());
     }
 
-    /** A class's time is the sum of its tests, even if they ran concurrently. */
-    Stream<String> slowest() {
-        Map<String, Double> secondsByClass = results.stream()
-                .collect(
-                        groupingBy(test -> test.module() + " " + test.className(), summingDouble(TestResult::seconds)));
-        return secondsByClass.entrySet().stream()
+    /** Names the methods that have outgrown their check. They fail no build, because a busy machine slows all tests. */
+    Stream<String> slowerThan(int secondsMax) {
+        Map<String, Double> secondsByMethod = results.stream()
+                .collect(groupingBy(
+                        test -> test.module() + " " + test.className() + "." + test.method(),
+                        summingDouble(TestResult::seconds)));
+        return secondsByMethod.entrySet().stream()
+                .filter(entry -> entry.getValue() > secondsMax)
                 .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
-                .limit(SLOWEST_MAX)
-                .map(entry -> String.format(Locale.ROOT, "%4.0f s %s", entry.getValue(), entry.getKey()));
+                .map(entry -> String.format(
+                        Locale.ROOT,
+                        "%s: %.0f s (expected: at most %d s)",
+                        entry.getKey(),
+                        entry.getValue(),
+                        secondsMax));
     }
 
     Stream<String> skipped() {

@@ -8,8 +8,10 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.jacoco.core.analysis.Analyzer;
 import org.jacoco.core.analysis.CoverageBuilder;
+import org.jacoco.core.analysis.CoverageNodeImpl;
 import org.jacoco.core.analysis.IBundleCoverage;
 import org.jacoco.core.analysis.ICounter;
+import org.jacoco.core.analysis.ICoverageNode;
 import org.jacoco.core.tools.ExecFileLoader;
 import org.jacoco.report.DirectorySourceFileLocator;
 import org.jacoco.report.FileMultiReportOutput;
@@ -46,6 +48,7 @@ public final class Coverage {
                 executed.getExecutionDataStore().getContents());
         IReportGroupVisitor group = report.visitGroup("TernMQ");
         System.out.printf(Locale.ROOT, "%-24s %8s %8s%n", "module", "lines", "branches");
+        var total = new CoverageNodeImpl(ICoverageNode.ElementType.GROUP, "all");
         for (Path module : modulesWith(checkout, CLASSES)) {
             Path name = checkout.relativize(module);
             if (!Files.isDirectory(module.resolve(SOURCES))
@@ -60,15 +63,21 @@ public final class Coverage {
             group.visitBundle(
                     bundle,
                     new DirectorySourceFileLocator(module.resolve(SOURCES).toFile(), "UTF-8", TAB_WIDTH));
-            System.out.printf(
-                    Locale.ROOT,
-                    "%-24s %8s %8s%n",
-                    name,
-                    percent(bundle.getLineCounter()),
-                    percent(bundle.getBranchCounter()));
+            print(bundle);
+            total.increment(bundle);
         }
+        print(total);
         report.visitEnd();
         System.out.println("Line by line: " + Path.of(args[1], "index.html"));
+    }
+
+    private static void print(ICoverageNode node) {
+        System.out.printf(
+                Locale.ROOT,
+                "%-24s %8s %8s%n",
+                node.getName(),
+                percent(node.getLineCounter()),
+                percent(node.getBranchCounter()));
     }
 
     private static List<Path> modulesWith(Path checkout, String file) throws IOException {
@@ -78,6 +87,8 @@ public final class Coverage {
     }
 
     private static String percent(ICounter counter) {
-        return counter.getTotalCount() == 0 ? "-" : Math.round(100 * counter.getCoveredRatio()) + " %";
+        return counter.getTotalCount() == 0
+                ? "-"
+                : String.format(Locale.ROOT, "%.1f %%", 100 * counter.getCoveredRatio());
     }
 }

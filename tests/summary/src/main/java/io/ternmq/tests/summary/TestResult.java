@@ -31,6 +31,11 @@ record TestResult(String module, String className, String name, double seconds, 
         SKIPPED
     }
 
+    /** Returns the name without the parameters and the index of a repeated invocation. */
+    String method() {
+        return name.replaceFirst("[(\\[{].*", "");
+    }
+
     /** @param since the start of this build; older reports are ignored */
     static List<TestResult> readAll(Path checkout, Instant since) throws IOException {
         List<TestResult> results = new ArrayList<>();

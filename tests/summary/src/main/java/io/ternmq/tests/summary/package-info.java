@@ -1,4 +1,4 @@
-/** The last step of the build: a list of the tests that were skipped. */
+/** The last step of the build: the total of its tests, and those that failed, were skipped or were too slow. */
 @NullMarked
 package io.ternmq.tests.summary;
 

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 class BuildSummaryTest {
     private static final String REPORT = """
             <testsuite>
-              <testcase classname="io.ternmq.PassedTest" time="30.2"/>
+              <testcase classname="io.ternmq.PassedTest" name="seeded(long)[1]" time="15.2"/>
+              <testcase classname="io.ternmq.PassedTest" name="seeded(long)[2]" time="15"/>
               <testcase classname="io.ternmq.SendTest" name="one" time="20"><failure message="lost"/></testcase>
               <testcase classname="io.ternmq.SendTest" name="two" time="21"><error message="timeout"/></testcase>
               <testcase classname="io.ternmq.ProxyTest"><skipped><![CDATA[org.opentest4j.TestAbortedException: Assumption failed: nginx is not installed
@@ -42,12 +43,15 @@ class BuildSummaryTest {
 
     @Test
     void countsOnlyTheTestsOfThisBuild() {
-        assertThat(summary.total()).isEqualTo("Tests run: 10, Failures: 1, Errors: 1, Skipped: 7");
+        assertThat(summary.total()).isEqualTo("Tests run: 11, Failures: 1, Errors: 1, Skipped: 7");
     }
 
     @Test
-    void listsTheSlowestClassesFirst() {
-        assertThat(summary.slowest()).startsWith("  41 s server SendTest", "  30 s server PassedTest");
+    void namesEachMethodThatExceedsTheLimitWithAllItsArguments() {
+        assertThat(summary.slowerThan(20))
+                .containsExactly(
+                        "server PassedTest.seeded: 30 s (expected: at most 20 s)",
+                        "server SendTest.two: 21 s (expected: at most 20 s)");
     }
 
     @Test
